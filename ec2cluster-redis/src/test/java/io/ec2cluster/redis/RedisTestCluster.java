@@ -404,7 +404,7 @@ public final class RedisTestCluster implements AutoCloseable {
 
   /** The parts that work on a node's server, of which some files can be written. */
   Server server(Node node, Predicate<Path> writable) {
-    Machine machine = Machine.current();
+    Machine machine = PackagedServer.machine();
     FakeOperationContext context =
         FakeOperationContext.builder()
             .time(Time.system())
