@@ -204,7 +204,7 @@ final class PostgresNodes implements LifeNodes<PostgresNodes.Node> {
           user: %5$s
           start-timeout: 1m
           initdb-args: [--encoding=UTF8, --locale=C.UTF-8, --no-sync]
-          settings: {fsync: "off", shared_buffers: 16MB%9$s}
+          settings: {fsync: "off", jit: "off", shared_buffers: 16MB%9$s}
           %7$s
         """
             .formatted(

@@ -110,7 +110,10 @@ final class TryStage implements AutoCloseable {
 
   /** Starts the script with a jar that nobody runs. */
   Process start(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", directory.resolve("try").toString()));
+    // A build that runs in the background passes on an ignored SIGINT, which no shell can trap.
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "--default-signal=INT", "sh", directory.resolve("try").toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
         new ProcessBuilder(command)

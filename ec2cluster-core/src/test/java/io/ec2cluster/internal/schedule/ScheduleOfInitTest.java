@@ -1,8 +1,11 @@
 package io.ec2cluster.internal.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ec2cluster.Ec2Cluster;
+import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ScheduleForm;
@@ -15,6 +18,7 @@ import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +27,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScheduleOfInitTest {
+  private static final Path CRON = Path.of("/etc/cron.d");
+
   @Test
   void initLetsTheJobsFollowTheRoleThatItWillHave(@TempDir Path folder) {
     // A dry run alone: the directories are the machine's own.
+    assumeTrue(Files.isWritable(CRON), "jobs are installed by root");
     Report report = dryRun(folder);
 
     assertThat(report.steps())
         .filteredOn(step -> step.name().endsWith("the scheduled jobs"))
         .extracting(Report.StepReport::name)
         .containsExactly("install the scheduled jobs", "remove the scheduled jobs");
+  }
+
+  @Test
+  void initRefusesJobsThatThisUserCannotInstall(@TempDir Path folder) {
+    assumeFalse(Files.isWritable(CRON), "this user can install jobs");
+
+    Report report = dryRun(folder);
+
+    assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
+    assertThat(report.message()).contains(CRON.toString());
+    assertThat(report.steps()).isEmpty();
   }
 
   private static Report dryRun(Path folder) {
