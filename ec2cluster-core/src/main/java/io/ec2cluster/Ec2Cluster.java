@@ -8,10 +8,13 @@ import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.DoctorReport;
+import io.ec2cluster.doctor.Inspection;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.agent.Agent;
 import io.ec2cluster.internal.agent.AgentPart;
 import io.ec2cluster.internal.doctor.CoreNeeds;
 import io.ec2cluster.internal.doctor.Examination;
+import io.ec2cluster.internal.doctor.FailoverNeeds;
 import io.ec2cluster.internal.node.BackEnds;
 import io.ec2cluster.internal.node.CoordinationOperations;
 import io.ec2cluster.internal.node.OperationInputs;
@@ -176,7 +179,14 @@ public final class Ec2Cluster implements AutoCloseable {
     Record own = module instanceof CoreNeeds ? new NoSettings() : settingsOf(module);
     return new Examination.Part(
         module.id(),
-        () -> new OperationRun(module, "doctor", settings, own, cloud, surroundings).inspections());
+        () -> {
+          OperationRun run = new OperationRun(module, "doctor", settings, own, cloud, surroundings);
+          List<Inspection> all = new ArrayList<>(run.inspections());
+          if (module instanceof RoleEngine engine) {
+            all.addAll(new FailoverNeeds(run.context(), engine, Machine.current()).inspections());
+          }
+          return all;
+        });
   }
 
   /**

@@ -55,7 +55,8 @@ final class AgentMachines<N extends LifeNodes.Member>
     aws.route53().faults().delay(ROUTE_53);
     List<String> addresses = new ArrayList<>();
     for (N node : both) {
-      addresses.add(fault == Fault.CUT_OFF ? link(node, aws, serverPort) : node.address());
+      N other = both.get(1 - both.indexOf(node));
+      addresses.add(fault == Fault.CUT_OFF ? link(node, other, aws, serverPort) : node.address());
     }
     nodes.run(both.get(0), "coordination", "create").expect(0);
     both.forEach(node -> nodes.run(node, "init").expect(0));
@@ -63,14 +64,18 @@ final class AgentMachines<N extends LifeNodes.Member>
     this.door = new AgentDoor(nodes.folder(), addresses, serverPort, agentPort);
   }
 
-  /** Lets a node reach AWS, and the proxy reach the node, by links; its address for the proxy. */
-  private String link(N node, AwsStage aws, int serverPort) throws IOException {
+  /**
+   * Lets a node reach AWS and the other agent, and the proxy reach the node, by links; its address
+   * for the proxy.
+   */
+  private String link(N node, N other, AwsStage aws, int serverPort) throws IOException {
     NodeLinks own = new NodeLinks();
     links.put(node, own);
     nodes.environment(node, own.toAws(aws));
     String address = address(node, "127.0.2");
     own.to(node.address(), serverPort, address);
     own.to(address(node, fault.agents()), agentPort, address);
+    own.to(address(other, fault.agents()), agentPort, other.address());
     return address;
   }
 

@@ -66,8 +66,9 @@ class FailoverCutIT {
 
   @Test
   void aPrimaryThatIsCutOffStopsAndIsReplaced() throws IOException {
-    // The agents listen elsewhere than the servers, where the others do not find them.
+    // The agents listen elsewhere than the servers, so that a link can stand before one.
     try (PostgresNodes nodes = nodes("127.0.1")) {
+      links.to("127.0.1.12", agentPort, "127.0.0.12");
       List<Node> both = start(nodes, "127.0.1", 1);
       SqlWriter old = nodes.writer("old", () -> Optional.of(both.get(0).address()));
       SqlWriter next = nodes.writer("next", () -> Optional.of(both.get(1).address()));

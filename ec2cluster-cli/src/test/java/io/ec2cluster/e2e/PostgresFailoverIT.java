@@ -56,6 +56,25 @@ class PostgresFailoverIT {
     second = nodes.node(12);
   }
 
+  private void use(BackEnd backEnd) throws IOException {
+    nodes.close();
+    nodes = new PostgresNodes(backEnd);
+    first = nodes.node(11);
+    second = nodes.node(12);
+  }
+
+  /** The role record is read as seldom as on AWS. */
+  private void useSynchronousReplicas() throws IOException {
+    String agent = "agent: {listen: \"127.0.0.NUMBER:%d\", record-every: 30s}".formatted(agentPort);
+    use(BackEnd.local().with("", "failover: automatic\nsynchronous: {replicas: 1}\n" + agent));
+  }
+
+  private void swap() {
+    Node old = first;
+    first = second;
+    second = old;
+  }
+
   private void startCluster() {
     nodes.init(first).expect(0);
     nodes.init(second).expect(0);
@@ -104,9 +123,7 @@ class PostgresFailoverIT {
       breaks.add(writers.longestBreak());
       startAgent(first);
       assertCameBack();
-      Node old = first;
-      first = second;
-      second = old;
+      swap();
     }
     Collections.sort(breaks);
     System.out.printf(
@@ -116,13 +133,7 @@ class PostgresFailoverIT {
 
   @Test
   void confirmedCommitsSurviveTheirPrimary() throws IOException {
-    nodes.close();
-    String agent = "agent: {listen: \"127.0.0.NUMBER:%d\", record-every: 30s}".formatted(agentPort);
-    nodes =
-        new PostgresNodes(
-            BackEnd.local().with("", "failover: automatic\nsynchronous: {replicas: 1}\n" + agent));
-    first = nodes.node(11);
-    second = nodes.node(12);
+    useSynchronousReplicas();
     Node third = nodes.node(13);
     List<Node> others = new ArrayList<>(List.of(second, third));
     nodes.init(first).expect(0);
@@ -146,6 +157,33 @@ class PostgresFailoverIT {
       others.add(first);
       first = next;
     }
+  }
+
+  @Test
+  void agentsCarryOutHandoversAndArmFailoverAgain() throws IOException {
+    useSynchronousReplicas();
+    startCluster();
+    for (int round = 0; round < ROUNDS; round++) {
+      Writers writers = new Writers(nodes, List.of(first, second));
+      try (writers) {
+        nodes.run(first, "handover").expect(0);
+
+        writers.finish();
+      }
+
+      ProcessHandle replica = nodes.server(first.data()).orElseThrow();
+      writers.assertOnePrimary().assertNothingLost(second).print("handover", second);
+      assertCameBack();
+      awaitSynchronous(second, List.of(first));
+      assertThat(talk(first).status("/primary")).isNotEqualTo(OK);
+      assertThat(replica.isAlive()).as("the watchdog spares the old primary").isTrue();
+      swap();
+    }
+
+    agent(first).destroyForcibly();
+
+    talk(second).await("/primary", OK);
+    assertThat(nodes.server(first.data())).as("the watchdog guards the new one").isEmpty();
   }
 
   /** Waits until commits wait for one of these, each of which could take over. */
@@ -181,12 +219,8 @@ class PostgresFailoverIT {
 
   @Test
   void nobodyTakesOverFromAPrimaryThatIsWellOrWasStopped() throws Exception {
-    nodes.close();
     // On a busy machine an agent needs seconds to start.
-    nodes =
-        new PostgresNodes(BackEnd.local().failingOver(agentPort).with("", "failover-after: 20s"));
-    first = nodes.node(11);
-    second = nodes.node(12);
+    use(BackEnd.local().failingOver(agentPort).with("", "failover-after: 20s"));
     startCluster();
     agent(first).destroyForcibly();
     startAgent(first);

@@ -41,6 +41,12 @@ class RedisFailoverIT {
       assertThat(nodes.awaitSuccess(first, "failover").toString())
           .contains("\"from\" : \"i-11\"", "\"to\" : \"i-12\"", "\"epoch\" : 2");
       assertThat(nodes.run(first, "status").expect(0).toString()).contains("i-12");
+
+      nodes.run(second, "handover").expect(0);
+
+      talk(first).await("/primary", OK);
+      nodes.assertReplicates(first, List.of(second));
+      nodes.awaitSuccess(second, "failover");
     }
   }
 

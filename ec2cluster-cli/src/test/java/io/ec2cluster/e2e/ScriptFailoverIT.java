@@ -4,20 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who takes over from a silent primary, and who would if that were not only observed. */
+/**
+ * Who takes over from a silent primary or one that hands over, and who would if it were allowed.
+ */
 @Timeout(180)
 class ScriptFailoverIT {
   private static final int NOBODY = 10;
 
+  private final int port = LoopbackPorts.free();
   private ScriptNodes nodes;
 
   @BeforeEach
@@ -26,7 +32,6 @@ class ScriptFailoverIT {
   }
 
   private void startCluster(String failover) throws IOException {
-    int port = LoopbackPorts.free();
     for (int number : new int[] {11, 12}) {
       nodes.with(number);
       nodes.configure(
@@ -36,9 +41,11 @@ class ScriptFailoverIT {
           engine: script
           failover: %s
           failover-after: 5s
-          agent: {listen: "127.0.0.%d:%d", every: 200ms}
+          agent: {listen: "127.0.0.%d:%d", every: 200ms, record-every: 10s}
+          hooks: {before-promote: [sh, %s/hook.sh]}
           """
-              .formatted(failover, number, port));
+              .formatted(failover, number, port, nodes.node(number)));
+      nodes.replace(number, "hook", "echo $EC2CLUSTER_REASON $EC2CLUSTER_FORMER_PRIMARY >why");
       nodes.init(number).expect(0);
     }
   }
@@ -54,10 +61,17 @@ class ScriptFailoverIT {
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
     awaitSuccessor();
+    AgentTalk talk = new AgentTalk("127.0.0.11", port);
+    assertThat(talk.metric("ec2cluster_write_lease_seconds", "")).isBetween(0.0, 4.0);
+    assertThat(talk.metric("ec2cluster_heartbeats_total", "done")).isPositive();
+    assertThat(nodes.run(11, "doctor").expect(0).toString())
+        .contains("watches the heartbeat lease", "\"found\" : \"runs\"");
 
     primary.process().destroyForcibly();
 
     replica.awaitSaid("takeover: i-12 is the primary of maindb");
+    assertThat(nodes.node(12).resolve("why")).hasContent("takeover i-11");
+    assertThat(nodes.zone()).contains("Z/takeover\"");
     assertThat(nodes.role(12).orElseThrow()).startsWith("primary");
     assertThat(nodes.run(11, "status").toString()).contains("this node's engine does not answer");
   }
@@ -77,6 +91,94 @@ class ScriptFailoverIT {
     replica.awaitSaid("would take over now: i-11 (127.0.0.11:");
     assertThat(nodes.zone()).isEqualTo(before).doesNotContain("token=");
     assertThat(nodes.role(12).orElseThrow()).startsWith("replica");
+  }
+
+  @Test
+  void aHandoverNeedsNoCommandOnTheCandidate() throws IOException {
+    startAgents();
+
+    nodes.run(11, "handover").expect(0);
+
+    assertThat(nodes.role(12)).contains("primary 2");
+    assertThat(nodes.role(11)).contains("replica 2");
+    assertThat(nodes.node(12).resolve("why")).hasContent("handover i-11");
+  }
+
+  @Test
+  @Tag("ci")
+  void aReplicaWithoutAnAgentIsNoReasonToStopThePrimary() throws Exception {
+    startCluster("automatic");
+    ToolRun primary = nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor();
+
+    replica.process().destroyForcibly().waitFor();
+
+    assertThat(nodes.run(11, "failover").expect(NOBODY).toString())
+        .contains("the agent of i-12 at 127.0.0.12:" + port + " does not answer");
+    AgentTalk talk = new AgentTalk("127.0.0.11", port);
+    talk.awaitGrowth("ec2cluster_heartbeats_total", "done", 8);
+    assertThat(talk.metric("ec2cluster_failover_candidates", "")).isZero();
+    assertThat(nodes.run(11, "status").expect(NOBODY).toString())
+        .contains("no replica would take over");
+    primary.process().destroyForcibly().waitFor();
+    // Longer than a write lease.
+    Thread.sleep(TimeUnit.SECONDS.toMillis(5));
+    assertThat(nodes.node(11).resolve("running")).exists();
+  }
+
+  @Test
+  @Tag("ci")
+  void aCandidateThatFailsSaysWhyAndThePrimaryGoesOn() throws IOException {
+    startAgents();
+    nodes.replace(12, "hook", "echo no volume; exit 1");
+
+    ToolResult handover = nodes.run(11, "handover");
+
+    assertThat(handover.expect(4).toString()).contains("no volume", "is the primary again");
+    awaitSuccessor();
+    assertThat(nodes.node(11).resolve("running")).exists();
+  }
+
+  @Test
+  @Tag("ci")
+  void failoverIsArmedAgainAfterAHandoverWasKilled() throws Exception {
+    startAgents();
+    ToolRun handover = nodes.start(11, "handover", "--candidate-waits");
+    handover.awaitSaid("to say that it takes the role");
+    assertThat(nodes.run(12, "failover").expect(NOBODY).toString()).contains("is not armed");
+
+    handover.process().destroyForcibly().waitFor();
+
+    awaitSuccessor();
+    assertThat(nodes.zone()).contains("token=");
+  }
+
+  @Test
+  @Tag("ci")
+  void aMachineThatIsShutDownInOrderIsReplaced(@TempDir Path folder) throws IOException {
+    Path systemctl =
+        Files.writeString(folder.resolve("systemctl"), "#!/bin/sh\necho stopping\nexit 1\n");
+    assertThat(systemctl.toFile().setExecutable(true)).isTrue();
+    nodes = ScriptNodes.overDirectory(folder, Map.of("PATH", folder + ":" + System.getenv("PATH")));
+    startCluster("automatic");
+    ToolRun primary = nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor();
+
+    primary.process().destroy();
+
+    primary.awaitSaid("the machine is shut down");
+    replica.awaitSaid("takeover: i-12 is the primary of maindb");
+    assertThat(nodes.node(11).resolve("running")).doesNotExist();
+  }
+
+  private void startAgents() throws IOException {
+    startCluster("automatic");
+    for (int number : new int[] {11, 12}) {
+      ToolRun unused = nodes.start(number, "agent");
+    }
+    awaitSuccessor();
   }
 
   private void awaitSuccessor() {

@@ -235,12 +235,10 @@ class ShownCommandsIT {
       assertHealthy(one.type(STARTING, "sudo ec2cluster status"));
       assertWell(one.type("docs/doctor.md", "ec2cluster doctor"));
 
-      Files.writeString(
-          first.folder().resolve("config.yaml"),
-          "failover: automatic\nagent: {listen: \"127.0.0.11:%d\"}\n"
-              .formatted(LoopbackPorts.free()),
-          StandardOpenOption.APPEND);
-      ToolRun unused = nodes.start(first, "agent");
+      int agentPort = LoopbackPorts.free();
+      for (RedisNodes.Node node : List.of(first, second)) {
+        ToolRun unused = nodes.start(nodes.failingOver(node, agentPort), "agent");
+      }
       nodes.awaitSuccess(first, "failover");
       one.type("docs/failover.md", "ec2cluster failover pause --for 2h");
       assertThat(nodes.run(first, "failover").toString()).contains("failover is paused until");

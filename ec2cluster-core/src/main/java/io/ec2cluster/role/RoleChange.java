@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * on it.
  *
  * @param at when the owner was first published in its epoch
- * @param by the operation that moved the role: {@value #INIT}, {@value #HANDOVER} or {@value
- *     #PROMOTE}
+ * @param by the operation that moved the role: {@value #INIT}, {@value #HANDOVER}, {@value
+ *     #PROMOTE} or {@value #TAKEOVER}
  */
 public record RoleChange(Instant at, String by) {
   /** The owner founded the cluster, or came back after the role was given up. */
@@ -26,6 +26,9 @@ public record RoleChange(Instant at, String by) {
 
   /** The owner replaced a primary that was gone. */
   public static final String PROMOTE = "promote";
+
+  /** The owner replaced a primary that was gone, by automatic failover. */
+  public static final String TAKEOVER = "takeover";
 
   private static final String KEY = "owner-since";
 

@@ -86,10 +86,9 @@ final class RoleRecordBuilder {
   }
 
   private String movedBy() {
+    String promotion = base.token().isPresent() ? RoleChange.TAKEOVER : RoleChange.PROMOTE;
     return previous
-        .map(
-            before ->
-                before.state() == RoleState.HANDOVER ? RoleChange.HANDOVER : RoleChange.PROMOTE)
+        .map(before -> before.state() == RoleState.HANDOVER ? RoleChange.HANDOVER : promotion)
         .orElse(RoleChange.INIT);
   }
 

@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -72,8 +71,8 @@ public final class Agent {
   private final List<ScheduledTask> tasks = new ArrayList<>();
   private final List<ClusterWatch> clusters = new ArrayList<>();
 
-  /** By engine, who promises other agents to take nothing over. */
-  private final Map<String, Predicate<List<String>>> promises = new HashMap<>();
+  /** By engine, who answers the other nodes. */
+  private final Map<String, EndPoints.Peer> peers = new HashMap<>();
 
   /** What is left to do when the agent ends. */
   private final List<Runnable> ends = new ArrayList<>();
@@ -132,7 +131,7 @@ public final class Agent {
     workers.add(worker("overview", TICK, overview::round));
     EndPoints endPoints =
         new EndPoints(
-            engines, this::liveness, new Metrics(engines, tasks)::text, overview::page, promises);
+            engines, this::liveness, new Metrics(engines, tasks)::text, overview::page, peers);
     HttpListener listener = HttpListener.open(settings.agent().address(), endPoints);
     try (overview;
         listener) {
@@ -187,9 +186,7 @@ public final class Agent {
     boolean local = settings.cloud() == ClusterSettings.CloudKind.LOCAL;
     BooleanSupplier fenced =
         settings.failover() == FailoverPolicy.AUTOMATIC
-            ? () ->
-                WriteLeaseFile.of(context.stateDirectory(), state.cluster(), state.self())
-                    .hasEnded(new BootClock().nanos())
+            ? () -> WriteLeaseFile.of(context).hasEnded(new BootClock().nanos())
             : () -> false;
     RoleWatch role =
         new RoleWatch(
@@ -215,18 +212,13 @@ public final class Agent {
             () -> part.run("agent").context(),
             calm,
             time));
-    Runnable changed =
-        () -> {
-          watch.look();
-          role.soon();
-        };
     switch (settings.failover()) {
       case OFF -> endFailover(part, engine, state);
       case OBSERVE -> {
         endFailover(part, engine, state);
         observe(part, engine, state, bounds);
       }
-      case AUTOMATIC -> failOver(part, engine, state, bounds, role::soon, changed);
+      case AUTOMATIC -> failOver(part, engine, state, bounds, role::soon, watch::look);
     }
     firsts.add(looks);
     firsts.add(reads);
@@ -245,13 +237,11 @@ public final class Agent {
   }
 
   private void endFailover(AgentPart part, RoleEngine engine, EngineState state) {
-    WriteLeaseFile lease =
-        WriteLeaseFile.of(
-            part.run("agent").context().stateDirectory(), state.cluster(), state.self());
+    WriteLeaseFile lease = WriteLeaseFile.of(part.run("agent").context());
     EndedFailover ended =
         new EndedFailover(
             state,
-            new QuickRoleRecord(part, engine, state.self(), time, news),
+            new QuickRoleRecord(part, engine, state.self(), () -> {}, time, news),
             lease,
             surroundings.random());
     workers.add(worker(part.id() + " ended failover", TICK, ended::round));
@@ -263,7 +253,12 @@ public final class Agent {
       EngineState state,
       Bounds bounds,
       Runnable unread,
-      Runnable changed) {
+      Runnable look) {
+    Runnable changed =
+        () -> {
+          look.run();
+          unread.run();
+        };
     AutomaticFailover failover =
         new AutomaticFailover(
             part,
@@ -277,7 +272,11 @@ public final class Agent {
             unread,
             () -> makeRoom(part),
             changed);
-    promises.put(part.id(), failover::promise);
+    HandoverWatch handovers =
+        new HandoverWatch(part, engine, state, time, news, () -> makeRoom(part), look);
+    peers.put(
+        part.id(), new EndPoints.Peer(failover::attendance, failover::promise, handovers::wake));
+    workers.add(worker(part.id() + " handover", Duration.ZERO, handovers::round));
     ends.add(failover::end);
     workers.add(worker(part.id() + " failover", AT_ONCE, failover::round));
     workers.add(worker(part.id() + " primary", Duration.ofSeconds(1), failover::look));

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.HealthAnswers.Health;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.FailoverNode;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -13,6 +14,7 @@ import io.ec2cluster.internal.failover.NodePorts;
 import io.ec2cluster.internal.failover.PastTakeovers;
 import io.ec2cluster.internal.failover.StoredHeartbeats;
 import io.ec2cluster.internal.failover.Watchdog;
+import io.ec2cluster.internal.failover.WriteLease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.NodeLook;
 import io.ec2cluster.internal.role.transfer.TakenRole;
@@ -58,6 +60,7 @@ final class AutomaticFailover {
   private final RoleEngine engine;
   private final EngineState state;
   private final Bounds bounds;
+  private final Duration after;
   private final Time time;
   private final News news;
   private final Runnable unread;
@@ -82,6 +85,9 @@ final class AutomaticFailover {
   private long token;
 
   private long granted;
+
+  /** The last write of the role record after which a reading was asked for. */
+  private long reread;
 
   private Optional<Watchdog> watchdog = Optional.empty();
 
@@ -117,8 +123,10 @@ final class AutomaticFailover {
     this.urgent = urgent;
     this.changed = changed;
     OperationContext context = part.run("agent").context();
-    Duration after = context.settings().failoverAfter();
-    this.lease = WriteLeaseFile.of(context.stateDirectory(), state.cluster(), state.self());
+    this.after = context.settings().failoverAfter();
+    this.lease = WriteLeaseFile.of(context);
+    WriteLease writes = lease.open();
+    state.writeLease = () -> writes.left(clock.nanos());
     this.primary =
         new PrimaryWatch(
             part,
@@ -128,9 +136,9 @@ final class AutomaticFailover {
             lease,
             Duration.ofMillis((long) (after.toMillis() * SILENCE)),
             news);
-    this.record = new QuickRoleRecord(part, engine, state.self(), time, news);
+    this.record = new QuickRoleRecord(part, engine, state.self(), lease::reinstate, time, news);
     this.heartbeats = StoredHeartbeats.of(context);
-    this.seen = new SeenHeartbeats(heartbeats);
+    this.seen = new SeenHeartbeats(heartbeats, state, time);
     CandidateWatch members = watch.apply(() -> primary.near().orElse(Set.of()));
     this.awaited = new AwaitedReplicas(part, engine, members::fit, news);
     this.notes = new TakeoverNotes(PastTakeovers.of(context), time, random, news);
@@ -150,7 +158,7 @@ final class AutomaticFailover {
                 clock,
                 time::now,
                 () -> Nonces.fresh(random)),
-            new Leadership(lease.open()));
+            new Leadership(writes));
   }
 
   /** Does this node's part, and then pauses. */
@@ -162,12 +170,7 @@ final class AutomaticFailover {
       time.sleep(LOOK);
       return;
     }
-    state
-        .read()
-        .filter(read -> read.begun() - record.written() > SETTLING.toNanos())
-        .flatMap(EngineState.Read::record)
-        .filter(record::isSettled)
-        .ifPresent(this::sees);
+    state.read().ifPresent(this::weigh);
     Duration pause = node.round().join();
     heartbeats
         .problem()
@@ -197,6 +200,17 @@ final class AutomaticFailover {
             .filter(record -> record.token().equals(OptionalLong.of(token)))
             .isPresent();
     if (!known && time.nanos() - granted < SUCCESSION.toNanos()) {
+      unread.run();
+    }
+  }
+
+  /** A reading that came too soon after this node's write is repeated once, when it would count. */
+  private void weigh(EngineState.Read read) {
+    long written = record.written();
+    if (read.begun() - written > SETTLING.toNanos()) {
+      read.record().filter(record::isSettled).ifPresent(this::sees);
+    } else if (time.nanos() - written > SETTLING.toNanos() && reread != written) {
+      reread = written;
       unread.run();
     }
   }
@@ -254,6 +268,9 @@ final class AutomaticFailover {
 
   /** Starts the watchdog if it does not run. */
   private synchronized boolean isGuarded() {
+    if (lease.isRetired()) {
+      return false;
+    }
     if (watchdog.isEmpty()) {
       List<String> kill = engine.node(part.run("agent").context()).killCommand();
       if (kill.isEmpty()) {
@@ -305,6 +322,14 @@ final class AutomaticFailover {
   private void promoted() {
     notes.succeeds();
     changed.run();
+  }
+
+  /** Whether this agent would notice a dead primary. Any thread may call this. */
+  Health attendance() {
+    return seen.isAnswered(after)
+        ? Health.yes("watches the heartbeat lease")
+        : Health.no(
+            "cannot read the heartbeat lease: " + heartbeats.problem().orElse("no answer yet"));
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -26,32 +27,32 @@ final class EndPoints {
   private static final String REPLICA = "replica";
   private static final String READ_ONLY = "read-only";
   private static final String HEALTH = "health";
+  private static final String FAILOVER = "failover";
+  private static final String PROMISE = "promise";
+  private static final String WAKE = "wake";
   private static final String LAG = "lag=";
-
-  /** Where the agent of the primary asks this one to take nothing over. */
-  static final String PROMISE = "/promise/";
 
   private final List<Engine> engines;
   private final Supplier<Health> liveness;
   private final Supplier<String> metrics;
   private final Supplier<String> overview;
-  private final Map<String, Predicate<List<String>>> promises;
+  private final Map<String, Peer> peers;
 
   /**
    * Creates it.
    *
-   * @param promises by engine, who decides whether this node promises to take nothing over
+   * @param peers by the ids of the engines that have automatic failover
    */
   EndPoints(
       List<Engine> engines,
       Supplier<Health> liveness,
       Supplier<String> metrics,
       Supplier<String> overview,
-      Map<String, Predicate<List<String>>> promises) {
+      Map<String, Peer> peers) {
     this.engines = ImmutableList.copyOf(engines);
     this.liveness = liveness;
     this.metrics = metrics;
-    this.promises = ImmutableMap.copyOf(promises);
+    this.peers = ImmutableMap.copyOf(peers);
     this.overview = overview;
   }
 
@@ -61,12 +62,45 @@ final class EndPoints {
   /** The JSON body of an answer about the agent itself. */
   record AgentAnswer(boolean ok, String reason) {}
 
-  /** The answer to a request of another agent. */
-  HttpAnswer promise(String engine, String query) {
-    Optional<Predicate<List<String>>> asked = Optional.ofNullable(promises.get(engine));
-    return asked.filter(one -> one.test(Splitter.on('&').splitToList(query))).isPresent()
-        ? HttpAnswer.json(HttpAnswer.OK, new AgentAnswer(true, "takes nothing over"))
-        : HttpAnswer.problem(HttpAnswer.UNAVAILABLE, "no promise is given");
+  /**
+   * What answers the requests of {@link io.ec2cluster.internal.failover.AgentClient}.
+   *
+   * @param attendance whether the heartbeat lease is watched
+   * @param promise whether this node promises to take nothing over, to whoever knows these nonces
+   * @param wake takes a call, and tells how it has ended; empty if it has not
+   */
+  record Peer(
+      Supplier<Health> attendance,
+      Predicate<List<String>> promise,
+      Function<String, Optional<Health>> wake) {}
+
+  /** The answer to a POST request; empty if there is none for this path. */
+  Optional<HttpAnswer> post(String path, String query) {
+    List<String> words = Splitter.on('/').splitToList(path.substring(1));
+    if (words.size() != 2 || !Set.of(PROMISE, WAKE).contains(words.get(0))) {
+      return Optional.empty();
+    }
+    Optional<Engine> engine = engine(words.get(1));
+    Optional<Peer> peer = engine.flatMap(this::peer);
+    if (engine.isEmpty() || peer.isEmpty()) {
+      return Optional.of(
+          HttpAnswer.problem(HttpAnswer.NOT_FOUND, "expected an engine with automatic failover"));
+    }
+    Optional<Health> result =
+        words.get(0).equals(WAKE)
+            ? peer.get().wake().apply(query)
+            : Optional.of(promise(peer.get(), query));
+    return Optional.of(
+        about(
+            engine.get(),
+            result.map(EndPoints::status).orElse(HttpAnswer.ACCEPTED),
+            result.orElse(Health.no("is at work"))));
+  }
+
+  private static Health promise(Peer peer, String nonces) {
+    return peer.promise().test(Splitter.on('&').splitToList(nonces))
+        ? Health.yes("takes nothing over")
+        : Health.no("gives no promise");
   }
 
   /**
@@ -101,12 +135,16 @@ final class EndPoints {
         : words.size() == 1 ? ofNode(words.get(0), lag) : unknown();
   }
 
+  private Optional<Engine> engine(String id) {
+    return engines.stream().filter(engine -> engine.state().engine().equals(id)).findFirst();
+  }
+
+  private Optional<Peer> peer(Engine engine) {
+    return Optional.ofNullable(peers.get(engine.state().engine()));
+  }
+
   private HttpAnswer ofEngine(String id, String check, OptionalLong lag) {
-    return engines.stream()
-        .filter(engine -> engine.state().engine().equals(id))
-        .findFirst()
-        .flatMap(engine -> checked(engine, check, lag))
-        .orElseGet(this::unknown);
+    return engine(id).flatMap(engine -> checked(engine, check, lag)).orElseGet(this::unknown);
   }
 
   private HttpAnswer ofNode(String check, OptionalLong lag) {
@@ -116,15 +154,16 @@ final class EndPoints {
     return unknown();
   }
 
-  private static Optional<HttpAnswer> checked(Engine engine, String check, OptionalLong lag) {
-    return health(engine.answers(), check, lag)
-        .map(
-            health ->
-                HttpAnswer.json(
-                    status(health), EngineAnswer.of(engine.state(), engine.answers(), health)));
+  private Optional<HttpAnswer> checked(Engine engine, String check, OptionalLong lag) {
+    return health(engine, check, lag).map(health -> about(engine, status(health), health));
   }
 
-  private static Optional<Health> health(HealthAnswers answers, String check, OptionalLong lag) {
+  private static HttpAnswer about(Engine engine, int status, Health health) {
+    return HttpAnswer.json(status, EngineAnswer.of(engine.state(), engine.answers(), health));
+  }
+
+  private Optional<Health> health(Engine engine, String check, OptionalLong lag) {
+    HealthAnswers answers = engine.answers();
     if (PRIMARY.contains(check)) {
       return Optional.of(answers.primary());
     }
@@ -132,6 +171,7 @@ final class EndPoints {
       case REPLICA -> Optional.of(answers.replica(lag));
       case READ_ONLY -> Optional.of(answers.readable(lag));
       case HEALTH -> Optional.of(answers.health());
+      case FAILOVER -> peer(engine).map(peer -> peer.attendance().get());
       default -> Optional.empty();
     };
   }

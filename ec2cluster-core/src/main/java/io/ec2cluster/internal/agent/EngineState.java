@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The latest observations of an engine and its role record. Times are readings of the monotonic
@@ -28,6 +29,14 @@ final class EngineState {
 
   /** Counts how often this node has taken over automatically. */
   final AtomicLong takeovers = new AtomicLong();
+
+  /** Counts the confirmed writes of the heartbeat lease, and the others. */
+  final AtomicLong heartbeats = new AtomicLong();
+
+  final AtomicLong failedHeartbeats = new AtomicLong();
+
+  /** How long the write lease still lasts; empty unless it is running out. */
+  volatile Supplier<Optional<Duration>> writeLease = Optional::empty;
 
   /** How many nodes may take over from this one; empty unless it is the primary. */
   volatile OptionalInt candidates = OptionalInt.empty();
@@ -70,12 +79,14 @@ final class EngineState {
     return read;
   }
 
-  void sees(Seen newSeen) {
-    seen = Optional.of(newSeen);
+  /** Of two probes at the same time, the one that began later counts. */
+  synchronized void sees(Seen newSeen) {
+    seen = seen.filter(known -> known.begun() - newSeen.begun() > 0).or(() -> Optional.of(newSeen));
   }
 
-  void reads(Read newRead) {
-    read = Optional.of(newRead);
+  /** Of two readings at the same time, the one that began later counts. */
+  synchronized void reads(Read newRead) {
+    read = read.filter(known -> known.begun() - newRead.begun() > 0).or(() -> Optional.of(newRead));
     readings.incrementAndGet();
   }
 

@@ -13,7 +13,7 @@ import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Probes this node's engine. Not thread-safe, except for {@link #lastBegun}. */
+/** Probes this node's engine. Thread-safe. */
 final class EngineWatch {
   private final AgentPart part;
   private final RoleEngine engine;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The agent's HTTP listener. It answers GET, HEAD and OPTIONS from known data and changes nothing.
- * POST is for the promises of automatic failover alone. {@link HttpLoop} ensures that slow clients
+ * POST is for the other nodes, with automatic failover. {@link HttpLoop} ensures that slow clients
  * do not delay health checks.
  */
 final class HttpListener implements AutoCloseable {
@@ -43,6 +43,7 @@ final class HttpListener implements AutoCloseable {
   private static final Map<Integer, String> PHRASES =
       ImmutableMap.of(
           HttpAnswer.OK, "OK",
+          HttpAnswer.ACCEPTED, "Accepted",
           HttpAnswer.BAD_REQUEST, "Bad Request",
           HttpAnswer.NOT_FOUND, "Not Found",
           HttpAnswer.METHOD_NOT_ALLOWED, "Method Not Allowed",
@@ -60,6 +61,7 @@ final class HttpListener implements AutoCloseable {
    */
   record HttpAnswer(int status, String type, String body, List<String> headers) {
     static final int OK = 200;
+    static final int ACCEPTED = 202;
     static final int BAD_REQUEST = 400;
     static final int NOT_FOUND = 404;
     static final int METHOD_NOT_ALLOWED = 405;
@@ -170,19 +172,16 @@ final class HttpListener implements AutoCloseable {
   }
 
   private static HttpAnswer answer(HttpRequest request, EndPoints endPoints) {
-    if (request.method().equals("POST") && request.target().startsWith(EndPoints.PROMISE)) {
-      return target(request)
-          .map(
-              target ->
-                  endPoints.promise(
-                      target.getRawPath().substring(EndPoints.PROMISE.length()),
-                      Strings.nullToEmpty(target.getQuery())))
-          .orElseGet(() -> HttpAnswer.problem(HttpAnswer.BAD_REQUEST, "expected an engine"));
-    }
     if (!METHODS.contains(request.method())) {
-      return HttpAnswer.problem(
-          HttpAnswer.METHOD_NOT_ALLOWED,
-          "expected GET, HEAD or OPTIONS: nothing can be changed here");
+      return target(request)
+          .filter(target -> request.method().equals("POST"))
+          .flatMap(
+              target -> endPoints.post(target.getRawPath(), Strings.nullToEmpty(target.getQuery())))
+          .orElseGet(
+              () ->
+                  HttpAnswer.problem(
+                      HttpAnswer.METHOD_NOT_ALLOWED,
+                      "expected GET, HEAD or OPTIONS: nothing can be changed here"));
     }
     return target(request)
         .map(

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Writes the metrics for {@code /metrics} from known data. Thread-safe. */
@@ -99,14 +100,12 @@ final class Metrics {
         SECONDS,
         "How long ago the role record was read.",
         engine -> engine.answers().recordAge().map(Metrics::seconds));
-    String readings = "ec2cluster_role_record_readings";
-    text.family(readings, COUNTER, NO_UNIT, "Readings of the role record, by how they ended.");
-    for (EndPoints.Engine engine : engines) {
-      EngineState state = engine.state();
-      text.sample(readings + "_total", with(engine, "outcome", "done"), "" + state.readings.get());
-      text.sample(
-          readings + "_total", with(engine, "outcome", "failed"), "" + state.failedReadings.get());
-    }
+    outcomes(
+        text,
+        "ec2cluster_role_record_readings",
+        "Readings of the role record, by how they ended.",
+        state -> state.readings,
+        state -> state.failedReadings);
     String demotions = "ec2cluster_demotions";
     text.family(
         demotions, COUNTER, NO_UNIT, "How often a primary was stopped because its role moved on.");
@@ -126,6 +125,18 @@ final class Metrics {
               ? Optional.of(Integer.toString(candidates.getAsInt()))
               : Optional.empty();
         });
+    family(
+        text,
+        "ec2cluster_write_lease_seconds",
+        SECONDS,
+        "How long this primary may accept writes without another heartbeat.",
+        engine -> engine.state().writeLease.get().map(Metrics::seconds));
+    outcomes(
+        text,
+        "ec2cluster_heartbeats",
+        "Writes of the heartbeat lease, by how they ended.",
+        state -> state.heartbeats,
+        state -> state.failedHeartbeats);
     String takeovers = "ec2cluster_takeovers";
     text.family(
         takeovers, COUNTER, NO_UNIT, "How often this node has taken over from a dead primary.");
@@ -151,6 +162,20 @@ final class Metrics {
                       last,
                       ImmutableMap.of("engine", task.engine(), "task", task.id()),
                       number(moment.toEpochMilli() / MILLIS)));
+    }
+  }
+
+  private void outcomes(
+      OpenMetrics text,
+      String name,
+      String help,
+      Function<EngineState, AtomicLong> done,
+      Function<EngineState, AtomicLong> failed) {
+    text.family(name, COUNTER, NO_UNIT, help);
+    for (EndPoints.Engine engine : engines) {
+      EngineState state = engine.state();
+      text.sample(name + "_total", with(engine, "outcome", "done"), "" + done.apply(state));
+      text.sample(name + "_total", with(engine, "outcome", "failed"), "" + failed.apply(state));
     }
   }
 

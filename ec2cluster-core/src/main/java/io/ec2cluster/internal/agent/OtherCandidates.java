@@ -7,7 +7,7 @@ import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
-import io.ec2cluster.internal.agent.HttpListener.HttpAnswer;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Peers;
 import io.ec2cluster.internal.failover.Precedence;
@@ -22,10 +22,6 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Standing.Answer;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,8 +39,8 @@ import java.util.function.BooleanSupplier;
 
 /** The other nodes for automatic failover. For use by one thread. */
 final class OtherCandidates implements Peers {
-  /** For all that a candidate does about a promise. */
-  private static final int PROMISE_MILLIS = 1000;
+  /** How long a heartbeat waits to hear of an agent. A later answer counts for the next one. */
+  private static final int ATTENDANCE_MILLIS = 100;
 
   private final AgentPart part;
   private final RoleEngine engine;
@@ -54,6 +51,10 @@ final class OtherCandidates implements Peers {
   private final SeenHeartbeats heartbeats;
   private final News news;
   private final Map<String, Member> places = new HashMap<>();
+
+  /** When the agents last said that they watch the heartbeat lease. */
+  private final Map<String, Long> attended = new ConcurrentHashMap<>();
+
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
 
@@ -113,6 +114,31 @@ final class OtherCandidates implements Peers {
     return primary.near().<Set<String>>map(near -> Sets.intersection(fit, near)).orElse(fit);
   }
 
+  /** An answer counts for {@code failover-after}, which is enough for an agent to restart. */
+  @Override
+  public Set<String> attending(Set<String> instanceIds) {
+    if (primary.isToBePromoted()) {
+      return instanceIds;
+    }
+    CompletableFuture.allOf(
+            places.values().stream()
+                .filter(member -> instanceIds.contains(member.instanceId()))
+                .map(member -> CompletableFuture.runAsync(() -> askAttendance(member), threads))
+                .toArray(CompletableFuture[]::new))
+        .handle((all, failure) -> true)
+        .completeOnTimeout(false, ATTENDANCE_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
+    long after = part.run("agent").context().settings().failoverAfter().toNanos();
+    attended.values().removeIf(moment -> System.nanoTime() - moment > after);
+    return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
+  }
+
+  private void askAttendance(Member member) {
+    if (isYes("candidate " + member.instanceId(), agent(member).attendance())) {
+      attended.put(member.instanceId(), System.nanoTime());
+    }
+  }
+
   @Override
   public Map<String, String> places() {
     return Maps.transformValues(
@@ -124,7 +150,7 @@ final class OtherCandidates implements Peers {
     return primary.near().map(near -> near.containsAll(instanceIds)).orElse(true);
   }
 
-  /** Asks the agents, all at once. They listen at the same port as this node's. */
+  /** Asks the agents, all at once. */
   @Override
   public CompletableFuture<Boolean> promise(String instanceId, Heartbeat lease) {
     Optional<Member> member = Optional.ofNullable(places.get(instanceId));
@@ -134,27 +160,16 @@ final class OtherCandidates implements Peers {
   }
 
   private boolean promises(Member member) {
-    try {
-      URI target =
-          new URI(
-              "http",
-              null,
-              member.host(),
-              part.run("agent").context().settings().agent().address().getPort(),
-              EndPoints.PROMISE + part.id(),
-              String.join("&", heartbeats.nonces()),
-              null);
-      HttpURLConnection connection = (HttpURLConnection) target.toURL().openConnection();
-      connection.setConnectTimeout(PROMISE_MILLIS / 2);
-      connection.setReadTimeout(PROMISE_MILLIS / 2);
-      connection.setRequestMethod("POST");
-      connection.setDoOutput(true);
-      connection.setFixedLengthStreamingMode(0);
-      return connection.getResponseCode() == HttpAnswer.OK;
-    } catch (IOException | URISyntaxException unanswered) {
-      news.say("promise of " + member, "none: " + unanswered);
-      return false;
-    }
+    return isYes("promise of " + member, agent(member).promise(heartbeats.nonces()));
+  }
+
+  private AgentClient agent(Member member) {
+    return AgentClient.of(part.run("agent").context(), part.id(), member);
+  }
+
+  private boolean isYes(String subject, AgentClient.Reply reply) {
+    reply.whyNot().ifPresentOrElse(why -> news.say(subject, why), () -> news.isWell(subject));
+    return reply.whyNot().isEmpty();
   }
 
   @Override

@@ -30,12 +30,20 @@ final class QuickRoleRecord implements RoleRecords {
   private final AgentPart part;
   private final RoleEngine engine;
   private final String self;
+  private final Runnable rewritten;
   private final Time time;
   private final News news;
   private volatile RoleView last = new RoleView(Optional.empty(), Optional.empty(), List.of());
   private long written;
 
-  QuickRoleRecord(AgentPart part, RoleEngine engine, String self, Time time, News news) {
+  /**
+   * Creates it.
+   *
+   * @param rewritten called after each write that is known to have succeeded
+   */
+  QuickRoleRecord(
+      AgentPart part, RoleEngine engine, String self, Runnable rewritten, Time time, News news) {
+    this.rewritten = rewritten;
     this.part = part;
     this.engine = engine;
     this.self = self;
@@ -72,13 +80,21 @@ final class QuickRoleRecord implements RoleRecords {
 
   @Override
   public CompletableFuture<Optional<RoleRecord>> replace(RoleRecord seen, RoleRecord next) {
+    if (next.token().isPresent() && !isSettled(seen)) {
+      // Arming can wait until the operation has ended. Disarming cannot.
+      return read();
+    }
     written = time.nanos();
     return answer(
         () -> {
           RoleLease lease = lease();
           RoleView now = isLast(seen) ? last : lease.view();
           last = now;
-          return isLast(seen) ? lease.swap(now, next) : now;
+          last = isLast(seen) ? lease.swap(now, next) : now;
+          if (isLast(next)) {
+            rewritten.run();
+          }
+          return last;
         },
         any -> true);
   }

@@ -2,8 +2,10 @@ package io.ec2cluster.internal.agent;
 
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.Time;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.HeartbeatStore;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -12,17 +14,22 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Remembers the last heartbeats that this node has read or written. Whoever knows one of them may
  * read the store, which strangers may not: by that a candidate knows the primary that asks for its
- * promise. {@link #find} may be called by any thread.
+ * promise. Thread-safe as far as its store is.
  */
 final class SeenHeartbeats implements HeartbeatStore {
   /** A candidate and the primary have not always seen the same last one. */
   private static final int REMEMBERED = 4;
 
   private final HeartbeatStore store;
+  private final EngineState state;
+  private final Time time;
   private final EvictingQueue<Heartbeat> last = EvictingQueue.create(REMEMBERED);
+  private Optional<Long> answered = Optional.empty();
 
-  SeenHeartbeats(HeartbeatStore store) {
+  SeenHeartbeats(HeartbeatStore store, EngineState state, Time time) {
     this.store = store;
+    this.state = state;
+    this.time = time;
   }
 
   @Override
@@ -32,10 +39,18 @@ final class SeenHeartbeats implements HeartbeatStore {
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
-    return store.replace(seen, next).thenApply(this::remember);
+    return store
+        .replace(seen, next)
+        .thenApply(
+            answer -> {
+              boolean done = answer.filter(next::isSameWrite).isPresent();
+              (done ? state.heartbeats : state.failedHeartbeats).incrementAndGet();
+              return remember(answer);
+            });
   }
 
   private synchronized Optional<Heartbeat> remember(Optional<Heartbeat> answer) {
+    answered = answer.isPresent() ? Optional.of(time.nanos()) : answered;
     answer
         .filter(now -> last.stream().noneMatch(now::isSameWrite))
         .ifPresent(
@@ -43,6 +58,11 @@ final class SeenHeartbeats implements HeartbeatStore {
               boolean unused = last.add(now);
             });
     return answer;
+  }
+
+  /** Whether the store has answered within this time. */
+  synchronized boolean isAnswered(Duration within) {
+    return answered.filter(moment -> time.nanos() - moment < within.toNanos()).isPresent();
   }
 
   /** The last one. */

@@ -91,13 +91,6 @@ public final class CoreNeeds implements EngineModule {
                 new PoolCheckUnits(machine, context.settings().agent())::look));
       }
     }
-    if (failsOver(context)) {
-      all.add(
-          new Inspection(
-              "failover",
-              "automatic failover needs Linux",
-              new FailoverNeeds(context.settings())::look));
-    }
     if (!context.settings().schedule().isEmpty()) {
       engines.stream()
           .filter(RoleEngine.class::isInstance)

@@ -105,6 +105,12 @@ class CommitQuorum {
     }
   }
 
+  /** Called after a promotion by hand, when it is not known for whom commits have waited. */
+  void forgets() {
+    held = Optional.empty();
+    change = Optional.empty();
+  }
+
   /** Called after a takeover, when the engine has what the lease tells of its candidates. */
   void inherits(Heartbeat lease) {
     held =

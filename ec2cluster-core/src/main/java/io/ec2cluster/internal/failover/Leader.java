@@ -21,6 +21,9 @@ class Leader {
   private final WriteLease writes;
   private final CommitQuorum quorum;
 
+  /** The epoch that {@link #quorum} knows about. */
+  private long epoch;
+
   Leader(NodePorts ports, Leadership state) {
     this.ports = ports;
     this.state = state;
@@ -34,6 +37,7 @@ class Leader {
 
   /** Called when this node has taken over. */
   void tookOver() {
+    epoch = state.record().epoch();
     quorum.inherits(lease());
   }
 
@@ -46,6 +50,10 @@ class Leader {
   CompletableFuture<Boolean> round() {
     if (ports.engine().isIll() && state.lease().isPresent() && !state.named().isEmpty()) {
       return giveBack();
+    }
+    if (epoch != state.record().epoch()) {
+      epoch = state.record().epoch();
+      quorum.forgets();
     }
     ports.engine().run(state.record());
     if (state.isDisarmed()) {
@@ -93,7 +101,7 @@ class Leader {
 
   private CompletableFuture<Optional<Heartbeat>> beat() {
     Set<String> fit = ports.peers().fit();
-    Named next = quorum.next(fit);
+    Named next = attending(quorum.next(fit));
     return beat(lease().isPaused(ports.wall().get()) ? Named.NOBODY : next)
         .thenApply(
             now -> {
@@ -102,6 +110,15 @@ class Leader {
               }
               return now;
             });
+  }
+
+  /**
+   * Leaves out the nodes without an agent, so that the engine is never stopped for a successor that
+   * does not come. While commits wait for replicas it is all or none: each may have the last one.
+   */
+  private Named attending(Named fit) {
+    Set<String> there = ports.peers().attending(fit.candidates());
+    return fit.answers() > 0 && !there.isEmpty() ? fit : new Named(there, 0);
   }
 
   /** Sends one heartbeat. The candidates that it names may take over even if no answer arrives. */

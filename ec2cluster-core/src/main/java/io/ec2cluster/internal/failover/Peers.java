@@ -12,6 +12,12 @@ public interface Peers {
    */
   Set<String> fit();
 
+  /**
+   * Those of these nodes whose agents were lately known to watch the heartbeat lease. The others
+   * would not take over, and would give no promise.
+   */
+  Set<String> attending(Set<String> instanceIds);
+
   /** Where the engines are reached that were ever fit, HOST:PORT by instance id. */
   Map<String, String> places();
 

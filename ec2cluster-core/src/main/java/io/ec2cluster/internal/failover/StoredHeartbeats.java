@@ -26,7 +26,7 @@ public final class StoredHeartbeats implements HeartbeatStore {
 
   private final RecordTable table;
   private final RecordKey key;
-  private Optional<String> problem = Optional.empty();
+  private volatile Optional<String> problem = Optional.empty();
 
   /** The lease that is stored under a key. */
   public StoredHeartbeats(RecordTable table, RecordKey key) {
@@ -94,6 +94,21 @@ public final class StoredHeartbeats implements HeartbeatStore {
             return stored();
           }
         });
+  }
+
+  /**
+   * Tries the permission to write the lease, under a condition that never holds. Nothing changes.
+   *
+   * @throws EnvironmentException if the write is refused for another reason
+   */
+  public static void tryWriting(OperationContext context) {
+    StoredRecord never =
+        new StoredRecord(key(context, kind(context.settings())), "{}", 1, "never-written");
+    try {
+      context.cloud().records().put(Optional.of(never), never);
+    } catch (ChangeConflictException allowed) {
+      // The condition is looked at only for those who may write.
+    }
   }
 
   private Heartbeat stored() {

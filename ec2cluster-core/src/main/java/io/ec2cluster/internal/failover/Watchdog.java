@@ -13,9 +13,12 @@ import java.util.Optional;
 /**
  * A small process that kills this node's engine when the write lease is over. The agent cannot do
  * that itself, because it may be frozen or dead by then. The process outlives the agent, and ends
- * when it has killed the engine or the engine runs as a replica. Not thread-safe.
+ * when it has killed the engine or the lease is retired. Not thread-safe.
  */
 public final class Watchdog {
+  /** The programs that it needs beside the shell. */
+  public static final ImmutableList<String> PROGRAMS = ImmutableList.of("setsid", "sleep");
+
   private static final String NAME = "ec2cluster-watchdog";
 
   /** Compares the lease with the uptime four times a second. */
@@ -27,12 +30,13 @@ public final class Watchdog {
       lease=$1
       shift
       while :; do
-        of= end=
+        of= end= retired=
         { read -r of end <"$lease"; } 2>/dev/null
         [ "$of" = "$boot" ] || end=0
         read -r up rest </proc/uptime
+        { read -r retired rest <"$lease.retired"; } 2>/dev/null
+        [ "$retired" != "$boot" ] || exit
         case $end in
-          retired) exit ;;
           endless) ;;
           '' | *[!0-9]*) "$@" && exit ;;
           *) [ "${up%.*}${up#*.}" -lt "$end" ] || { "$@" && exit; } ;;

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.failover;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -15,7 +16,7 @@ public class WriteLease {
   static final long ENDLESS = Long.MAX_VALUE;
 
   private final LongConsumer stored;
-  private long end;
+  private volatile long end;
 
   /** A lease that is over and that nobody else sees. */
   public WriteLease() {
@@ -43,6 +44,14 @@ public class WriteLease {
   /** Whether the engine may accept writes at {@code now}. */
   public synchronized boolean lasts(long now) {
     return end == ENDLESS || (end != OVER && now - end < 0);
+  }
+
+  /** How long it still lasts; empty if it has no end, or is over. Waits for no change under way. */
+  public final Optional<Duration> left(long now) {
+    long until = end;
+    return until == ENDLESS || until == OVER || until - now <= 0
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(until - now));
   }
 
   /** Whether less than {@code length} is left. */

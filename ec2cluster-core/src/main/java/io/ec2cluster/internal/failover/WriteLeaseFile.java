@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.WholeFile;
+import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,14 +19,17 @@ import java.util.regex.Pattern;
 
 /**
  * The write lease as a file, by which the {@link Watchdog} and other processes of this node know
- * it: the id of the boot, and the lease's end in hundredths of a second since then, {@code endless}
- * or {@code retired}. A missing file means that the lease is over.
+ * it: the id of the boot, and the lease's end in hundredths of a second since then, or {@code
+ * endless}. A missing file means that the lease is over.
+ *
+ * <p>A second file says that the lease is retired: nothing is enforced, because the engine is no
+ * primary any more. It is separate because a command writes it, while an agent that has not heard
+ * of the change yet may still extend the lease, and then end it.
  */
 public final class WriteLeaseFile {
   static final String ENDLESS = "endless";
 
-  /** Nothing is enforced any more, because the engine runs as a replica. */
-  static final String RETIRED = "retired";
+  private static final String RETIRED = "retired";
 
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -36,14 +40,18 @@ public final class WriteLeaseFile {
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   private final Path file;
+  private final Path retirement;
 
   WriteLeaseFile(Path file) {
     this.file = file;
+    this.retirement = file.resolveSibling(file.getFileName() + "." + RETIRED);
   }
 
-  /** The write lease of a node. */
-  public static WriteLeaseFile of(Path stateDirectory, String cluster, String instanceId) {
-    String name = AWKWARD.matcher(cluster + "-" + instanceId).replaceAll("_") + ".write-lease";
+  /** The write lease of this node. */
+  public static WriteLeaseFile of(OperationContext context) {
+    Path stateDirectory = context.stateDirectory();
+    String node = context.cluster() + "-" + context.cloud().metadata().instanceId();
+    String name = AWKWARD.matcher(node).replaceAll("_") + ".write-lease";
     String place =
         Hashing.sha256()
             .hashString(stateDirectory.toAbsolutePath().toString(), StandardCharsets.UTF_8)
@@ -61,7 +69,7 @@ public final class WriteLeaseFile {
 
   /** The lease, which writes each change to the file. */
   public WriteLease open() {
-    Optional<String> found = end();
+    Optional<String> found = isRetired() ? Optional.empty() : read(file);
     long end =
         found.filter(ENDLESS::equals).isPresent()
             ? WriteLease.ENDLESS
@@ -79,30 +87,42 @@ public final class WriteLeaseFile {
     return Files.exists(file) && !isRetired() && !lasts(now);
   }
 
-  /**
-   * Called when the engine is stopped and about to start as a replica, which needs no write lease.
-   */
+  /** Called when the engine is no primary any more, so that it needs no write lease. */
   public void retire() {
     if (Files.exists(file) && !isRetired()) {
-      write(RETIRED);
+      write(retirement, RETIRED);
     }
   }
 
-  private boolean isRetired() {
-    return end().filter(RETIRED::equals).isPresent();
+  /** Enforces the lease again, because this node has the role again. */
+  public void reinstate() {
+    try {
+      Files.deleteIfExists(retirement);
+    } catch (IOException failure) {
+      throw new EnvironmentException(
+          "cannot delete %s, which keeps the watchdog from working: %s"
+              .formatted(retirement, failure),
+          failure);
+    }
+  }
+
+  /** Whether nothing is enforced. */
+  public boolean isRetired() {
+    return read(retirement).isPresent();
   }
 
   private void write(long end) {
     write(
+        file,
         end == WriteLease.ENDLESS
             ? ENDLESS
             : Long.toString(end == WriteLease.OVER ? 0 : BootClock.inTicks(end)));
   }
 
-  private void write(String end) {
+  private static void write(Path file, String word) {
     try {
       Files.createDirectories(file.resolveSibling(""));
-      new WholeFile(file).write(boot() + " " + end + "\n", MODE);
+      new WholeFile(file).write(boot() + " " + word + "\n", MODE);
     } catch (IOException failure) {
       throw new EnvironmentException(
           "cannot write %s, the write lease of this node: %s".formatted(file, failure), failure);
@@ -110,7 +130,7 @@ public final class WriteLeaseFile {
   }
 
   /** What this boot's processes have written; empty if there is nothing. */
-  private Optional<String> end() {
+  private static Optional<String> read(Path file) {
     try {
       List<String> words =
           new WholeFile(file)

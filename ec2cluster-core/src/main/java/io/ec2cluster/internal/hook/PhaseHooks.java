@@ -30,6 +30,7 @@ public final class PhaseHooks {
   private final String engine;
   private final String operation;
   private final Supplier<Optional<Assignment>> assignment;
+  private Map<String, String> cause = Map.of();
 
   /**
    * Creates the hooks of one operation.
@@ -47,6 +48,12 @@ public final class PhaseHooks {
     this.engine = engine;
     this.operation = operation;
     this.assignment = assignment;
+  }
+
+  /** Tells the hooks that run from now on why this node becomes the primary, and in whose place. */
+  public void because(String reason, String formerPrimary) {
+    cause =
+        ImmutableMap.of("EC2CLUSTER_REASON", reason, "EC2CLUSTER_FORMER_PRIMARY", formerPrimary);
   }
 
   /** The steps with the hooks of their phase, if any are configured. */
@@ -132,6 +139,7 @@ public final class PhaseHooks {
     ProgramEnvironment known = new ProgramEnvironment(context);
     return ImmutableMap.<String, String>builder()
         .putAll(assignment.get().map(known::of).orElseGet(known::ofNode))
+        .putAll(cause)
         .put("EC2CLUSTER_ENGINE", engine)
         .put("EC2CLUSTER_OPERATION", operation)
         .put("EC2CLUSTER_HOOK", hook.name())

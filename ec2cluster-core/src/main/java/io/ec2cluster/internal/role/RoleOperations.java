@@ -25,7 +25,9 @@ import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.RoleElection;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StatusOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
@@ -39,6 +41,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The operations that every role engine has. */
 public final class RoleOperations {
@@ -160,6 +164,32 @@ public final class RoleOperations {
         });
   }
 
+  /**
+   * The part of this replica in a handover, which its agent plays.
+   *
+   * @param view is asked once the node is locked
+   * @param published is given the record as soon as this node is the published primary
+   */
+  public static Change<NoSettings> partInHandover(
+      RoleEngine engine, Supplier<RoleView> view, Consumer<RoleRecord> published) {
+    return byHand(
+        "promote",
+        "Accept the invitation of the primary, or the role that it offers",
+        NoSettings.class,
+        (context, options) -> {
+          EngineNode node = engine.node(context);
+          Candidate candidate = new Candidates(context).of(node);
+          return new PromotePlan(
+                  context,
+                  engine.id(),
+                  node,
+                  candidate,
+                  transfer(context, candidate),
+                  PromoteOptions.plain())
+              .partInHandover(view.get(), published);
+        });
+  }
+
   /** Lets the commits of this primary wait for some of these replicas. */
   public static Change<NoSettings> synchronise(RoleEngine engine, Set<String> instanceIds) {
     return byHand(
@@ -189,7 +219,7 @@ public final class RoleOperations {
         id,
         "Show who would take over if the primary died now; exit 10 if nobody would",
         NoSettings.class,
-        (context, options) -> new FailoverQuery(context, engine.node(context)).show());
+        (context, options) -> new FailoverQuery(context, engine.id(), engine.node(context)).show());
   }
 
   /** A change that waits for a {@code pool check} of the agent or a timer to end. */

@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.Configuration;
+import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.internal.agent.HealthAnswers.Health;
+import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.AgentClient.Verdict;
 import io.ec2cluster.internal.role.steps.NodeLook;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
+import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
@@ -24,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,8 +40,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The listener over real sockets. */
 @Timeout(60)
 class HttpListenerTest {
-  private static final Map<String, Predicate<List<String>>> PROMISES =
-      Map.of("testdb", nonces -> nonces.contains("known"));
+  private static final Map<String, Health> CALLS =
+      Map.of("done", Health.yes("is the primary"), "failed", Health.no("has failed"));
+
+  private static final Map<String, EndPoints.Peer> PEERS =
+      Map.of(
+          "testdb",
+          new EndPoints.Peer(
+              () -> Health.yes("watches"),
+              nonces -> nonces.contains("known"),
+              call -> Optional.ofNullable(CALLS.get(call))));
 
   private static final Bounds BOUNDS =
       new Bounds(Duration.ofSeconds(15), Duration.ofMinutes(5), Duration.ofMinutes(2));
@@ -308,12 +321,52 @@ class HttpListenerTest {
 
   @Test
   void promisesAreGivenToThoseWhoKnowTheLease() {
-    listen();
+    listen(engine("testdb"));
 
     assertThat(ask("POST", "/promise/testdb?a&known")).startsWith("HTTP/1.1 200 ");
     assertThat(ask("POST", "/promise/testdb?a&b")).startsWith("HTTP/1.1 503 ");
-    assertThat(ask("POST", "/promise/otherdb?known")).startsWith("HTTP/1.1 503 ");
+    assertThat(ask("POST", "/promise/otherdb?known")).startsWith("HTTP/1.1 404 ");
     assertThat(ask("POST", "/primary")).startsWith("HTTP/1.1 405 ");
+  }
+
+  @Test
+  void otherNodesUnderstandItsAnswers() {
+    EngineState state = new EngineState("testdb", "maindb", "i-1");
+    listen(new EndPoints.Engine(state, new HealthAnswers(state, BOUNDS, time)));
+    AgentClient agent = client("testdb", "i-1");
+
+    assertThat(agent.attendance().verdict()).isEqualTo(Verdict.YES);
+    assertThat(agent.promise(List.of("a", "known")).verdict()).isEqualTo(Verdict.YES);
+    assertThat(agent.promise(List.of("a")).verdict()).isEqualTo(Verdict.NO);
+    assertThat(agent.wake("new").verdict()).isEqualTo(Verdict.NOT_YET);
+    assertThat(agent.wake("done").verdict()).isEqualTo(Verdict.YES);
+    assertThat(agent.wake("failed").whyNot()).contains(agent + " has failed");
+    assertThat(client("testdb", "i-2").promise(List.of("known")).verdict())
+        .as("another node at that address")
+        .isEqualTo(Verdict.ABSENT);
+  }
+
+  @Test
+  void otherNodesAreToldWhyAnAgentTakesNoPart() {
+    assertThat(client("testdb", "i-1").attendance().reason()).contains("does not answer");
+
+    listen(postgres, engine("testdb"));
+
+    assertThat(client("postgres", "i-1").attendance().reason())
+        .contains("runs without 'failover: automatic'");
+    assertThat(client("testdb", "i-1").attendance().reason())
+        .as("of another cluster")
+        .contains("another agent");
+  }
+
+  private AgentClient client(String engine, String instanceId) {
+    String text = "cluster: maindb\nagent: {listen: '127.0.0.1:%d'}".formatted(address.getPort());
+    Configuration configuration =
+        Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()));
+    return AgentClient.of(
+        FakeOperationContext.builder().settings(configuration.cluster()).build(),
+        engine,
+        new Member(instanceId, "127.0.0.1", 5432));
   }
 
   private void listen(EndPoints.Engine... engines) {
@@ -326,7 +379,7 @@ class HttpListenerTest {
                 () -> Health.yes("the agent works"),
                 new Metrics(all, List.of())::text,
                 () -> "<!doctype html>",
-                PROMISES)));
+                PEERS)));
   }
 
   private String get(String target) {

@@ -19,12 +19,14 @@ import io.ec2cluster.internal.agent.overview.ClusterWatch;
 import io.ec2cluster.internal.agent.overview.Overview;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.role.steps.Candidates;
 import io.ec2cluster.internal.role.steps.NodeLook;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineNode;
@@ -37,6 +39,7 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,10 +75,10 @@ final class TwoNodes {
   private final Path folder;
   private RoleWatch watch;
 
-  /** i-1 is the primary, i-2 its replica. */
   /** How often a check of the pool was wanted at once. */
   int checks;
 
+  /** i-1 is the primary, i-2 its replica. */
   TwoNodes(Path folder) {
     this.folder = folder;
     this.watch = newWatch();
@@ -99,6 +102,23 @@ final class TwoNodes {
         new News(listener()),
         () -> checks++,
         () -> false);
+  }
+
+  /** The part of i-1's agent in handovers. */
+  HandoverWatch handovers() {
+    return new HandoverWatch(part(), first, state, time, new News(listener()), () -> {}, () -> {});
+  }
+
+  /** Writes the role record as {@code handover} on a node does. */
+  RoleTransfer transfer(int node) {
+    OperationContext context =
+        FakeOperationContext.builder().settings(settings(node)).cloud(cloud(node, zone)).build();
+    return new RoleTransfer(
+        zone,
+        part().run("agent").context().names(),
+        new Candidates(context).of(engine(node)),
+        time,
+        new Random(10 + node));
   }
 
   /** The page of i-1's agent. */

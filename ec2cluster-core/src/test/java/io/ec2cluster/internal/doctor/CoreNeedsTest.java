@@ -52,24 +52,6 @@ class CoreNeedsTest {
   }
 
   @Test
-  void whatWouldKeepAReplicaFromTakingOverIsTold() throws Exception {
-    Finding alone = look("failover", NO_POOL + "failover: automatic\n");
-    Finding deaf = look("failover", POOL + "failover: automatic\n");
-    Finding well =
-        look(
-            "failover",
-            POOL
-                + "failover: automatic\nagent: {listen: \"0.0.0.0:8008\", open-to-network: true}\n");
-
-    assertThat(alone.verdict()).isEqualTo(Verdict.PROBLEM);
-    assertThat(alone.fix()).isEqualTo("set dns.replica-name");
-    assertThat(deaf.verdict()).isEqualTo(Verdict.WARNING);
-    assertThat(deaf.found()).contains("cannot reach the agent at 127.0.0.1:8008");
-    assertThat(well.verdict()).isEqualTo(Verdict.OK);
-    assertThat(well.found()).contains("automatic, after 10s");
-  }
-
-  @Test
   void theTimerBesideTheAgentIsOneTooMany() throws Exception {
     startSystemd();
     enable("timers.target.wants", TIMER);

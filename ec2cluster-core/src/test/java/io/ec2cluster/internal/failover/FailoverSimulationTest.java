@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -55,20 +56,14 @@ class FailoverSimulationTest {
   @EnumSource
   @Tag("ci")
   void aRuleThatIsLeftOutIsNoticed(Rule rule, TestReporter reporter) {
-    Optional<String> noticed =
+    OptionalLong noticed =
         LongStream.range(0, SEARCHED)
-            .mapToObj(seed -> attempt(seed, Optional.of(rule)))
-            .flatMap(Optional::stream)
+            .filter(seed -> new World(seed, Optional.of(rule)).run().isPresent())
             .findFirst();
 
     assertThat(noticed).as(rule.text).isPresent();
-    String story = noticed.get();
-    reporter.publishEntry(rule.name(), story.substring(story.lastIndexOf('\n') + 1));
-  }
-
-  private static Optional<String> attempt(long seed, Optional<Rule> missing) {
-    World world = new World(seed, missing);
-    return world.run().map(broken -> story(seed, world, broken));
+    assertThat(World.keeping(noticed.getAsLong(), rule).run()).as("with the rule").isEmpty();
+    reporter.publishEntry(rule.name(), "seed " + noticed.getAsLong());
   }
 
   private static String story(long seed, World world, Throwable broken) {

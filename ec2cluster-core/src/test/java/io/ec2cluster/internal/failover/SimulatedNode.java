@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.failover.World.Step;
 import io.ec2cluster.role.Candidate;
@@ -62,6 +63,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   private final RoleTransfer transfer;
   private final LiveProcess agent = new LiveProcess();
   private final LiveProcess engine = new LiveProcess();
+  private final Map<String, Long> attended = new HashMap<>();
   private BrokenRules.Lease writes;
   private Leadership state;
   private FailoverNode node;
@@ -214,6 +216,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
       accepts = false;
       writes = world.rules.writeLease(this::clock);
     }
+    attended.clear();
     state = new Leadership(writes);
     node = world.rules.node(ports, state);
     start();
@@ -375,6 +378,20 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
       }
     }
     return fit;
+  }
+
+  @Override
+  public Set<String> attending(Set<String> instanceIds) {
+    if (timeline != next) {
+      // It is being promoted.
+      return instanceIds;
+    }
+    instanceIds.stream()
+        .map(this::find)
+        .filter(other -> other.agentIsAwake() && !world.isCut(place, other.place))
+        .forEach(other -> attended.put(other.id, world.now()));
+    attended.values().removeIf(moment -> world.now() - moment > World.AFTER.toNanos());
+    return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
   }
 
   @Override

@@ -91,6 +91,33 @@ class WatchdogTest {
   }
 
   @Test
+  void anAgentThatHearsLateOfAHandoverKillsNoReplica() {
+    WriteLease ofAgent = file.open();
+    ofAgent.begin(clock.nanos(), LONG);
+    file.retire();
+
+    ofAgent.end();
+    watchdog.start();
+
+    awaitEnd();
+    assertThat(server.isAlive()).isTrue();
+    assertThat(file.hasEnded(clock.nanos())).isFalse();
+  }
+
+  @Test
+  void aNodeThatHasTheRoleAgainIsGuardedAgain() throws Exception {
+    WriteLease lease = file.open();
+    lease.endless();
+    file.retire();
+
+    file.reinstate();
+    watchdog.start();
+    lease.end();
+
+    assertThat(server.waitFor()).isNotZero();
+  }
+
+  @Test
   void aLeaseThatIsGoneIsOver() throws Exception {
     file.open().endless();
     watchdog.start();

@@ -69,7 +69,12 @@ final class World {
           Rule.NAMED_FIRST,
           List.of(
               new Planned(20, 1, FaultKind.NODE_DIES, 40),
-              new Planned(42.5, 0, FaultKind.NODE_DIES, 75)));
+              new Planned(42.5, 0, FaultKind.NODE_DIES, 75)),
+          Rule.AWAITED_FIRST,
+          List.of(
+              new Planned(20, 0, FaultKind.NODE_DIES, 75),
+              new Planned(30, 1, FaultKind.CUT_OFF, 60),
+              new Planned(36, 1, FaultKind.NODE_DIES, 75)));
 
   /** What can go wrong. */
   enum FaultKind {
@@ -136,15 +141,20 @@ final class World {
   private @Nullable Throwable failure;
 
   World(long seed, Optional<Rule> missing) {
-    this(seed, missing, false);
+    this(seed, missing, missing, false);
+  }
+
+  /** The faults that are tried against the lack of a rule, with every rule in force. */
+  static World keeping(long seed, Rule rule) {
+    return new World(seed, Optional.empty(), Optional.of(rule), false);
   }
 
   /** One in which nothing happens that a primary should be replaced for. */
   static World harmless(long seed) {
-    return new World(seed, Optional.empty(), true);
+    return new World(seed, Optional.empty(), Optional.empty(), true);
   }
 
-  private World(long seed, Optional<Rule> missing, boolean harmless) {
+  private World(long seed, Optional<Rule> missing, Optional<Rule> tried, boolean harmless) {
     random = new Random(seed);
     late = new Random(~seed);
     replicas = Math.max(0, Math.floorMod(seed, 4) - 1);
@@ -167,7 +177,7 @@ final class World {
     if (harmless) {
       planTroubles();
     } else {
-      planFaults(missing);
+      planFaults(tried);
     }
   }
 
@@ -213,8 +223,8 @@ final class World {
     return new Owner("i-" + node, "10.0.0." + node, 5432);
   }
 
-  private void planFaults(Optional<Rule> missing) {
-    List<Planned> rare = missing.map(rule -> RARE.getOrDefault(rule, List.of())).orElse(List.of());
+  private void planFaults(Optional<Rule> tried) {
+    List<Planned> rare = tried.map(rule -> RARE.getOrDefault(rule, List.of())).orElse(List.of());
     if (rare.isEmpty() && random.nextInt(20) == 0) {
       rare = RARE.getOrDefault(random.nextBoolean() ? Rule.ENDED : Rule.STILL_FIT, List.of());
     }

@@ -97,6 +97,7 @@ record ClusterView(
       case RoleChange.INIT -> "started as the primary";
       case RoleChange.HANDOVER -> "handed over by " + former;
       case RoleChange.PROMOTE -> "promoted in place of " + former;
+      case RoleChange.TAKEOVER -> "took over by itself from " + former;
       default -> "after " + former;
     };
   }

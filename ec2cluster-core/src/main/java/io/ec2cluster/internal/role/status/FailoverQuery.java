@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.TextTable;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.PastTakeovers;
 import io.ec2cluster.internal.failover.PastTakeovers.Takeover;
@@ -13,6 +14,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
 import java.time.Instant;
@@ -27,9 +29,11 @@ public final class FailoverQuery {
   private static final int NOBODY = 10;
 
   private final OperationContext context;
+  private final String engine;
   private final EngineNode node;
 
-  public FailoverQuery(OperationContext context, EngineNode node) {
+  public FailoverQuery(OperationContext context, String engine, EngineNode node) {
+    this.engine = engine;
     this.context = context;
     this.node = node;
   }
@@ -80,19 +84,19 @@ public final class FailoverQuery {
               + until(lease.paused().orElseThrow())
               + " ('ec2cluster failover resume' ends that)");
     }
+    if (isAutomatic() && record.token().isEmpty()) {
+      return nobody(lease, List.of(), FailoverReadiness.UNARMED);
+    }
     Successors successors = Successors.of(context, node, record);
     List<FailoverReport.Member> members =
         successors.rows().stream().map(row -> member(row, lease)).toList();
+    List<String> ready =
+        members.stream()
+            .filter(FailoverReport.Member::candidate)
+            .map(FailoverReport.Member::instance)
+            .toList();
     Optional<String> next =
-        successors
-            .first()
-            .filter(lease.candidates()::contains)
-            .or(
-                () ->
-                    members.stream()
-                        .filter(FailoverReport.Member::candidate)
-                        .map(FailoverReport.Member::instance)
-                        .findFirst());
+        successors.first().filter(ready::contains).or(() -> ready.stream().findFirst());
     if (next.isEmpty()) {
       return nobody(
           lease,
@@ -101,13 +105,12 @@ public final class FailoverQuery {
               ? "the replica pool has no other member"
               : "no member of the replica pool is fit for it");
     }
-    long ready = members.stream().filter(FailoverReport.Member::candidate).count();
-    if (ready < lease.answers()) {
+    if (ready.size() < lease.answers()) {
       return nobody(
           lease,
           members,
           "commits wait for replicas, and only %d of the %d candidates that have to say how much data they have could do it"
-              .formatted(ready, lease.answers()));
+              .formatted(ready.size(), lease.answers()));
     }
     return new FailoverReport(
         mode(),
@@ -143,15 +146,26 @@ public final class FailoverQuery {
     return end.equals(FailoverPause.ENDLESS) ? "until somebody ends that" : "until " + end;
   }
 
-  private static FailoverReport.Member member(Successors.Row row, Heartbeat lease) {
+  private FailoverReport.Member member(Successors.Row row, Heartbeat lease) {
     Optional<String> why =
         row.whyNot()
+            .or(() -> absence(row.member()))
             .or(
                 () ->
                     lease.candidates().contains(row.node())
                         ? Optional.empty()
                         : Optional.of("the primary's agent has not named it yet"));
     return new FailoverReport.Member(row.node(), why.isEmpty(), why);
+  }
+
+  private Optional<String> absence(Member member) {
+    return isAutomatic()
+        ? AgentClient.of(context, engine, member).attendance().whyNot()
+        : Optional.empty();
+  }
+
+  private boolean isAutomatic() {
+    return context.settings().failover() == FailoverPolicy.AUTOMATIC;
   }
 
   private FailoverReport nobody(

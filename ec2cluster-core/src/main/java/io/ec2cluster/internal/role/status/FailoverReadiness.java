@@ -10,6 +10,10 @@ import java.util.Optional;
 
 /** Whether a replica would take over automatically, for {@code status}. */
 final class FailoverReadiness {
+  /** For a role record without a token, which nobody may take over. */
+  static final String UNARMED =
+      "failover is not armed; the primary's agent arms it again within seconds, once no command changes the role and it can write the heartbeat lease and the role record";
+
   private FailoverReadiness() {}
 
   /** Why nobody would take over from the published primary although that is configured. */
@@ -40,6 +44,9 @@ final class FailoverReadiness {
       return Optional.of(
           "that is paused %s; 'ec2cluster failover resume' ends the pause"
               .formatted(FailoverQuery.until(lease.paused().orElseThrow())));
+    }
+    if (record.token().isEmpty()) {
+      return Optional.of(UNARMED);
     }
     return lease.candidates().isEmpty()
         ? Optional.of("'ec2cluster failover show' says why")

@@ -123,12 +123,7 @@ public final class LeaseQueries {
    * lease lasts, none can.
    */
   private boolean mayBeTaken(RoleRecord record) {
-    return record.token().isPresent()
-        && !WriteLeaseFile.of(
-                context.stateDirectory(),
-                context.cluster(),
-                context.cloud().metadata().instanceId())
-            .lasts(new BootClock().nanos());
+    return record.token().isPresent() && !WriteLeaseFile.of(context).lasts(new BootClock().nanos());
   }
 
   /**

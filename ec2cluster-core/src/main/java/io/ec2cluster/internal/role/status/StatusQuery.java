@@ -9,6 +9,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StatusReport;
@@ -67,7 +68,8 @@ public final class StatusQuery {
 
   public Answer answer() {
     StatusLook look = look(context.progress()::note);
-    return new Answer(look.report(), StatusText.of(look.report()), look.exitCode(), again);
+    String text = StatusText.of(look.report(), look.record().flatMap(RoleRecord::lastChange));
+    return new Answer(look.report(), text, look.exitCode(), again);
   }
 
   /**

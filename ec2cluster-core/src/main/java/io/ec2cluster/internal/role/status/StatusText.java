@@ -3,19 +3,22 @@ package io.ec2cluster.internal.role.status;
 import io.ec2cluster.TextTable;
 import io.ec2cluster.internal.write.Sizes;
 import io.ec2cluster.role.LeaseReport;
+import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.StatusReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Formats the answers of {@code status} and {@code lease show} for people. */
 final class StatusText {
   private StatusText() {}
 
-  static String of(StatusReport report) {
+  static String of(StatusReport report, Optional<RoleChange> change) {
     StringBuilder text = new StringBuilder();
     line(text, "cluster", report.cluster());
     text.append(of(report.record()));
+    change.ifPresent(last -> line(text, "last change", last.by() + " at " + last.at()));
     for (StatusReport.Pooled member : report.pool()) {
       line(
           text,

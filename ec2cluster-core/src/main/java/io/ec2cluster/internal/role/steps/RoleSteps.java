@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.Phase;
 import io.ec2cluster.internal.hook.PhaseHooks;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 /** The steps that several plans of role engines share. */
 public final class RoleSteps {
   private final OperationContext context;
+  private final String engine;
   private final EngineNode node;
   private final Candidate candidate;
   private final EnginePresence presence;
@@ -54,6 +56,7 @@ public final class RoleSteps {
       Candidate candidate,
       Supplier<Optional<Assignment>> assignment) {
     this.context = context;
+    this.engine = engine;
     this.node = node;
     this.candidate = candidate;
     this.presence = new EnginePresence(context, node);
@@ -103,11 +106,14 @@ public final class RoleSteps {
   private Step unguarded(Step start) {
     return start.withAction(
         step -> {
-          WriteLeaseFile.of(
-                  context.stateDirectory(), context.cluster(), candidate.self().instanceId())
-              .retire();
+          WriteLeaseFile.of(context).retire();
           start.action().run(step);
         });
+  }
+
+  /** Tells the hooks of a promotion why it happens, and who was the primary. */
+  public void because(String reason, String formerPrimary) {
+    hooks.because(reason, formerPrimary);
   }
 
   /** Adds hooks and announcements to the steps that promote a replica. */
@@ -245,6 +251,10 @@ public final class RoleSteps {
    */
   public void end(Plan.Builder plan) {
     presence.toldBy(plan);
+    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
+      // Each write of the role record disarms failover, until the agent has noticed it.
+      plan.finalizer("wake the agent", step -> AgentClient.own(context, engine).wake());
+    }
     context.conclude(() -> assignment.get().map(new RoleConclusion(context, node)::of));
   }
 

@@ -1,7 +1,9 @@
 package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -23,6 +25,7 @@ final class HandoverCandidate {
   static final Duration CALL_PATIENCE = Duration.ofMinutes(1);
 
   private final OperationContext context;
+  private final String engine;
   private final NodeCommand command;
   private final EngineNode node;
   private final Candidate self;
@@ -35,6 +38,7 @@ final class HandoverCandidate {
       Candidate self,
       HandoverOptions options) {
     this.context = context;
+    this.engine = engine;
     this.command = new NodeCommand(context, engine);
     this.node = node;
     this.self = self;
@@ -123,11 +127,23 @@ final class HandoverCandidate {
   }
 
   /**
-   * The call that makes the candidate wait for the offer, if 'remote' is set. It is made before
-   * anything is stopped, so that the candidate is known to be there.
+   * How the candidate is called: by its agent if that may promote it, else by 'remote' if that is
+   * set. The call is made before anything is stopped, so that the candidate is known to be there.
    */
-  Optional<RemoteCall> call(Member chosen) {
-    if (options.candidateWaits() || !OtherNode.isReachable(context.settings())) {
+  Optional<CandidateCall> call(Member chosen) {
+    if (options.candidateWaits()) {
+      return Optional.empty();
+    }
+    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
+      AgentClient agent = AgentClient.of(context, engine, chosen);
+      AgentClient.Reply reply = agent.attendance();
+      // A handover does not need the heartbeat lease.
+      if (reply.verdict() != AgentClient.Verdict.ABSENT) {
+        return Optional.of(new AgentCall(context, agent));
+      }
+      context.progress().progress(reply.reason());
+    }
+    if (!OtherNode.isReachable(context.settings())) {
       return Optional.empty();
     }
     Duration patience = options.deadline().plus(CALL_PATIENCE);

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Handover;
@@ -96,16 +97,14 @@ final class HandoverElsewhere {
 
   private void requireWay(RoleRecord record, String to) {
     if (!OtherNode.isReachable(context.settings())) {
+      String candidate =
+          context.settings().failover() == FailoverPolicy.AUTOMATIC
+              ? ""
+              : ", and on %s at the same time: %s"
+                  .formatted(to, command.shown("promote", "--await-offer", "5m"));
       throw new RefusedException(
-          "the primary is "
-              + record.owner()
-              + ", and no 'remote' in the configuration says how to run a command there. Run there:"
-              + " "
-              + command.shown("handover", "--to", to)
-              + ", and on "
-              + to
-              + " at the same time: "
-              + command.shown("promote", "--await-offer", "5m"));
+          "the primary is %s, and no 'remote' in the configuration says how to run a command there. Run there: %s%s"
+              .formatted(record.owner(), command.shown("handover", "--to", to), candidate));
     }
   }
 }

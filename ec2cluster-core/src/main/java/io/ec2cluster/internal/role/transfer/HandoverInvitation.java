@@ -1,6 +1,8 @@
 package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.RoleRecord;
@@ -23,7 +25,7 @@ final class HandoverInvitation {
   private final RoleTransfer transfer;
   private final HandoverCandidate candidates;
   private final HandoverOptions options;
-  private final Optional<RemoteCall> call;
+  private final Optional<CandidateCall> call;
   private final Optional<String> asked;
   private Member chosen;
   private Optional<RoleView> accepted = Optional.empty();
@@ -40,7 +42,7 @@ final class HandoverInvitation {
       HandoverCandidate candidates,
       HandoverOptions options,
       Member preferred,
-      Optional<RemoteCall> call) {
+      Optional<CandidateCall> call) {
     this.context = context;
     this.transfer = transfer;
     this.candidates = candidates;
@@ -79,7 +81,7 @@ final class HandoverInvitation {
   private String instructions() {
     String goesOn = "this primary goes on until a replica is there to take its role. ";
     return call.isPresent()
-        ? goesOn + "On %s it runs: %s".formatted(whom(), call.get().shown())
+        ? goesOn + call.get().described()
         : goesOn
             + "Within %s run on %s, unless it waits there already: %s"
                 .formatted(TimeLimit.rounded(options.deadline()), whom(), candidates.waiting());
@@ -89,12 +91,27 @@ final class HandoverInvitation {
     return asked.isPresent() ? chosen.toString() : chosen + " or another replica";
   }
 
+  /** This node's agent rewrites the record twice when it arms failover, which it may just do. */
+  private void write(RoleView view) throws InterruptedException {
+    int rewrites = context.settings().failover() == FailoverPolicy.AUTOMATIC ? 2 : 0;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        transfer.invite(attempt == 0 ? view : transfer.observe(), asked);
+        return;
+      } catch (RefusedException changed) {
+        if (attempt == rewrites) {
+          throw changed;
+        }
+      }
+    }
+  }
+
   private void invite(RoleView view, StepContext step) throws InterruptedException {
-    transfer.invite(view, asked);
-    call.ifPresent(RemoteCall::begin);
+    write(view);
+    call.ifPresent(CandidateCall::begin);
     TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
     while (accepted.isEmpty()) {
-      call.ifPresent(RemoteCall::requireNotFailed);
+      call.ifPresent(CandidateCall::requireNotFailed);
       RoleView now = transfer.observe();
       Optional<String> by =
           now.record().flatMap(RoleRecord::invitation).flatMap(Invitation::acceptedBy);
@@ -107,7 +124,7 @@ final class HandoverInvitation {
                 .formatted(TimeLimit.rounded(options.deadline()), candidates.waiting(), whom()));
       } else {
         step.progress(limit.words("waiting for " + whom() + " to say that it takes the role"));
-        step.time().sleep(RoleOffer.PAUSE);
+        RoleOffer.pause(call, step);
       }
     }
     step.note(chosen + " is there to take the role");

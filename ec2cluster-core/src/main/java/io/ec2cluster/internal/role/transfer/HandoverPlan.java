@@ -2,6 +2,9 @@ package io.ec2cluster.internal.role.transfer;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.write.Durations;
@@ -151,15 +154,15 @@ public final class HandoverPlan {
     }
     HandoverCandidate other = new HandoverCandidate(context, engine, node, candidate, options);
     Member preferred = other.chosen(record);
-    Optional<RemoteCall> remote = other.call(preferred);
+    Optional<CandidateCall> remote = other.call(preferred);
     remote.ifPresent(call -> plan.finalizer("end the call", call::end));
     HandoverInvitation invitation =
         new HandoverInvitation(context, transfer, other, options, preferred, remote);
     if (record.state() == RoleState.PUBLISHED) {
       plan.step(invitation.step(view));
-    } else {
+    } else if (remote.isPresent() && remote.get() instanceof RemoteCall call) {
       // An earlier run has already stopped the engine and offered the role.
-      remote.ifPresent(call -> plan.step(call.step("call the candidate")));
+      plan.step(call.step("call the candidate"));
     }
     plan.step(wayBack.open());
     if (record.state() == RoleState.PUBLISHED) {
@@ -171,7 +174,8 @@ public final class HandoverPlan {
     awaitTaken(plan, invitation::chosen, remote);
   }
 
-  private void awaitTaken(Plan.Builder plan, Supplier<Member> chosen, Optional<RemoteCall> remote) {
+  private void awaitTaken(
+      Plan.Builder plan, Supplier<Member> chosen, Optional<CandidateCall> remote) {
     plan.choice(
         awaitingTaken(chosen, remote),
         () -> isTaken(outcome.orElseThrow()) ? TAKEN : BACK,
@@ -202,7 +206,7 @@ public final class HandoverPlan {
             });
   }
 
-  private Step awaitingTaken(Supplier<Member> chosen, Optional<RemoteCall> remote) {
+  private Step awaitingTaken(Supplier<Member> chosen, Optional<CandidateCall> remote) {
     return Step.named("wait for the candidate")
         .description(
             "Wait until %s has published itself; after %s take the offer back"
@@ -218,9 +222,10 @@ public final class HandoverPlan {
             });
   }
 
-  private void awaitDecision(Member chosen, Optional<RemoteCall> remote, StepContext step)
+  private void awaitDecision(Member chosen, Optional<CandidateCall> remote, StepContext step)
       throws InterruptedException {
     TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
+    remote.ifPresent(CandidateCall::offered);
     while (!isDecided(remote)) {
       if (limit.isOver()) {
         step.note(
@@ -229,13 +234,13 @@ public final class HandoverPlan {
         return;
       }
       step.progress(limit.words("waiting for " + chosen.instanceId() + " to take the role"));
-      step.time().sleep(RoleOffer.PAUSE);
+      RoleOffer.pause(remote, step);
     }
   }
 
-  private boolean isDecided(Optional<RemoteCall> remote) {
+  private boolean isDecided(Optional<CandidateCall> remote) {
     // Asked first: a call that has ended has written all it ever will.
-    boolean failed = remote.filter(RemoteCall::hasFailed).isPresent();
+    boolean failed = remote.filter(CandidateCall::hasFailed).isPresent();
     Optional<RoleRecord> now = transfer.observe().record();
     if (now.filter(record -> isOwn(record) && record.state() == RoleState.HANDOVER).isPresent()) {
       return failed;
@@ -250,6 +255,16 @@ public final class HandoverPlan {
   }
 
   private void afterwards(Plan.Builder plan) {
+    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
+      plan.step(
+          Step.named("retire the write lease")
+              .description("Tell this node's agent and watchdog that the role was given away")
+              .action(
+                  step -> {
+                    WriteLeaseFile.of(context).retire();
+                    AgentClient.own(context, engine).wake();
+                  }));
+    }
     afterwards.add(plan, steps, this::replica);
     close(plan);
   }

@@ -4,6 +4,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.Change;
+import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.candidates.Fence;
 import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
 import io.ec2cluster.internal.role.candidates.PromotionCheck;
@@ -17,6 +18,7 @@ import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
@@ -34,6 +36,7 @@ import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The plan of {@code promote}: prove that the old primary is gone → take the record → check the old
@@ -56,6 +59,7 @@ public final class PromotePlan {
   private Optional<Ground> ground = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
   private boolean promotionBegun;
+  private Consumer<RoleRecord> published = record -> {};
 
   /** What this node was already. */
   private Optional<Assignment> before = Optional.empty();
@@ -136,6 +140,39 @@ public final class PromotePlan {
   }
 
   /**
+   * What a handover expects of this node now, for its agent. Unlike {@link #plan} it waits for
+   * nothing, and takes no role that is not offered.
+   *
+   * @param published is given the record as soon as this node is the published primary
+   */
+  public Plan partInHandover(RoleView view, Consumer<RoleRecord> published) {
+    Plan.Builder plan = Plan.builder();
+    CandidatePart part = CandidatePart.of(view.record(), candidate.self().instanceId());
+    if (part == CandidatePart.ACCEPT) {
+      requireAble(view);
+      // Planned only for its refusals, which must come before the primary stops.
+      promotion(Plan.builder());
+      plan.step(Step.named("accept the invitation").action(step -> accept(view)));
+    } else if (part == CandidatePart.PROMOTE && judge(view)) {
+      this.published = published;
+      promotion(plan);
+      steps.end(plan);
+    }
+    return plan.build();
+  }
+
+  /** If a write fails, the record tells whether it has arrived or is not wanted any more. */
+  private void accept(RoleView view) {
+    try {
+      transfer.accept(view);
+    } catch (EnvironmentException failed) {
+      if (offer.isInvited(transfer.observe())) {
+        throw failed;
+      }
+    }
+  }
+
+  /**
    * How long to wait for an offer: as long as the option says, or a default time if the running
    * primary has invited a candidate. Empty if there is no need to wait.
    */
@@ -194,7 +231,18 @@ public final class PromotePlan {
             context, node, promoted ? List.of() : allowed.doubts(), options.force());
     doubts.requireNoPrimary();
     ground = Optional.of(new Ground(view, allowed, doubts, members()));
+    allowed
+        .next()
+        .previous()
+        .ifPresent(old -> steps.because(reason(old), old.owner().instanceId()));
     return true;
+  }
+
+  private String reason(Previous old) {
+    if (old.state() == RoleState.HANDOVER) {
+      return RoleChange.HANDOVER;
+    }
+    return taken.isPresent() ? RoleChange.TAKEOVER : RoleChange.PROMOTE;
   }
 
   private PoolMembers members() {
@@ -323,6 +371,9 @@ public final class PromotePlan {
               }
               if (taken.isEmpty()) {
                 steps.announceWork();
+              } else {
+                // The command that had the node's lock until now may have retired it.
+                WriteLeaseFile.of(context).reinstate();
               }
               if (options.force()) {
                 seen.doubts().warn(step);
@@ -374,6 +425,7 @@ public final class PromotePlan {
                 steps.stopEngine(step);
                 throw lost;
               }
+              published.accept(held().record());
             });
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A command on another node that runs in parallel with this node's steps. */
-final class RemoteCall {
+final class RemoteCall implements CandidateCall {
   private static final Duration REACH = Duration.ofSeconds(30);
   private static final Duration LAST_WORDS = Duration.ofSeconds(30);
 
@@ -46,7 +46,8 @@ final class RemoteCall {
   }
 
   /** Starts the command, for callers that find out in another way whether it works. */
-  void begin() {
+  @Override
+  public void begin() {
     FutureTask<CommandResult> task = new FutureTask<>(() -> other.run(words, timeout));
     call = Optional.of(task);
     Thread thread = new Thread(task, "ec2cluster remote call");
@@ -70,18 +71,20 @@ final class RemoteCall {
     requireNotFailed();
   }
 
-  /** The command as a user would type it there, in quotes. */
-  String shown() {
-    return "'" + other.shown(words) + "'";
+  @Override
+  public String described() {
+    return "It runs: '" + other.shown(words) + "'";
   }
 
   /** Whether the command has ended with a failure. */
-  boolean hasFailed() {
+  @Override
+  public boolean hasFailed() {
     return call.filter(FutureTask::isDone).map(done -> !result(done).succeeded()).orElse(false);
   }
 
   /** Throws the command's failure, if it has failed. */
-  void requireNotFailed() {
+  @Override
+  public void requireNotFailed() {
     call.filter(FutureTask::isDone).ifPresent(done -> other.require(result(done), words));
   }
 
@@ -89,7 +92,8 @@ final class RemoteCall {
    * Gives the command some time to finish, then ends it. A failure is noted with its last lines of
    * output.
    */
-  void end(StepContext step) throws InterruptedException {
+  @Override
+  public void end(StepContext step) throws InterruptedException {
     if (call.isEmpty()) {
       return;
     }

@@ -3,13 +3,12 @@ package io.ec2cluster.internal.role.transfer;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Waits for a primary to offer its role to this node, as {@code promote --await-offer} demands. */
@@ -36,6 +35,15 @@ final class RoleOffer {
     this.handover = command.shown("handover", "--to", self);
   }
 
+  /** On the primary: waits until it is time to read the record again. */
+  static void pause(Optional<CandidateCall> call, StepContext step) throws InterruptedException {
+    if (call.isPresent()) {
+      call.get().pause(step);
+    } else {
+      step.time().sleep(PAUSE);
+    }
+  }
+
   /** Whether waiting can end: the role is offered to this node or already belongs to it. */
   boolean isDecided(RoleView view) {
     return view.record()
@@ -48,11 +56,7 @@ final class RoleOffer {
 
   /** Whether the primary is looking for a candidate and this node may accept. */
   boolean isInvited(RoleView view) {
-    return view.record()
-        .filter(now -> now.state() == RoleState.PUBLISHED && !now.isOwnedBy(self))
-        .flatMap(RoleRecord::invitation)
-        .filter(asked -> asked.isOpenTo(self))
-        .isPresent();
+    return CandidatePart.of(view.record(), self) == CandidatePart.ACCEPT;
   }
 
   /**

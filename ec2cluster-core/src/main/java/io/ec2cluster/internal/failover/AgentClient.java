@@ -1,0 +1,160 @@
+package io.ec2cluster.internal.failover;
+
+import com.google.common.net.HostAndPort;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Requests to the agent of a node with {@code failover: automatic}. All agents of a cluster listen
+ * at the same port. Each request is tried once, for a second. Thread-safe.
+ */
+public final class AgentClient {
+  /** For the connection, and again for the answer. */
+  private static final int PATIENCE_MILLIS = 500;
+
+  private static final int LONGEST_ANSWER = 16 * 1024;
+
+  private final HostAndPort address;
+  private final String engine;
+  private final String cluster;
+  private final String instanceId;
+
+  /** What an agent has answered. */
+  public enum Verdict {
+    YES,
+    NOT_YET,
+    NO,
+    /** Nothing answers, or not the agent that was meant. */
+    ABSENT
+  }
+
+  /**
+   * An answer.
+   *
+   * @param reason for people
+   */
+  public record Reply(Verdict verdict, String reason) {
+    /** The reason, unless the answer is yes. */
+    public Optional<String> whyNot() {
+      return verdict == Verdict.YES ? Optional.empty() : Optional.of(reason);
+    }
+  }
+
+  private AgentClient(OperationContext context, String engine, String instanceId, String host) {
+    this.address = HostAndPort.fromParts(host, context.settings().agent().address().getPort());
+    this.engine = engine;
+    this.cluster = context.cluster();
+    this.instanceId = instanceId;
+  }
+
+  /** For the agent of a member. */
+  public static AgentClient of(OperationContext context, String engine, Member member) {
+    return new AgentClient(context, engine, member.instanceId(), member.host());
+  }
+
+  /** For the agent of this node. */
+  public static AgentClient own(OperationContext context, String engine) {
+    InetAddress listens = context.settings().agent().address().getAddress();
+    InetAddress host = listens.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listens;
+    return new AgentClient(
+        context, engine, context.cloud().metadata().instanceId(), host.getHostAddress());
+  }
+
+  /** Whether the agent watches the heartbeat lease, so that it would notice a dead primary. */
+  public Reply attendance() {
+    return ask("GET", "/" + engine + "/failover", "");
+  }
+
+  /**
+   * Whether the agent promises to take nothing over for {@code failover-after}.
+   *
+   * @param nonces of the last heartbeats, which strangers do not know
+   */
+  public Reply promise(List<String> nonces) {
+    return ask("POST", "/promise/" + engine, String.join("&", nonces));
+  }
+
+  /** Makes the agent look at its engine and the role record now, if it runs. */
+  public void wake() {
+    Reply unused = wake("");
+  }
+
+  /**
+   * Makes the agent do what a handover asks of its node in the role record.
+   *
+   * @param call a fresh text; a request that repeats it learns whether that is done
+   */
+  public Reply wake(String call) {
+    return ask("POST", "/wake/" + engine, call);
+  }
+
+  private Reply ask(String method, String path, String query) {
+    try {
+      URI target = new URI("http", address.toString(), path, query, null);
+      HttpURLConnection connection =
+          (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(PATIENCE_MILLIS);
+      connection.setReadTimeout(PATIENCE_MILLIS);
+      connection.setInstanceFollowRedirects(false);
+      connection.setRequestMethod(method);
+      connection.setRequestProperty("Connection", "close");
+      int status = connection.getResponseCode();
+      try (InputStream body =
+          status < HttpURLConnection.HTTP_BAD_REQUEST
+              ? connection.getInputStream()
+              : connection.getErrorStream()) {
+        return reply(
+            status,
+            body == null
+                ? ""
+                : new String(body.readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8));
+      }
+    } catch (IOException | URISyntaxException unanswered) {
+      return absent("does not answer (" + unanswered.getMessage() + ")");
+    } catch (UsageException noJson) {
+      return absent("is not there: another program answers");
+    }
+  }
+
+  private Reply reply(int status, String body) {
+    JsonTree answer = JsonTree.parse(body);
+    if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+      return absent("runs without 'failover: automatic', or is too old for it");
+    }
+    if (!text(answer, "instance").equals(instanceId) || !text(answer, "cluster").equals(cluster)) {
+      return absent("is not there: another agent or program answers");
+    }
+    Verdict verdict =
+        switch (status) {
+          case HttpURLConnection.HTTP_OK -> Verdict.YES;
+          case HttpURLConnection.HTTP_ACCEPTED -> Verdict.NOT_YET;
+          default -> Verdict.NO;
+        };
+    return new Reply(verdict, this + " " + text(answer, "reason"));
+  }
+
+  private static String text(JsonTree answer, String key) {
+    return answer.find(key).flatMap(JsonTree::scalar).orElse("");
+  }
+
+  private Reply absent(String why) {
+    return new Reply(Verdict.ABSENT, this + " " + why);
+  }
+
+  @Override
+  public String toString() {
+    return "the agent of " + instanceId + " at " + address;
+  }
+}

@@ -1,0 +1,97 @@
+package io.ec2cluster.internal.role.transfer;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.AgentClient.Reply;
+import io.ec2cluster.internal.failover.AgentClient.Verdict;
+import io.ec2cluster.internal.write.Nonces;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Lets the candidate's agent take part in a handover: it is woken for the invitation, and again for
+ * the offer. Each request is repeated until the role record has changed, so one may get lost, and
+ * the agent may restart.
+ */
+final class AgentCall implements CandidateCall {
+  /** An agent can be asked more often than Route 53. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Enough for an agent to restart. The cluster may have no primary meanwhile. */
+  private static final Duration LONGEST_ABSENCE = Duration.ofSeconds(10);
+
+  private final OperationContext context;
+  private final AgentClient agent;
+  private String call = "";
+  private boolean ended;
+  private long answered;
+  private Optional<String> failure = Optional.empty();
+
+  AgentCall(OperationContext context, AgentClient agent) {
+    this.context = context;
+    this.agent = agent;
+  }
+
+  @Override
+  public String described() {
+    return "It asks " + agent;
+  }
+
+  @Override
+  public void begin() {
+    call = Nonces.fresh(context.random());
+    answered = context.time().nanos();
+    ask();
+  }
+
+  @Override
+  public void offered() {
+    begin();
+  }
+
+  /** Returns early when the agent has just finished. */
+  @Override
+  public void pause(StepContext step) throws InterruptedException {
+    boolean before = ended;
+    long begun = step.time().nanos();
+    while (ended == before && step.time().nanos() - begun < RoleOffer.PAUSE.toNanos()) {
+      step.time().sleep(PAUSE);
+      ask();
+    }
+  }
+
+  private void ask() {
+    Reply reply = agent.wake(call);
+    long now = context.time().nanos();
+    if (reply.verdict() != Verdict.ABSENT) {
+      answered = now;
+    }
+    boolean failed = reply.verdict() == Verdict.NO || now - answered > LONGEST_ABSENCE.toNanos();
+    failure = failed ? reply.whyNot() : Optional.empty();
+    ended = failed || reply.verdict() == Verdict.YES;
+  }
+
+  @Override
+  public boolean hasFailed() {
+    return failure.isPresent();
+  }
+
+  @Override
+  public void requireNotFailed() {
+    if (failure.isPresent()) {
+      throw new EnvironmentException(
+          failure.get() + ". Nothing was stopped, and this node goes on as the primary");
+    }
+  }
+
+  @Override
+  public void end(StepContext step) {
+    if (!call.isEmpty() && !ended) {
+      // The role record may have shown a failure before the agent did.
+      ask();
+    }
+    failure.ifPresent(step::note);
+  }
+}

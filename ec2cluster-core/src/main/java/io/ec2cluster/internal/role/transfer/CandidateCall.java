@@ -1,0 +1,29 @@
+package io.ec2cluster.internal.role.transfer;
+
+import io.ec2cluster.spi.StepContext;
+
+/** How a primary that hands its role over makes the candidate do its part. */
+interface CandidateCall {
+  /** What happens on the candidate, in a sentence. */
+  String described();
+
+  /** Called when the role record invites the candidate. */
+  void begin();
+
+  /** Called when the role record offers it the role. */
+  default void offered() {}
+
+  /** Waits until it is time to read the role record again. */
+  default void pause(StepContext step) throws InterruptedException {
+    step.time().sleep(RoleOffer.PAUSE);
+  }
+
+  /** Whether the candidate has given up. */
+  boolean hasFailed();
+
+  /** Throws the candidate's failure, if it has given up. */
+  void requireNotFailed();
+
+  /** Ends the call, and notes its failure. */
+  void end(StepContext step) throws InterruptedException;
+}
