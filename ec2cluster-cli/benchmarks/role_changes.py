@@ -93,13 +93,13 @@ class Writer:
         self.thread.join()
 
 
-class Ec2(http.server.ThreadingHTTPServer):
-    """Tells the states of instances, and nothing else."""
+class StandIn(http.server.ThreadingHTTPServer):
+    """A service of AWS, on a thread of this process."""
 
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Ec2Answers)
+    def __init__(self, answers):
+        super().__init__(("127.0.0.1", 0), answers)
         self.daemon_threads = True
-        self.states = {}
+        self.endpoint = f"http://127.0.0.1:{self.server_address[1]}"
         self.thread = threading.Thread(target=self.serve_forever)
         self.thread.start()
 
@@ -109,7 +109,54 @@ class Ec2(http.server.ThreadingHTTPServer):
         self.thread.join()
 
 
-class Ec2Answers(http.server.BaseHTTPRequestHandler):
+class Answers(http.server.BaseHTTPRequestHandler):
+    def answer(self, status, kind, body):
+        self.send_response(status)
+        self.send_header("Content-Type", kind)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *arguments):
+        pass
+
+
+class DynamoDb(StandIn):
+    """Reads items and replaces them if they are unchanged, as the heartbeat lease needs it."""
+
+    def __init__(self):
+        self.items = {}
+        self.lock = threading.Lock()
+        super().__init__(DynamoDbAnswers)
+
+
+class DynamoDbAnswers(Answers):
+    def do_POST(self):
+        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        with self.server.lock:
+            status, answer = self.put(request) if "Item" in request else self.get(request)
+        self.answer(status, "application/x-amz-json-1.0", json.dumps(answer).encode())
+
+    def get(self, request):
+        return 200, {"Item": self.server.items.get(request["Key"]["key"]["S"], {})}
+
+    def put(self, request):
+        key = request["Item"]["key"]["S"]
+        if self.server.items.get(key, {}).get("nonce") != request.get("ExpressionAttributeValues", {}).get(":nonce"):
+            return 400, {"__type": "ConditionalCheckFailedException"}
+        self.server.items[key] = request["Item"]
+        return 200, {}
+
+
+class Ec2(StandIn):
+    """Tells the states of instances, and nothing else."""
+
+    def __init__(self):
+        self.states = {}
+        super().__init__(Ec2Answers)
+
+
+class Ec2Answers(Answers):
     def do_POST(self):
         length = int(self.headers["Content-Length"])
         fields = dict(urllib.parse.parse_qsl(self.rfile.read(length).decode()))
@@ -126,14 +173,7 @@ class Ec2Answers(http.server.BaseHTTPRequestHandler):
             '<DescribeInstancesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"><reservationSet>'
             f"<item><instancesSet>{items}</instancesSet></item></reservationSet></DescribeInstancesResponse>"
         ).encode()
-        self.send_response(200)
-        self.send_header("Content-Type", "text/xml")
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *arguments):
-        pass
+        self.answer(200, "text/xml", body)
 
 
 class Cluster:
@@ -152,7 +192,7 @@ class Cluster:
             "HOME": folder,
             "JAVA_HOME": java,
             "AWS_ENDPOINT_URL_ROUTE_53": route53.endpoint,
-            "AWS_ENDPOINT_URL_EC2": f"http://127.0.0.1:{ec2.server_address[1]}",
+            "AWS_ENDPOINT_URL_EC2": ec2.endpoint,
             "AWS_ACCESS_KEY_ID": "stand-in",
             "AWS_SECRET_ACCESS_KEY": "stand-in",
             "AWS_REGION": "eu-west-1",
@@ -185,7 +225,7 @@ class Cluster:
             file.write(text)
         return path
 
-    def describe(self, address):
+    def describe(self, address, more=""):
         number = address.rsplit(".", 1)[1]
         self.ec2.states[self.instance(address)] = "running"
         metadata = {
@@ -208,7 +248,7 @@ dns:
   primary-name: "primary.{{{{cluster}}}}.example.com"
   replica-name: "replica.{{{{cluster}}}}.example.com"
   replica-ttl: 1s
-{self.ENGINE}:
+{more}{self.ENGINE}:
 {self.settings(number)}""",
         )
 
@@ -219,13 +259,13 @@ dns:
     def data(self, address):
         return os.path.join(self.folder, "data-" + address.rsplit(".", 1)[1])
 
-    def start(self, address, *command):
+    def start(self, address, *command, output=subprocess.PIPE):
         number = address.rsplit(".", 1)[1]
         environment = {**self.environment, "NODE": number}
         return subprocess.Popen(
             [os.path.join(self.folder, "ec2cluster"), *command],
             env=environment,
-            stdout=subprocess.PIPE,
+            stdout=output,
             stderr=subprocess.STDOUT,
             text=True,
         )
@@ -275,6 +315,26 @@ dns:
             "handover, without a writable server": by_address.longest_break(),
             "handover, the whole command": taken,
         }
+
+    @contextlib.contextmanager
+    def agents(self):
+        """Turns automatic failover on, and runs an agent on each node."""
+        port = free_port()
+        with contextlib.ExitStack() as stack:
+            table = DynamoDb()
+            stack.callback(table.stop)
+            self.environment["AWS_ENDPOINT_URL_DYNAMODB"] = table.endpoint
+            for address in self.ADDRESSES:
+                self.describe(address, f'failover: automatic\nagent: {{listen: "{address}:{port}"}}\n')
+                agent = self.start(address, "agent", output=subprocess.DEVNULL)
+                stack.callback(agent.wait)
+                stack.callback(agent.terminate)
+            yield
+
+    def handover_with_agents(self):
+        """As handover(), once failover is armed."""
+        until("a successor", lambda: self.start(self.ADDRESSES[0], "failover", output=subprocess.DEVNULL).wait() == 0)
+        return {what.replace("handover", "handover with agents"): value for what, value in self.handover().items()}
 
     def written(self, primary, by_name, by_address):
         """What an engine does with what was acknowledged while the primary changed: nothing, unless it says so."""
