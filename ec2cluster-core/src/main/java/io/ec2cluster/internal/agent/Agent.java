@@ -170,6 +170,9 @@ public final class Agent {
       tasks.addAll(wanted);
       List<ScheduledTask> own = ImmutableList.copyOf(wanted);
       workers.add(worker(part.id() + " tasks", TICK, () -> own.forEach(ScheduledTask::round)));
+      workers.add(
+          worker(
+              part.id() + " outdated tasks", TICK, () -> own.forEach(ScheduledTask::endOutdated)));
     }
   }
 

@@ -16,6 +16,9 @@ import java.util.random.RandomGenerator;
 final class ScheduledTask {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
 
+  /** Enough for a run that waits for nothing. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
   /**
    * At most a tenth of the interval is added at random, so that nodes which started together do not
    * keep sending their requests together.
@@ -28,7 +31,8 @@ final class ScheduledTask {
   private final Time time;
   private final RandomGenerator random;
   private final News news;
-  private volatile long next;
+  private long next;
+  private Optional<Long> asked = Optional.empty();
   private Optional<Thread> running = Optional.empty();
   private boolean interrupted;
   private int failures;
@@ -71,14 +75,31 @@ final class ScheduledTask {
     return lastDone;
   }
 
-  /** Makes the task due now. Afterwards it continues at its normal interval. */
-  void soon() {
-    next = time.nanos();
+  /** Makes the task due now, or right after the present run. Any thread may call this. */
+  synchronized void soon() {
+    asked = asked.or(() -> Optional.of(time.nanos()));
+  }
+
+  /**
+   * Interrupts a run that holds up the one that {@link #soon} has asked for: it may be waiting for
+   * a primary that has been replaced. Called by another thread than {@link #round}.
+   */
+  synchronized void endOutdated() {
+    if (!interrupted
+        && asked.filter(moment -> time.nanos() - moment >= GRACE.toNanos()).isPresent()) {
+      makeRoom();
+    }
+  }
+
+  private synchronized boolean takeTurn() {
+    boolean due = asked.isPresent() || time.nanos() - next >= 0;
+    asked = Optional.empty();
+    return due;
   }
 
   /** Runs the task if it is due. */
   void round() {
-    if (time.nanos() - next < 0) {
+    if (!takeTurn()) {
       return;
     }
     if (wanted.getAsBoolean()) {

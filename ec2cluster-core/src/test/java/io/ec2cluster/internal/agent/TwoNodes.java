@@ -194,7 +194,7 @@ final class TwoNodes {
     return node == 1 ? first : second;
   }
 
-  private AgentPart part() {
+  AgentPart part() {
     OperationInputs surroundings =
         new OperationInputs(
             time, new Random(7), FakeCommands.none(), new QuietListener(listener()), List.of());
