@@ -17,6 +17,8 @@
     <skipTests>${maven.test.skip}</skipTests>
     <!-- Who builds a package for others names themselves. -->
     <deb.maintainer>ec2cluster &lt;root@localhost&gt;</deb.maintainer>
+    <!-- Half of the time the tests wait for servers. -->
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -77,6 +77,7 @@ class ScriptFailoverIT {
   }
 
   @Test
+  @Tag("ci")
   void theReplicaSaysThatItWouldTakeOverAndDoesNot() throws IOException {
     startCluster("observe");
     String before = nodes.zone();
