@@ -18,11 +18,14 @@ import java.util.Optional;
 
 /**
  * Requests to the agent of a node with {@code failover: automatic}. All agents of a cluster listen
- * at the same port. Each request is tried once, for a second. Thread-safe.
+ * at the same port. Each request is tried once. Thread-safe.
  */
 public final class AgentClient {
   /** For the connection, and again for the answer. */
-  private static final int PATIENCE_MILLIS = 500;
+  private static final int PATIENCE_MILLIS = 2000;
+
+  /** The same for a promise, which has to come between two heartbeats. */
+  private static final int PROMISE_MILLIS = 500;
 
   private static final int LONGEST_ANSWER = 16 * 1024;
 
@@ -74,7 +77,7 @@ public final class AgentClient {
 
   /** Whether the agent watches the heartbeat lease, so that it would notice a dead primary. */
   public Reply attendance() {
-    return ask("GET", "/" + engine + "/failover", "");
+    return ask("GET", "/" + engine + "/failover", "", PATIENCE_MILLIS);
   }
 
   /**
@@ -83,7 +86,7 @@ public final class AgentClient {
    * @param nonces of the last heartbeats, which strangers do not know
    */
   public Reply promise(List<String> nonces) {
-    return ask("POST", "/promise/" + engine, String.join("&", nonces));
+    return ask("POST", "/promise/" + engine, String.join("&", nonces), PROMISE_MILLIS);
   }
 
   /** Makes the agent look at its engine and the role record now, if it runs. */
@@ -97,16 +100,16 @@ public final class AgentClient {
    * @param call a fresh text; a request that repeats it learns whether that is done
    */
   public Reply wake(String call) {
-    return ask("POST", "/wake/" + engine, call);
+    return ask("POST", "/wake/" + engine, call, PATIENCE_MILLIS);
   }
 
-  private Reply ask(String method, String path, String query) {
+  private Reply ask(String method, String path, String query, int millis) {
     try {
       URI target = new URI("http", address.toString(), path, query, null);
       HttpURLConnection connection =
           (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(PATIENCE_MILLIS);
-      connection.setReadTimeout(PATIENCE_MILLIS);
+      connection.setConnectTimeout(millis);
+      connection.setReadTimeout(millis);
       connection.setInstanceFollowRedirects(false);
       connection.setRequestMethod(method);
       connection.setRequestProperty("Connection", "close");

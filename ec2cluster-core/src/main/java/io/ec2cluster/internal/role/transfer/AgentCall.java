@@ -22,9 +22,12 @@ final class AgentCall implements CandidateCall {
   /** Enough for an agent to restart. The cluster may have no primary meanwhile. */
   private static final Duration LONGEST_ABSENCE = Duration.ofSeconds(10);
 
+  private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+
   private final OperationContext context;
   private final AgentClient agent;
   private String call = "";
+  private boolean offered;
   private boolean ended;
   private long answered;
   private Optional<String> failure = Optional.empty();
@@ -48,6 +51,7 @@ final class AgentCall implements CandidateCall {
 
   @Override
   public void offered() {
+    offered = true;
     begin();
   }
 
@@ -87,10 +91,12 @@ final class AgentCall implements CandidateCall {
   }
 
   @Override
-  public void end(StepContext step) {
-    if (!call.isEmpty() && !ended) {
-      // The role record may have shown a failure before the agent did.
+  public void end(StepContext step) throws InterruptedException {
+    // The role record shows a failed promotion before the agent can say why.
+    long begun = step.time().nanos();
+    while (offered && !ended && step.time().nanos() - begun < LAST_WORDS.toNanos()) {
       ask();
+      step.time().sleep(ended ? Duration.ZERO : RoleOffer.PAUSE);
     }
     failure.ifPresent(step::note);
   }
