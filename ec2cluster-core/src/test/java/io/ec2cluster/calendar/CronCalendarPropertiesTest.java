@@ -15,9 +15,11 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** The translation against a reading of both notations by the letter of their manuals. */
+@Tag("ci")
 class CronCalendarPropertiesTest {
   private static final LocalDateTime START = LocalDateTime.of(2024, 1, 1, 0, 0);
 

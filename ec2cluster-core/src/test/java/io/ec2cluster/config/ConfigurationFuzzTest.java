@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Configurations, templates and predecessors' settings that are almost right. */
 @Timeout(300)
+@Tag("ci")
 class ConfigurationFuzzTest {
   private static final Map<String, String> VARIABLES = Map.of("cluster", "maindb", "zone", "a");
 

@@ -18,8 +18,10 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
+@Tag("ci")
 class PythonSettingsPropertiesTest {
   @Property(tries = 1000)
   void writtenLiteralsAreReadAgain(@ForAll("literals") PythonLiteral literal) {

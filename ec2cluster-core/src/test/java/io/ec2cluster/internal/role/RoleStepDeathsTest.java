@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Promotions, handovers and returns end alike wherever they are disturbed. */
+@Tag("ci")
 class RoleStepDeathsTest {
   private static final HandoverOptions TO_SECOND =
       new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false);
