@@ -68,9 +68,11 @@ public final class ProcessCommands implements Commands {
       Stopwatch watch = Stopwatch.createStarted();
       Process process = start(command, launch, output, errors);
       boolean timedOut = !await(process, command.timeout(), output, errors);
+      // Java learns the exit code on another thread, a moment after the process has ended.
+      boolean ended = !timedOut || process.waitFor(1, TimeUnit.SECONDS);
       CommandResult result =
           new CommandResult(
-              process.isAlive() ? 128 + 9 : process.exitValue(),
+              ended ? process.exitValue() : 128 + 9,
               timedOut,
               output.text(),
               errors.text(),
