@@ -1,7 +1,6 @@
 package io.ec2cluster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ec2cluster.spi.EngineCatalog;
 import java.io.IOException;
@@ -10,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Asks the real shells what they would offer; one that is not installed is left out. */
+/** Asks the real shells what they would offer. */
 class CompletionTest {
   /** What the shell's own functions would show is printed, a word with its meaning in each line. */
   private static final String ZSH =
@@ -50,6 +50,7 @@ class CompletionTest {
     "help box, lid, engines",
     "completion, fish, box"
   })
+  @Tag("ci")
   void zshAndFishOfferWhatMayFollow(String line, String offered, String notOffered)
       throws IOException, InterruptedException {
     boolean option = line.endsWith("--");
@@ -61,7 +62,7 @@ class CompletionTest {
     List<String> typed = option ? words : Stream.concat(words.stream(), Stream.of("")).toList();
 
     for (String shell : List.of("zsh", "fish")) {
-      assumeThat(Path.of("/usr/bin", shell)).as("installed").exists();
+      assertThat(Path.of("/usr/bin", shell)).as("Debian: apt-get install " + shell).exists();
       List<String> texts =
           run(shell, typed).lines().map(text -> text.split("[:\t]", 2)[0]).toList();
 
