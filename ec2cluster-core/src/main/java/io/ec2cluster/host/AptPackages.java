@@ -175,6 +175,9 @@ public final class AptPackages {
     List<String> vector = new ArrayList<>(List.of(program));
     vector.addAll(List.of("-o", "Dir::State=" + work.resolve("state")));
     vector.addAll(List.of("-o", "Dir::Cache=" + work.resolve("cache")));
+    // Container images turn this file off (apt.conf(5)), so that every call reads all lists anew.
+    vector.addAll(List.of("-o", "Dir::Cache::pkgcache=pkgcache.bin"));
+    vector.addAll(List.of("-o", "Acquire::Languages=none"));
     vector.addAll(List.of("-o", "APT::Sandbox::User=root"));
     vector.addAll(Splitter.on(' ').splitToList(action));
     vector.addAll(packages);

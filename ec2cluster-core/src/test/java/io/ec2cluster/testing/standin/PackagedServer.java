@@ -135,7 +135,10 @@ public enum PackagedServer {
     }
   }
 
-  /** The programs themselves name a Python that need not be there. */
+  /**
+   * The programs themselves name a Python that need not be there. With -E it ignores the variables
+   * meant for another Python, such as the one that makes it compile its library at every start.
+   */
   private static void runByItsPython(Path folder) throws IOException {
     try (DirectoryStream<Path> pythons = Files.newDirectoryStream(folder, "python3.*")) {
       Path python = pythons.iterator().next();
@@ -143,7 +146,8 @@ public enum PackagedServer {
         Path program = folder.resolveSibling("tree").resolve("usr/bin").resolve(name);
         // Another process may be doing the same, or running it.
         Path script = Files.createTempFile(folder.resolveSibling("tree"), name, "");
-        Files.writeString(script, "#!/bin/sh\nexec '%s' '%s' \"$@\"\n".formatted(python, program));
+        Files.writeString(
+            script, "#!/bin/sh\nexec '%s' -E '%s' \"$@\"\n".formatted(python, program));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.move(script, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
       }
