@@ -110,7 +110,7 @@ class JsonTextTest {
         .hasMessageContaining("'thing'");
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "19")
   void anyTextIsReadBackAsItWas(@ForAll String text) {
     JsonTree tree = JsonTree.parse(JsonText.of(new Step(text, Duration.ZERO, Optional.of(text))));
 

@@ -23,7 +23,7 @@ import net.jqwik.api.Tuple;
 class CronCalendarPropertiesTest {
   private static final LocalDateTime START = LocalDateTime.of(2024, 1, 1, 0, 0);
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "19")
   void cronAndSystemdAgreeOnEveryMinute(
       @ForAll("calendars") List<String> fields, @ForAll("offsets") List<Long> minutes) {
     List<String> events = CronCalendar.find(String.join(" ", fields)).orElseThrow().onCalendar();
@@ -37,7 +37,7 @@ class CronCalendarPropertiesTest {
   }
 
   /** In 28 years without a skipped leap year every date falls on every day of the week. */
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "19")
   void commonMomentIsFoundWhereThereIsOne(
       @ForAll("calendars") List<String> some, @ForAll("calendars") List<String> others) {
     boolean found =

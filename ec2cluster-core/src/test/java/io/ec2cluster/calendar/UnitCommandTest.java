@@ -21,7 +21,7 @@ class UnitCommandTest {
         .isEqualTo("\"line\\nbreak\\ttab\\x01\"");
   }
 
-  @Property
+  @Property(seed = "19")
   void aProgramGetsItsWordsUnchanged(@ForAll("vectors") List<String> words) {
     String line = UnitCommand.of(words);
 

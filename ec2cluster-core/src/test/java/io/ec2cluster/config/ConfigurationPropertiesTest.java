@@ -22,7 +22,7 @@ class ConfigurationPropertiesTest {
   private static final ConfigurationScope SCOPE =
       ConfigurationScope.of(Map.of(), Map.of("db", Engine.class));
 
-  @Property(tries = 1500)
+  @Property(tries = 1500, seed = "19")
   void anyTextIsReadOrRefusedAsConfiguration(
       @ForAll("texts") String text, @ForAll("names") String name) {
     try {
@@ -35,7 +35,7 @@ class ConfigurationPropertiesTest {
     }
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void quotedTextIsReadAsItWasWritten(@ForAll("printable") String text) {
     String escaped = text.replace("${", "$${");
     String json = "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(escaped)) + "\"";

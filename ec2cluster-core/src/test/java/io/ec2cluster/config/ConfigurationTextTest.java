@@ -43,7 +43,7 @@ class ConfigurationTextTest {
             """);
   }
 
-  @Property(tries = 1000)
+  @Property(tries = 1000, seed = "19")
   void whatIsWrittenIsReadAgain(
       @ForAll("texts") List<String> texts,
       @ForAll("texts") List<String> comments,

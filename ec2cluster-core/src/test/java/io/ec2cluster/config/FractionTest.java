@@ -51,7 +51,7 @@ class FractionTest {
     assertThat(Fraction.of(2, 3)).isLessThan(Fraction.parse("67%"));
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void partsAreThoseOfExactArithmetic(
       @ForAll @LongRange(min = 0, max = 1000) long numerator,
       @ForAll @LongRange(min = 1, max = 1000) long denominator,

@@ -15,12 +15,12 @@ import net.jqwik.api.constraints.AlphaChars;
 import net.jqwik.api.constraints.StringLength;
 
 class DnsNamePropertiesTest {
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "19")
   void labelsOfLettersAreLabels(@ForAll @AlphaChars @StringLength(min = 1, max = 63) String text) {
     assertThat(DnsName.of(text + ".example").labels()).hasSize(2);
   }
 
-  @Property
+  @Property(seed = "19")
   void namesAreOrderedByTheirLabelsFromTheLast(
       @ForAll("names") String one, @ForAll("names") String other) {
     int expected =

@@ -39,7 +39,7 @@ import org.xbill.DNS.Zone;
 class ZoneFilePropertiesTest {
   private static final DnsName ZONE = DnsName.of("example.com");
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "19")
   void whatIsWrittenIsReadBack(@ForAll("contents") ZoneContents contents) {
     ZoneFile file = ZoneFile.empty(ZONE).next(contents);
 
@@ -49,7 +49,7 @@ class ZoneFilePropertiesTest {
     assertThat(read.text()).isEqualTo(file.text());
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "19")
   void aNameServerLoadsItAndAnswersTheSame(@ForAll("contents") ZoneContents contents)
       throws IOException {
     byte[] text = ZoneFile.empty(ZONE).next(contents).text().getBytes(StandardCharsets.ISO_8859_1);

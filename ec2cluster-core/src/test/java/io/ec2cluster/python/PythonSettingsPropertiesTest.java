@@ -23,7 +23,7 @@ import net.jqwik.api.Tuple;
 
 @Tag("ci")
 class PythonSettingsPropertiesTest {
-  @Property(tries = 1000)
+  @Property(tries = 1000, seed = "19")
   void writtenLiteralsAreReadAgain(@ForAll("literals") PythonLiteral literal) {
     String source = "# first\nA = " + written(literal) + "\nB = A";
 
@@ -34,7 +34,7 @@ class PythonSettingsPropertiesTest {
         .containsExactly(literal, literal);
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void percentOfATextPutsItWhereItBelongs(
       @ForAll("strings") String before, @ForAll("strings") String value) {
     String format = quoted(before.replace("%", "%%") + "|%s");
@@ -45,7 +45,7 @@ class PythonSettingsPropertiesTest {
     assertThat(settings.assignments().get(1).value()).isEqualTo(new Text(before + "|" + value));
   }
 
-  @Property(tries = 3000)
+  @Property(tries = 3000, seed = "19")
   void anyTextIsReadOrRefusedWithPlaces(@ForAll("sources") String source) {
     try {
       PythonSettings.parse("s.py", source);

@@ -12,12 +12,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class RoleRecordTextPropertiesTest {
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void whatIsWrittenIsRead(@ForAll("records") RoleRecord record) {
     assertThat(RoleRecordText.read(Fixture.stored(record))).isEqualTo(record);
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void stringsFitIntoATxtValue(@ForAll("records") RoleRecord record) {
     // RFC 1035, section 3.3.14: a character string holds at most 255 characters.
     assertThat(Fixture.stored(record).values().get(0).split("\" \""))

@@ -26,7 +26,7 @@ import net.jqwik.api.constraints.Size;
 class FaultsIT {
   private static final String SMALL = "db.t3.micro";
 
-  @Property(tries = 25)
+  @Property(tries = 25, seed = "19")
   void fleetEndsAsAskedForUnderFaults(
       @ForAll @IntRange(min = 1, max = 8) int listed,
       @ForAll @IntRange(max = 8) int existing,

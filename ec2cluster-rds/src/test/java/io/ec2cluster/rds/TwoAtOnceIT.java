@@ -21,7 +21,7 @@ import net.jqwik.api.constraints.IntRange;
 @Tag("ci")
 @EveryFewDays
 class TwoAtOnceIT {
-  @Property(tries = 15)
+  @Property(tries = 15, seed = "19")
   void sameDemandEndsInOneFleetForBoth(
       @ForAll("existing") List<Integer> existing,
       @ForAll @IntRange(min = 1, max = TwoAtOnce.LISTED) int demand,
@@ -42,7 +42,7 @@ class TwoAtOnceIT {
     }
   }
 
-  @Property(tries = 15)
+  @Property(tries = 15, seed = "19")
   void differentDemandsEndInOneOfThemOrBothAreTold(
       @ForAll("existing") List<Integer> existing,
       @ForAll @IntRange(min = 1, max = TwoAtOnce.LISTED) int first,

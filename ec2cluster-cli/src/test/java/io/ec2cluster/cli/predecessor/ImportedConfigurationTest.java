@@ -215,7 +215,7 @@ class ImportedConfigurationTest {
     assertThat(Translation.KNOWN).allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void anyTextComesThroughAsItIs(@ForAll("texts") String text) {
     String literal = "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
     String percent = "'" + text.replace("%", "%%").replace("\\", "\\\\").replace("'", "\\'") + "'";

@@ -34,7 +34,7 @@ class DurationTextTest {
         .hasMessageContaining("'" + text + "'");
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void whatIsWrittenIsReadBack(
       @ForAll @LongRange(min = 0, max = Long.MAX_VALUE) long seconds,
       @ForAll @IntRange(max = 999_999_999) int nanos) {

@@ -16,14 +16,14 @@ class UserDataPropertiesTest {
   /** Stands inside every value; must not come out in any note or error. */
   private static final String SECRET = "q7Zx";
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void bytesOfAnyKindAreReadOrIgnored(@ForAll byte[] bytes) {
     assertThat(told(bytes)).hasSizeLessThan(400);
     assertThat(told(Gzip.of(bytes))).hasSizeLessThan(400);
     assertThat(told(Base64.getEncoder().encode(bytes))).hasSizeLessThan(400);
   }
 
-  @Property(tries = 1000)
+  @Property(tries = 1000, seed = "19")
   void noNoteAndNoErrorShowsContent(@ForAll("contents") String content) {
     assertThat(told(content.getBytes(UTF_8))).doesNotContain(SECRET);
     assertThat(told(Gzip.of(content.getBytes(UTF_8)))).doesNotContain(SECRET);

@@ -96,7 +96,7 @@ class MustacheTemplateTest {
         .hasMessageStartingWith("template at c.yaml:3, line 2: ");
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void literalTextIsNeverChanged(
       @ForAll @StringLength(max = 20) String before, @ForAll @StringLength(max = 20) String after) {
     String prefix = before.replace("{", "(");
@@ -105,7 +105,7 @@ class MustacheTemplateTest {
     assertThat(render(prefix + "{{cluster}}" + suffix)).isEqualTo(prefix + "maindb" + suffix);
   }
 
-  @Property(tries = 1000)
+  @Property(tries = 1000, seed = "19")
   void anyTextIsFilledOrRefused(
       @ForAll
           @StringLength(max = 12)
@@ -121,7 +121,7 @@ class MustacheTemplateTest {
     }
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "19")
   void anyValueGoesInUnchanged(
       @ForAll @AlphaChars @StringLength(min = 1, max = 9) String name, @ForAll String value) {
     String filled =

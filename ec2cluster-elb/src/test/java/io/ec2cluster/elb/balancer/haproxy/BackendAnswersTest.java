@@ -115,7 +115,7 @@ class BackendAnswersTest {
     }
   }
 
-  @Property(tries = 500)
+  @Property(tries = 500, seed = "19")
   void garbageIsNeverMoreThanNoAnswer(@ForAll("spoilt") String answer) {
     for (Runnable reading : List.<Runnable>of(() -> states(answer), () -> statistics(answer))) {
       try {

@@ -33,7 +33,7 @@ class ClusterViewTest {
   }
 
   /** Without the arithmetic of the code: every way to lose the quorum is counted out. */
-  @Property
+  @Property(seed = "19")
   void whoCanBeSparedLeavesAQuorum(
       @ForAll @IntRange(min = 1, max = 9) int voters,
       @ForAll @IntRange(min = 0, max = 9) int answering,

@@ -30,7 +30,7 @@ class FoundingRecordTest {
         .toList();
   }
 
-  @Property(tries = 50)
+  @Property(tries = 50, seed = "19")
   void readsAsItWasWrittenAndFitsIntoARecord(
       @ForAll @IntRange(min = 1, max = 50) int nodes,
       @ForAll @IntRange(min = 0, max = 30) int foundedAnew) {

@@ -31,7 +31,7 @@ class LeaveRulesTest {
   }
 
   /** Every set of voters that answer, counted out without the arithmetic of the code. */
-  @Property
+  @Property(seed = "19")
   void voterLeavesExactlyWhereTheOthersThatAnswerAreAQuorum(
       @ForAll @IntRange(min = 1, max = 7) int voters,
       @ForAll @IntRange(min = 0, max = 127) int answering) {

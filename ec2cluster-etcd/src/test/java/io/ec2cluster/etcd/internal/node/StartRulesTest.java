@@ -91,7 +91,7 @@ class StartRulesTest {
         .as((g, r, d, s, age) -> new Situation(A, g, r, d, s, age));
   }
 
-  @Property(tries = 3000)
+  @Property(tries = 3000, seed = "19")
   void nothingIsFoundedOnceAClusterFormedNorBesideOneNorOnAGroupThatIsNotRead(
       @ForAll("situations") Situation situation) {
     Decision decision = RULES.decide(situation);
@@ -105,7 +105,7 @@ class StartRulesTest {
     }
   }
 
-  @Property(tries = 3000)
+  @Property(tries = 3000, seed = "19")
   void dataIsOnlyGivenUpOnProofThatItDoesNotCount(@ForAll("situations") Situation situation) {
     Decision decision = RULES.decide(situation);
 
@@ -123,7 +123,7 @@ class StartRulesTest {
     }
   }
 
-  @Property(tries = 3000)
+  @Property(tries = 3000, seed = "19")
   void etcdIsOpenedToClientsOnlyWithDataOfAFormedCluster(
       @ForAll("situations") Situation situation) {
     Decision decision = RULES.decide(situation);

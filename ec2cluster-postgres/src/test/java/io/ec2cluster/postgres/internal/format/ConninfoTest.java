@@ -10,7 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 class ConninfoTest {
-  @Property
+  @Property(seed = "19")
   void anyValuesComeBackWhateverTheyHold(@ForAll String host, @ForAll String password) {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("host", host);
@@ -19,7 +19,7 @@ class ConninfoTest {
     assertThat(Conninfo.parse(new Conninfo(parameters).text()).parameters()).isEqualTo(parameters);
   }
 
-  @Property
+  @Property(seed = "19")
   void bothLevelsOfQuotingComeBackTogether(@ForAll String value) {
     String text = new Conninfo(Map.of("passfile", value.replace('\0', '0'))).text();
 

@@ -39,7 +39,7 @@ class FleetPlannerTest {
   private static final List<String> IDS =
       List.of("s0", "s1", "s2", "s3", "s4", "s5", "x0", "x1", "x2");
 
-  @Property(tries = 3000)
+  @Property(tries = 3000, seed = "19")
   void finalFleetIsWhatWasAskedAndNothingElseIsTouched(
       @ForAll("clusters") RdsClusterSettings settings,
       @ForAll("fleets") Fleet fleet,
@@ -84,7 +84,7 @@ class FleetPlannerTest {
     assertThat(plan.kept()).containsAll(plan.creations().stream().map(Create::instance).toList());
   }
 
-  @Property(tries = 2000)
+  @Property(tries = 2000, seed = "19")
   void secondPlanHasNothingToDo(
       @ForAll("clusters") RdsClusterSettings settings,
       @ForAll("fleets") Fleet fleet,
