@@ -88,8 +88,10 @@
     <ec2cluster.test.full>false</ec2cluster.test.full>
     <!-- Tests with this tag run under -Pci only; -Pci -Dgroups=ci runs them alone. -->
     <test.left-out>ci</test.left-out>
-    <!-- Virtual machines that share a module's test classes: most of them wait for servers. -->
-    <test.forks>2</test.forks>
+    <!-- Virtual machines that share a module's unit tests, and its integration tests. One each is enough for an
+         engine, because three engines are built at once (.mvn/maven.config). -->
+    <test.forks>1</test.forks>
+    <it.forks>1</it.forks>
     <test.jvm.flags>-Xmx1g -XX:+UseSerialGC</test.jvm.flags>
     <!-- For short runs; the long simulations take three times as long with it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
@@ -377,6 +379,9 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
+              <!-- Forks that shared this file of past failures would find it half written. -->
+              <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
+              <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -386,13 +391,16 @@
           <version>${maven-surefire.version}</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
-            <forkCount>${test.forks}</forkCount>
+            <forkCount>${it.forks}</forkCount>
             <excludedGroups>${test.left-out}</excludedGroups>
             <!-- The same everywhere, and happens to have the longest classes early enough that the forks end together. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
+              <!-- Forks that shared this file of past failures would find it half written. -->
+              <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
+              <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             </systemPropertyVariables>
           </configuration>
           <executions>

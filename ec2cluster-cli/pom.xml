@@ -17,8 +17,9 @@
     <skipTests>${maven.test.skip}</skipTests>
     <!-- Who builds a package for others names themselves. -->
     <deb.maintainer>ec2cluster &lt;root@localhost&gt;</deb.maintainer>
-    <!-- Half of the time the tests wait for servers. -->
-    <test.forks>3</test.forks>
+    <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
+    <test.forks>2</test.forks>
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

@@ -13,6 +13,9 @@
 
   <properties>
     <automatic.module.name>io.ec2cluster.core</automatic.module.name>
+    <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
+    <test.forks>2</test.forks>
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

@@ -13,8 +13,6 @@
 
   <properties>
     <automatic.module.name>io.ec2cluster.rds</automatic.module.name>
-    <!-- Half of the time the tests wait for servers. -->
-    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -13,8 +13,6 @@
 
   <properties>
     <automatic.module.name>io.ec2cluster.redis</automatic.module.name>
-    <!-- Half of the time the tests wait for servers. -->
-    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -67,6 +65,11 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,10 +11,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.ec2cluster.cli.plugin.PublicPackageRules;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,6 +42,8 @@ class ModuleRulesTest {
   @ArchTest
   static final ArchRule COMMAND_LINE_USES_PUBLIC_CORE_ALONE =
       noClasses().that(CLI).should().dependOnClassesThat(ENGINE.or(INTERNAL));
+
+  @ArchTest static final ArchTests PLUG_INS = ArchTests.in(PublicPackageRules.class);
 
   @ArchTest static final ArchRule POSTGRES_USES_PUBLIC_CORE_ALONE = usesPublicCoreAlone("postgres");
   @ArchTest static final ArchRule REDIS_USES_PUBLIC_CORE_ALONE = usesPublicCoreAlone("redis");

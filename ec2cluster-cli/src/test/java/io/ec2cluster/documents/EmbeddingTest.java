@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class EmbeddingTest {
   }
 
   @Test
+  @Tag("ci")
   void theFirstClassRunsAsItStandsWithoutTheLibrariesOfAws(@TempDir Path folder) throws Exception {
     Map.Entry<String, String> file = document.files().entrySet().iterator().next();
     Path source = folder.resolve(file.getKey());

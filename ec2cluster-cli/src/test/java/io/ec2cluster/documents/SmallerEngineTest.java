@@ -26,10 +26,12 @@ import java.util.Optional;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The engine of one file in {@code docs/extending.md}: compiled as it stands there, and tested. */
+@Tag("ci")
 class SmallerEngineTest extends RoleEngineContract {
   private static final String NAME = "CronEngine";
   private static final String JOB = "0 1 * * * root /usr/bin/true\n";

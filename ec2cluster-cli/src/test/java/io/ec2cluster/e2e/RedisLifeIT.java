@@ -52,7 +52,6 @@ class RedisLifeIT {
     Node next = replicas.get(0);
     Node third = replicas.get(1);
     nodes.assertReplicates(primary, replicas);
-    whoIsLostIsNamedAndWhoLeftThePoolIsNot(third, List.of(primary, next));
 
     nodes.run(primary, "handover", "--to", next.id()).expect(0);
     nodes.run(third, "pool", "check").expect(0);
@@ -78,7 +77,13 @@ class RedisLifeIT {
     assertThat(nodes.zone()).contains("\"state=free\"").doesNotContain(" IN A ");
   }
 
-  private void whoIsLostIsNamedAndWhoLeftThePoolIsNot(Node replica, List<Node> others) {
+  @Test
+  @Tag("ci")
+  void whoIsLostIsNamedAndWhoLeftThePoolIsNot() throws IOException {
+    all.forEach(node -> nodes.run(node, "init").expect(0));
+    List<Node> others = all.subList(0, 2);
+    Node replica = all.get(2);
+
     nodes.kill(replica);
     nodes.run(replica, "pool", "check").expect(0);
     for (Node other : others) {
@@ -95,6 +100,8 @@ class RedisLifeIT {
           .doesNotContain("\"" + replica.address() + ":");
     }
     nodes.run(replica, "pool", "join").expect(0);
+    nodes.assertReplicates(all.get(0), all.subList(1, 3));
+    assertThat(nodes.zone()).contains("replica.maindb.example.com. 60 IN A " + replica.address());
   }
 
   @Test

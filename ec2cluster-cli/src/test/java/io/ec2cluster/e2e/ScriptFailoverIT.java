@@ -95,6 +95,7 @@ class ScriptFailoverIT {
   }
 
   @Test
+  @Tag("ci")
   void aHandoverNeedsNoCommandOnTheCandidate() throws IOException {
     startAgents();
 

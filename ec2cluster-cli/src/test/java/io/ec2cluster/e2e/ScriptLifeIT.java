@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,24 @@ class ScriptLifeIT {
   }
 
   @Test
+  void roleIsHandedOverAndSurvivesItsHolder() throws IOException {
+    nodes.run(11, "handover", "--to", "i-12").expect(0);
+    assertPrimary(12, 2);
+    assertReplica(11, 2);
+
+    programs.kill(12);
+    nodes.run(13, "promote", "--force").expect(0);
+    assertPrimary(13, 3);
+    nodes.run(12, "rejoin").expect(0);
+    assertReplica(12, 3);
+
+    nodes.run(11, "leave", "--deadline", "0s").expect(0);
+    assertThat(programs.answer(11)).isEmpty();
+    assertThat(named("replica")).containsExactly("127.0.0.12");
+  }
+
+  @Test
+  @Tag("ci")
   void roleMovesByHandoverAndPromotionAndTheClusterIsDissolved() throws IOException {
     assertPrimary(11, 1);
 

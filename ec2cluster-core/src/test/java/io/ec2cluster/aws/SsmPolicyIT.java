@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The policy of the documentation: enough, and nothing in it is superfluous. */
 @Timeout(60)
+@Tag("ci")
 class SsmPolicyIT {
   private static final Member OTHER = new Member("i-0aaaaaaaaaaaaaaaa", "10.0.0.2", 5432);
   private static final String CANCEL = "ssm:CancelCommand";

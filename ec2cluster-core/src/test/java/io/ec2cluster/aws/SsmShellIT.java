@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code remote: ssm} by the real SDK client, over a stand-in that really runs the commands. */
 @Timeout(60)
+@Tag("ci")
 class SsmShellIT {
   private static final Member OTHER = new Member("i-0aaaaaaaaaaaaaaaa", "10.0.0.2", 5432);
   private static final Duration PATIENCE = Duration.ofMinutes(5);

@@ -6,9 +6,11 @@ import io.ec2cluster.Time;
 import io.ec2cluster.testing.FakeRecordTable;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the machine's own clock. */
+@Tag("ci")
 class HeartBeatIT {
   private static final RecordKey KEY = RecordKey.of("etcd", "maindb", "join");
   private static final Duration LENGTH = Duration.ofSeconds(2);

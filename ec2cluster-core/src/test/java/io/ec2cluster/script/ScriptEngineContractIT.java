@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The software is a file: it runs while the file {@code running} exists. */
+@Tag("ci")
 class ScriptEngineContractIT extends RoleEngineContract {
   private final Path folder;
   private final ScriptSettings settings;

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * The election under 400 seeded schedules, and under 19,600 more where all tests run. {@code
+ * The election under 200 seeded schedules, and under 19,800 more where all tests run. {@code
  * -Dec2cluster.sim.seeds=1000000} runs as many, {@code -Dec2cluster.sim.seed=N} begins elsewhere;
  * with {@code -Dec2cluster.sim.seeds=1} that replays one.
  */
 class ElectionSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 20260101L);
-  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 400L);
-  private static final long OTHERS = 19_600;
+  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 200L);
+  private static final long OTHERS = 19_800;
 
   @Test
   void everyScheduleKeepsTheRulesAndGetsSomewhere(TestReporter reporter) {
@@ -33,6 +33,7 @@ class ElectionSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void sameSeedGivesTheSameTrace() {
     try (Simulation one = new Simulation();
         Simulation other = new Simulation()) {

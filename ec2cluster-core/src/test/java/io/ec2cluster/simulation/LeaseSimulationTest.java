@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestReporter;
  */
 class LeaseSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 20260101L);
-  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 1_000L);
-  private static final long OTHERS = 9_000;
+  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 400L);
+  private static final long OTHERS = 9_600;
 
   @Test
   void neverTwoHoldersWhateverIsLostOrLate(TestReporter reporter) {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestReporter;
  */
 class LifeSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 20260101L);
-  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 400L);
-  private static final long OTHERS = 19_600;
+  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 200L);
+  private static final long OTHERS = 19_800;
 
   @Test
   void everyScheduleKeepsTheRulesAndGetsSomewhere(TestReporter reporter) {
@@ -32,6 +32,7 @@ class LifeSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void sameSeedGivesTheSameTrace() {
     try (Simulation one = new Simulation();
         Simulation other = new Simulation()) {

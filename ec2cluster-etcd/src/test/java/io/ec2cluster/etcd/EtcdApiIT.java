@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The gateway against real etcd. */
 @Timeout(600)
+@Tag("ci")
 class EtcdApiIT {
   private static final String A = "127.71.0.1";
   private static final String B = "127.71.0.2";
@@ -35,7 +36,6 @@ class EtcdApiIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndDue")
-  @Tag("ci")
   void memberJoinsAsLearnerIsPromotedLeadsAndIsRemoved(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {
@@ -119,7 +119,6 @@ class EtcdApiIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#due")
-  @Tag("ci")
   void newerVersionsDoNotTellTheirMembersWithoutAQuorum(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {

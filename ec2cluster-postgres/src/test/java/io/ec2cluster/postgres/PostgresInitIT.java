@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Init with real servers on loopback addresses, over the local back end. */
+@Tag("ci")
 class PostgresInitIT {
   private final TestCluster cluster = new TestCluster();
 
@@ -97,7 +98,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void passwordKeepsOthersOutAndReachesTheReplicaThroughAPassFile() throws IOException {
     Path right = secret("right", "p a's:s\\word%" + TestSecrets.MARK);
     Path wrong = secret("wrong", "guessed, " + TestSecrets.MARK);
@@ -129,7 +129,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void killedAfterEveryStepTheNextRunsEndInTheSameState() throws IOException {
     Node primary = cluster.node(11);
     Node replica = cluster.node(12);
@@ -150,7 +149,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void whatAKilledCopyLeftIsRemoved() throws IOException {
     Node primary = cluster.node(11);
     Path left = primary.data().resolveSibling("data.ec2cluster-new-00ff");
@@ -163,7 +161,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void changedSettingsAreTakenUpByARunningServer() {
     Node primary = cluster.node(11);
     assertDone(cluster.init(primary));
@@ -184,7 +181,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void replicaTurnsToThePrimarysNameOnceThatIsSafe() {
     Node primary = cluster.node(11, s -> s.listenAddresses(List.of("127.0.0.11", "127.0.0.21")));
     Node replica = cluster.node(12);
@@ -211,7 +207,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void replicaThatWaitsForNoNameKeepsTheAddressUntilItIsRunAgain() {
     Node primary = cluster.node(11, s -> s.listenAddresses(List.of("127.0.0.11", "127.0.0.21")));
     Node replica = cluster.node(12, s -> s.nameTimeout(Duration.ZERO));
@@ -240,7 +235,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void replicaMayListThePoolAndFollowsWhoTakesWrites() {
     Node primary = cluster.node(11);
     Node member = cluster.node(12);
@@ -260,7 +254,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void stoppedServersStartAgainInTheirRoles() {
     Node primary = cluster.node(11);
     Node replica = cluster.node(12);
@@ -277,7 +270,6 @@ class PostgresInitIT {
   }
 
   @Test
-  @Tag("ci")
   void nothingIsWrittenWhereTheUserManagesTheServer() {
     Node primary = cluster.node(11, settings -> settings.manage(false).settings(Map.of()));
     Supplier<Assignment> founder = TestCluster.founder(primary);

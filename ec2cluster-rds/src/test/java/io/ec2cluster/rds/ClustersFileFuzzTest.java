@@ -8,12 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files of clusters, the predecessor's too, that are almost right. */
 @Timeout(300)
+@Tag("ci")
 class ClustersFileFuzzTest {
   @Test
   void files(@TempDir Path folder) {

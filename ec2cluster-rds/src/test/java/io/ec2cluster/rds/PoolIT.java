@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The reader pool over the strict stand-ins of RDS and Route 53. */
+@Tag("ci")
 class PoolIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

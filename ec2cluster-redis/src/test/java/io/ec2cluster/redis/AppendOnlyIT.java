@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a start loads where the configuration and the files, or the running server, differ. */
+@Tag("ci")
 class AppendOnlyIT {
   private static final int REFUSED = 3;
   private static final int NO = 10;
@@ -43,7 +44,6 @@ class AppendOnlyIT {
   }
 
   @Test
-  @Tag("ci")
   void keysOfTheRdbFileAreServedWhereAppendOnlyWasSwitchedOnInTheFileAlone() throws IOException {
     cluster.start(node);
     cluster.ask(node, "SET", "a", "1");
@@ -114,7 +114,6 @@ class AppendOnlyIT {
   }
 
   @Test
-  @Tag("ci")
   void aStopWaitsForTheFirstAppendOnlyFile() throws IOException {
     cluster.start(node);
     cluster.ask(node, "MSET", "a", "1", "b", "2", "c", "3", "d", "4");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes with real servers become a cluster. */
 @Timeout(120)
+@Tag("ci")
 class RedisInitIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
 
@@ -73,7 +74,6 @@ class RedisInitIT {
 
   /** Its replica still serves readers. */
   @Test
-  @Tag("ci")
   void howFarAFrozenPrimaryIsAheadIsNotKnown() {
     Node primary = cluster.node(11);
     Node replica = cluster.node(12);
@@ -89,7 +89,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void settingsOfTheRoleStandInTheFileThatTheServerReadsAndInTheServer() {
     Node primary = cluster.node(11, settings -> settings.replicaPriority(7).replicasExpected(2));
     Node replica = cluster.node(12, settings -> settings.announcePort(7777));
@@ -109,7 +108,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void primaryThatExpectsReplicasRefusesWritesWhileNoneIsConnected() {
     Node primary = cluster.node(11, settings -> settings.replicasExpected(2));
 
@@ -122,7 +120,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void dryRunWritesNothing() {
     Node node = cluster.node(11);
 
@@ -134,7 +131,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void restartedPrimaryIsThePrimaryAgainWithItsKeys() {
     Node primary = cluster.node(11);
     Node replica = cluster.node(12);
@@ -152,7 +148,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void appendOnlyServersReplicateAndComeBack() {
     Map<String, String> appendOnly = Map.of("appendonly", "yes", "repl-diskless-sync-delay", "0");
     Node primary = cluster.node(11, settings -> settings.settings(appendOnly));
@@ -169,7 +164,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void whatConfigRewriteAppendsDoesNotOverrideTheRole() {
     Node primary = cluster.node(11);
     // Its folder is the server's, which writes a temporary file there.
@@ -190,7 +184,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void runningServerIsTakenOverWithoutANewStart() throws IOException {
     Node primary = cluster.node(11);
     Node replica = cluster.node(12);
@@ -206,7 +199,6 @@ class RedisInitIT {
   }
 
   @Test
-  @Tag("ci")
   void serverWithKeysOfItsOwnIsNotMadeAReplica() throws IOException {
     Node primary = cluster.node(11);
     Node stranger = cluster.node(12);

@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that live and answer with an error. */
+@Tag("ci")
 class RefusingServerIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final Node primary = cluster.node(11);

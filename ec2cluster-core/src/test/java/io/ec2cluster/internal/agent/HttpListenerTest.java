@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +244,7 @@ class HttpListenerTest {
 
   /** Whoever sends it slowly is cut off within a few seconds. */
   @Test
+  @Tag("ci")
   void requestThatDoesNotArriveEnds() throws IOException {
     listen(postgres);
 

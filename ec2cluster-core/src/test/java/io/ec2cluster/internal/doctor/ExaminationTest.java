@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -114,6 +115,7 @@ class ExaminationTest {
   }
 
   @Test
+  @Tag("ci")
   void oneThatDoesNotHeedItsInterruptionIsLeftBehind() throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
     DoctorReport report =

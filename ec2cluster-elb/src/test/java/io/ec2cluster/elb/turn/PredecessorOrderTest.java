@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.config.Fraction;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.TestReporter;
  * of steps of the predecessor, elb_quorum: count, compare before the own removal, wait five times
  * for five seconds, deregister, drain, restart, register.
  */
+@Tag("ci")
 class PredecessorOrderTest {
   private static final int FLEET = 1000;
   private static final int ATTEMPTS = 5;

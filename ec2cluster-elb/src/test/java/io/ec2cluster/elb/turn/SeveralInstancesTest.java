@@ -32,6 +32,7 @@ class SeveralInstancesTest {
   private record Seen(int states, int settled, int mostOut) {}
 
   @Test
+  @Tag("ci")
   void threeOfWhomOneMayBeOut(TestReporter report) {
     Seen seen = search(2, 3, List.of("a", "b", "c"), 1);
 

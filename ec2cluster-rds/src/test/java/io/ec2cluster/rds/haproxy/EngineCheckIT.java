@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real HAProxy goes on taking the engines' servers for up, by the checks of the file. */
 @Timeout(60)
+@Tag("ci")
 class EngineCheckIT {
   @ParameterizedTest
   @CsvSource({"mysql, false, ENGINE", "mysql, true, ENGINE", "mariadb, false, TCP"})

@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that is out stays out, whatever its agent says and whoever orders otherwise. */
 @Timeout(60)
+@Tag("ci")
 class HaproxyAgentIT {
   private ServerAgent agent;
   private RealHaproxy haproxy;

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class HaproxyBackendIT {
   }
 
   @Test
+  @Tag("ci")
   void aRestartUnderLoadFailsNoRequest(@TempDir Path folder) throws Exception {
     HttpBackEnd first = backEnd("web1");
     HttpBackEnd second = backEnd("web2");

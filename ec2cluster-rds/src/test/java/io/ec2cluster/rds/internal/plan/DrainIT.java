@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Draining over the strict stand-ins of RDS, CloudWatch and Route 53. */
+@Tag("ci")
 class DrainIT {
   private static final String SMALL = "db.t3.micro";
   private static final String NAME = "replica.c.example.com";
