@@ -15,6 +15,7 @@
     <automatic.module.name>io.ec2cluster.cli</automatic.module.name>
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
+    <invoker.skip>${skipTests}</invoker.skip>
     <!-- Who builds a package for others names themselves. -->
     <deb.maintainer>ec2cluster &lt;root@localhost&gt;</deb.maintainer>
     <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
@@ -166,8 +167,6 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <skipInvocation>${skipTests}</skipInvocation>
-                  <skipInstallation>${skipTests}</skipInstallation>
                   <projectsDirectory>src/it</projectsDirectory>
                   <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
                   <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
