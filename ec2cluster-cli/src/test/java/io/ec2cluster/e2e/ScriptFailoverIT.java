@@ -6,6 +6,7 @@ import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +33,11 @@ class ScriptFailoverIT {
   }
 
   private void startCluster(String failover) throws IOException {
-    for (int number : new int[] {11, 12}) {
+    startCluster(failover, List.of(11, 12));
+  }
+
+  private void startCluster(String failover, List<Integer> numbers) throws IOException {
+    for (int number : numbers) {
       nodes.with(number);
       nodes.configure(
           number,
@@ -60,7 +65,7 @@ class ScriptFailoverIT {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
-    awaitSuccessor();
+    awaitSuccessor(12);
     AgentTalk talk = new AgentTalk("127.0.0.11", port);
     assertThat(talk.metric("ec2cluster_write_lease_seconds", "")).isBetween(0.0, 4.0);
     assertThat(talk.metric("ec2cluster_heartbeats_total", "done")).isPositive();
@@ -85,7 +90,7 @@ class ScriptFailoverIT {
         .contains("run 'ec2cluster agent' there");
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
-    awaitSuccessor();
+    awaitSuccessor(12);
 
     primary.process().destroyForcibly();
 
@@ -108,11 +113,27 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  void aHandoverPassesOverAReplicaWithoutAnAgentUnlessThatIsNamed() throws IOException {
+    startCluster("automatic", List.of(11, 12, 13));
+    for (int number : new int[] {11, 13}) {
+      ToolRun unused = nodes.start(number, "agent");
+    }
+    awaitSuccessor(13);
+
+    nodes.run(11, "handover", "--to", "i-12", "--deadline", "1s").expect(4);
+    nodes.run(11, "handover", "--deadline", "30s").expect(0);
+
+    assertThat(nodes.role(13)).contains("primary 2");
+    assertThat(nodes.role(11)).contains("replica 2");
+  }
+
+  @Test
+  @Tag("ci")
   void aReplicaWithoutAnAgentIsNoReasonToStopThePrimary() throws Exception {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
-    awaitSuccessor();
+    awaitSuccessor(12);
 
     replica.process().destroyForcibly().waitFor();
 
@@ -137,8 +158,10 @@ class ScriptFailoverIT {
 
     ToolResult handover = nodes.run(11, "handover");
 
-    assertThat(handover.expect(4).toString()).contains("no volume", "is the primary again");
-    awaitSuccessor();
+    assertThat(handover.expect(4).toString())
+        .contains("no volume", "is the primary again")
+        .doesNotContain("took the role within");
+    awaitSuccessor(12);
     assertThat(nodes.node(11).resolve("running")).exists();
   }
 
@@ -152,7 +175,7 @@ class ScriptFailoverIT {
 
     handover.process().destroyForcibly().waitFor();
 
-    awaitSuccessor();
+    awaitSuccessor(12);
     assertThat(nodes.zone()).contains("token=");
   }
 
@@ -166,7 +189,7 @@ class ScriptFailoverIT {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
-    awaitSuccessor();
+    awaitSuccessor(12);
 
     primary.process().destroy();
 
@@ -180,16 +203,16 @@ class ScriptFailoverIT {
     for (int number : new int[] {11, 12}) {
       ToolRun unused = nodes.start(number, "agent");
     }
-    awaitSuccessor();
+    awaitSuccessor(12);
   }
 
-  private void awaitSuccessor() {
+  private void awaitSuccessor(int number) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    ToolResult shown = nodes.run(12, "failover", "show");
+    ToolResult shown = nodes.run(number, "failover", "show");
     while (shown.exitCode() == NOBODY && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      shown = nodes.run(12, "failover", "show");
+      shown = nodes.run(number, "failover", "show");
     }
-    assertThat(shown.expect(0).toString()).contains("i-12 would take over after 5 s");
+    assertThat(shown.expect(0).toString()).contains("i-" + number + " would take over after 5 s");
   }
 }

@@ -91,11 +91,7 @@ final class PromotionRules {
             // The candidate that accepted the offer is gone, but the acknowledged changes still end
             // at that position.
             .or(() -> record.previous().flatMap(Previous::position));
-    boolean offered =
-        record
-            .handover()
-            .filter(offer -> offer.candidate().equals(candidate.self().instanceId()))
-            .isPresent();
+    boolean offered = record.isOfferedTo(candidate.self().instanceId());
     return take(
         record,
         offered ? List.of() : doubts(record),

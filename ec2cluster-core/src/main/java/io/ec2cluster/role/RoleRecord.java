@@ -170,6 +170,11 @@ public record RoleRecord(
     return owner.instanceId().equals(instanceId);
   }
 
+  /** Whether the owner has stopped and offers its role to an instance. */
+  public boolean isOfferedTo(String instanceId) {
+    return handover.filter(offer -> offer.candidate().equals(instanceId)).isPresent();
+  }
+
   /** Whether an instance was the published owner before the present one. */
   public boolean isFormer(String instanceId) {
     return former.filter(before -> before.instanceId().equals(instanceId)).isPresent();

@@ -1,9 +1,14 @@
 package io.ec2cluster.internal.agent;
 
+import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.internal.role.steps.NodeLook;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -82,6 +87,20 @@ final class EngineState {
   /** Of two probes at the same time, the one that began later counts. */
   synchronized void sees(Seen newSeen) {
     seen = seen.filter(known -> known.begun() - newSeen.begun() > 0).or(() -> Optional.of(newSeen));
+  }
+
+  /** Reads the role record, keeps the result, and counts the reading or its failure. */
+  RoleView readRecord(OperationContext context, long begun) {
+    try {
+      RoleView view = RoleSteps.lease(context).view();
+      reads(new Read(view.record(), begun));
+      return view;
+    } catch (InterruptedOperationException end) {
+      throw end;
+    } catch (Ec2ClusterException failed) {
+      failedReadings.incrementAndGet();
+      throw failed;
+    }
   }
 
   /** Of two readings at the same time, the one that began later counts. */

@@ -231,9 +231,6 @@ final class HandoverWatch {
   }
 
   private RoleView read() {
-    long begun = time.nanos();
-    RoleView view = RoleSteps.lease(part.run("agent").context()).view();
-    state.reads(new Read(view.record(), begun));
-    return view;
+    return state.readRecord(part.run("agent").context(), time.nanos());
   }
 }

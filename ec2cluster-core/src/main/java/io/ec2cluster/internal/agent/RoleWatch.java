@@ -12,11 +12,11 @@ import io.ec2cluster.internal.agent.EngineState.Read;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.steps.NodeLook;
 import io.ec2cluster.internal.role.steps.RoleMemory;
-import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe.Running;
 import io.ec2cluster.spi.RoleEngine;
@@ -106,13 +106,12 @@ final class RoleWatch {
     OperationContext context = part.run("agent").context();
     boolean read = false;
     try {
-      state.reads(new Read(record(context), now));
+      RoleView unused = state.readRecord(context, now);
       read = true;
       news.isWell(RECORD);
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (Ec2ClusterException failed) {
-      state.failedReadings.incrementAndGet();
       news.say(RECORD, "cannot be read, nothing follows from that: " + failed.getMessage());
     } finally {
       pace.read(isUnsettled());
@@ -143,10 +142,6 @@ final class RoleWatch {
       moved.run();
     }
     followed = now.or(() -> followed);
-  }
-
-  private static Optional<RoleRecord> record(OperationContext context) {
-    return RoleSteps.lease(context).view().record();
   }
 
   private void act(OperationContext context) {

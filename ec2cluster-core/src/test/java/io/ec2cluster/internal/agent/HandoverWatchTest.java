@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.HealthAnswers.Health;
@@ -135,6 +136,15 @@ class HandoverWatchTest {
     }
 
     assertThat(nodes.state.readings).as("ten at once, then one in 2 s").hasValue(40);
+  }
+
+  @Test
+  void aFailedReadingIsCounted() {
+    nodes.broken = true;
+
+    assertThatThrownBy(() -> call("invited")).hasMessageContaining("out of reach");
+
+    assertThat(nodes.state.failedReadings).hasValue(1);
   }
 
   private void becomeReplica() {

@@ -17,7 +17,7 @@ public enum CandidatePart {
     if (record.filter(now -> invites(now, self)).isPresent()) {
       return ACCEPT;
     }
-    return record.filter(now -> offers(now, self) || isBeingTaken(now, self)).isPresent()
+    return record.filter(now -> now.isOfferedTo(self) || isBeingTaken(now, self)).isPresent()
         ? PROMOTE
         : NONE;
   }
@@ -26,10 +26,6 @@ public enum CandidatePart {
     return record.state() == RoleState.PUBLISHED
         && !record.isOwnedBy(self)
         && record.invitation().filter(asked -> asked.isOpenTo(self)).isPresent();
-  }
-
-  private static boolean offers(RoleRecord record, String self) {
-    return record.handover().filter(offer -> offer.candidate().equals(self)).isPresent();
   }
 
   /** In a later epoch this node has displaced the candidate, which only a person may vouch for. */

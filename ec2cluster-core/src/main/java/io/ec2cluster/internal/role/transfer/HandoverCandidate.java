@@ -6,6 +6,7 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
+import io.ec2cluster.internal.role.candidates.Successors;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
@@ -16,7 +17,10 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Chooses the node that a primary hands its role over to, and calls it. */
@@ -30,6 +34,7 @@ final class HandoverCandidate {
   private final EngineNode node;
   private final Candidate self;
   private final HandoverOptions options;
+  private final Map<String, Boolean> agents = new HashMap<>();
 
   HandoverCandidate(
       OperationContext context,
@@ -64,12 +69,49 @@ final class HandoverCandidate {
     String named =
         options
             .to()
-            .or(table::mostAdvanced)
+            .or(() -> table.mostAdvanced().map(best -> withAgent(best, roster, record)))
             .orElseThrow(
                 () ->
                     new RefusedException(
                         "no member of the replica pool can take the role over:\n" + table.text()));
     return checked(named, roster, table);
+  }
+
+  /**
+   * If the agent of the best member is down, one that automatic failover could use takes its place.
+   */
+  private String withAgent(String best, PoolMembers roster, RoleRecord record) {
+    if (!asksAgents() || roster.find(best).filter(this::hasAgent).isPresent()) {
+      return best;
+    }
+    return Successors.of(context, node, record).rows().stream()
+        .filter(row -> row.whyNot().isEmpty() && !row.node().equals(best))
+        .sorted(Comparator.comparingLong(row -> row.lag().orElse(Long.MAX_VALUE)))
+        .filter(row -> hasAgent(row.member()))
+        .map(Successors.Row::node)
+        .findFirst()
+        .orElse(best);
+  }
+
+  private boolean asksAgents() {
+    return !options.candidateWaits() && context.settings().failover() == FailoverPolicy.AUTOMATIC;
+  }
+
+  /**
+   * Any answer will do, because a handover does not need the heartbeat lease. Each agent is asked
+   * once.
+   */
+  private boolean hasAgent(Member member) {
+    return agents.computeIfAbsent(
+        member.instanceId(),
+        id -> {
+          AgentClient.Reply reply = AgentClient.of(context, engine, member).attendance();
+          boolean absent = reply.verdict() == AgentClient.Verdict.ABSENT;
+          if (absent) {
+            context.progress().progress(reply.reason());
+          }
+          return !absent;
+        });
   }
 
   /**
@@ -131,19 +173,10 @@ final class HandoverCandidate {
    * set. The call is made before anything is stopped, so that the candidate is known to be there.
    */
   Optional<CandidateCall> call(Member chosen) {
-    if (options.candidateWaits()) {
-      return Optional.empty();
+    if (asksAgents() && hasAgent(chosen)) {
+      return Optional.of(new AgentCall(context, AgentClient.of(context, engine, chosen)));
     }
-    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
-      AgentClient agent = AgentClient.of(context, engine, chosen);
-      AgentClient.Reply reply = agent.attendance();
-      // A handover does not need the heartbeat lease.
-      if (reply.verdict() != AgentClient.Verdict.ABSENT) {
-        return Optional.of(new AgentCall(context, agent));
-      }
-      context.progress().progress(reply.reason());
-    }
-    if (!OtherNode.isReachable(context.settings())) {
+    if (options.candidateWaits() || !OtherNode.isReachable(context.settings())) {
       return Optional.empty();
     }
     Duration patience = options.deadline().plus(CALL_PATIENCE);

@@ -4,7 +4,6 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -52,12 +51,9 @@ final class HandoverElsewhere {
     if (!options.to().orElse(self).equals(self)) {
       return false;
     }
-    boolean offered =
-        record.state() == RoleState.HANDOVER
-            && record.handover().map(Handover::candidate).filter(self::equals).isPresent();
     boolean promoting = record.state() == RoleState.CLAIMED && record.previous().isPresent();
     boolean promoted = record.state() == RoleState.PUBLISHED && options.to().isPresent();
-    return record.isOwnedBy(self) ? promoting || promoted : offered;
+    return record.isOwnedBy(self) ? promoting || promoted : record.isOfferedTo(self);
   }
 
   /**

@@ -5,7 +5,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.run.InnerStep;
-import io.ec2cluster.internal.write.Durations;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Decision;
 import io.ec2cluster.role.Leader;
@@ -118,9 +117,7 @@ final class HandoverRollback {
                 .action(
                     step -> {
                       throw new DeadlineException(
-                          "nobody took the role within "
-                              + Durations.round(deadline)
-                              + ": this node is the primary again. Running again is safe");
+                          "nobody took the role: this node is the primary again. Running again is safe");
                     }));
   }
 

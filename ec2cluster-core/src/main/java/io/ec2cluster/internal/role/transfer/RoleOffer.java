@@ -2,7 +2,6 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.StepContext;
@@ -46,12 +45,7 @@ final class RoleOffer {
 
   /** Whether waiting can end: the role is offered to this node or already belongs to it. */
   boolean isDecided(RoleView view) {
-    return view.record()
-        .filter(
-            now ->
-                now.isOwnedBy(self)
-                    || now.handover().map(Handover::candidate).filter(self::equals).isPresent())
-        .isPresent();
+    return view.record().filter(now -> now.isOwnedBy(self) || now.isOfferedTo(self)).isPresent();
   }
 
   /** Whether the primary is looking for a candidate and this node may accept. */
