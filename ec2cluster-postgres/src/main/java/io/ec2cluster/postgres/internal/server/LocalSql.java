@@ -71,9 +71,7 @@ public final class LocalSql {
   }
 
   private boolean isSilence(CommandResult failed) {
-    return failed.timedOut()
-        || failed.errors().contains(TIMED_OUT)
-        || processes.postmaster().isEmpty();
+    return failed.timedOut() || failed.errors().contains(TIMED_OUT) || !processes.canAnswer();
   }
 
   /**

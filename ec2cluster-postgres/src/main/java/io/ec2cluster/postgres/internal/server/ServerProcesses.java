@@ -50,6 +50,23 @@ public final class ServerProcesses {
     return List.copyOf(pids);
   }
 
+  /**
+   * Whether there is a postmaster that could answer. A killed one keeps its id while the kernel
+   * frees its memory, and until its parent has waited for it. Its command line is empty then
+   * (proc(5), /proc/pid/cmdline).
+   */
+  boolean canAnswer() {
+    return postmaster().filter(file -> hasCommandLine(file.pid())).isPresent();
+  }
+
+  private static boolean hasCommandLine(long pid) {
+    try {
+      return Files.readAllBytes(PROC.resolve(pid + "/cmdline")).length > 0;
+    } catch (IOException ended) {
+      return !Files.isDirectory(PROC);
+    }
+  }
+
   /** The command that kills all of them. */
   public List<String> killCommand() {
     return ServerKill.command(dataDirectory, NAMES);
