@@ -1,13 +1,18 @@
 package io.ec2cluster.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ec2cluster.compatibility.Promise;
 import io.ec2cluster.internal.json.JsonTree;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -74,7 +79,43 @@ class AnswersIT {
       note("status, a wrong key", nodes.run(1, "status"));
     }
 
+    noteFailover(Files.createDirectory(folder.resolve("failover")));
     Promise.assertKept("answers", answers);
+  }
+
+  private void noteFailover(Path folder) throws IOException {
+    int port = freePort();
+    try (ScriptNodes nodes = ScriptNodes.overDirectory(folder).with(1).with(2)) {
+      List<ToolRun> agents = new ArrayList<>();
+      for (int node = 1; node <= 2; node++) {
+        nodes.configure(
+            node,
+            "engine: script",
+            "engine: script\nfailover: automatic\nagent: {listen: \"127.0.0.%d:%d\"}"
+                .formatted(node, port));
+        nodes.init(node).expect(0);
+        agents.add(nodes.start(node, "agent"));
+      }
+      note("failover show", awaitFailover(nodes, "i-2 would take over"));
+      AgentTalk primary = new AgentTalk("127.0.0.1", port);
+      METRIC.matcher(primary.get("/metrics").body()).results().forEach(this::noteMetric);
+      answers.add("agent with failover: /overview " + primary.status("/overview"));
+      agents.get(0).process().destroyForcibly();
+      agents.get(1).awaitSaid("takeover: i-2 is the primary");
+      note("failover show, after a takeover", awaitFailover(nodes, "\"from\""));
+      note("failover pause", nodes.run(2, "failover", "pause"));
+      note("failover resume", nodes.run(2, "failover", "resume"));
+    }
+  }
+
+  private static ToolResult awaitFailover(ScriptNodes nodes, String text) {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    ToolResult shown = nodes.run(2, "failover", "show");
+    while (!shown.output().contains(text) && System.nanoTime() - end < 0) {
+      shown = nodes.run(2, "failover", "show");
+    }
+    assertThat(shown.output()).contains(text);
+    return shown;
   }
 
   private void note(String command, ToolResult result) {
