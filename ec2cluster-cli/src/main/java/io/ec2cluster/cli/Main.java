@@ -28,9 +28,24 @@ public final class Main {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] args) {
+    surviveJavaUpdates();
     List<String> arguments = List.of(args);
     WarmUp.begin(arguments);
     System.exit(run(arguments, core(arguments, System.getenv())));
+  }
+
+  /**
+   * By default Java starts programs through its {@code jspawnhelper}, which refuses a running Java
+   * once that has been updated (JDK-8325621). The other two ways need no helper; the quicker one is
+   * deprecated from Java 25 on.
+   */
+  private static void surviveJavaUpdates() {
+    if ("Linux".equals(System.getProperty("os.name"))) {
+      System.getProperties()
+          .putIfAbsent(
+              "jdk.lang.Process.launchMechanism",
+              Runtime.version().feature() < 25 ? "VFORK" : "FORK");
+    }
   }
 
   /** The core module of this installation, with the plug-ins that the arguments select. */
