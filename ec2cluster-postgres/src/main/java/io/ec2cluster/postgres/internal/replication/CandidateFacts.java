@@ -21,6 +21,10 @@ import java.util.Optional;
  * @param delay the age of the newest change that a standby has applied, while it has more to apply;
  *     zero while it streams and has applied everything; otherwise unknown
  * @param targets the settings that end the recovery at a target
+ * @param replaysOwnLog whether a standby has not asked for a stream since its start. It first
+ *     replays the log on its disk, and its received position is NULL until then (documentation,
+ *     "Standby Server Operation", {@code pg_last_wal_receive_lsn}): it may have more than it
+ *     reports
  */
 record CandidateFacts(
     boolean inRecovery,
@@ -29,7 +33,8 @@ record CandidateFacts(
     int timeline,
     boolean replayPaused,
     Optional<Duration> delay,
-    List<String> targets) {
+    List<String> targets,
+    boolean replaysOwnLog) {
   /** CASE avoids calling functions of a primary in recovery, where they fail. */
   static final String QUESTION =
       """
@@ -53,7 +58,8 @@ record CandidateFacts(
                   THEN 0 END,
              (SELECT string_agg(name, ' ' ORDER BY name) FROM pg_settings
               WHERE name IN ('recovery_target', 'recovery_target_time', 'recovery_target_xid',
-                             'recovery_target_name', 'recovery_target_lsn') AND setting <> '')
+                             'recovery_target_name', 'recovery_target_lsn') AND setting <> ''),
+             recovers AND pg_last_wal_receive_lsn() IS NULL
       FROM (SELECT pg_is_in_recovery() AS recovers) AS now
       """;
 
@@ -72,7 +78,8 @@ record CandidateFacts(
         row.get(4).equals("t"),
         Optional.ofNullable(Longs.tryParse(row.get(5)))
             .map(millis -> Duration.ofMillis(Math.max(0, millis))),
-        Splitter.on(' ').omitEmptyStrings().splitToList(row.get(6)));
+        Splitter.on(' ').omitEmptyStrings().splitToList(row.get(6)),
+        row.get(7).equals("t"));
   }
 
   /** Why this server must not be promoted; empty if it may be. */

@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
@@ -31,7 +30,7 @@ public final class Followers {
              replica.sync_state IN ('sync', 'quorum'),
              greatest(0, pg_wal_lsn_diff(now.lsn, replica.replay_lsn)),
              greatest(0, pg_wal_lsn_diff(now.lsn, slot.restart_lsn))
-      FROM (SELECT pg_current_wal_lsn() AS lsn) AS now
+      FROM (SELECT pg_current_wal_lsn() AS lsn WHERE NOT pg_is_in_recovery()) AS now
       CROSS JOIN (
         (SELECT * FROM pg_stat_replication
          WHERE state <> 'backup' AND application_name NOT IN ('ec2cluster', 'pg_basebackup'))
@@ -68,12 +67,13 @@ public final class Followers {
     this.server = server;
   }
 
-  /** The replicas of this server; empty unless it runs as a primary. */
+  /**
+   * The replicas of this server; empty unless it runs as a primary.
+   *
+   * @throws EnvironmentException if it runs and cannot be asked
+   */
   public List<Follower> list() throws InterruptedException {
-    boolean primary =
-        server.processes().postmaster().isPresent()
-            && ServerState.ask(server).filter(state -> !state.inRecovery()).isPresent();
-    return primary
+    return server.processes().postmaster().isPresent()
         ? server.sql().rows(QUESTION).stream().map(Followers::follower).toList()
         : List.of();
   }
@@ -81,11 +81,17 @@ public final class Followers {
   /** The instances that are connected to a primary; empty if it does not answer. */
   public Optional<Set<String>> of(Member primary) throws InterruptedException {
     if (isHere(primary)) {
-      return Optional.of(
-          list().stream()
-              .filter(Follower::connected)
-              .map(Follower::instanceId)
-              .collect(ImmutableSet.toImmutableSet()));
+      return server
+          .sql()
+          .ask(QUESTION)
+          .answer()
+          .map(
+              rows ->
+                  rows.stream()
+                      .map(Followers::follower)
+                      .filter(Follower::connected)
+                      .map(Follower::instanceId)
+                      .collect(ImmutableSet.toImmutableSet()));
     }
     return ask(primary, NAMES).map(Followers::words).map(ImmutableSet::copyOf);
   }

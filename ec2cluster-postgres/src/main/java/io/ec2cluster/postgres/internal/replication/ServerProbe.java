@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import com.google.common.collect.Comparators;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.PostmasterFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
@@ -11,12 +13,19 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Reply;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Looks at the server without changing anything. */
 public final class ServerProbe {
+  /** For the primary's position. A dead machine is silent, and a probe can do without the lag. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Longer, because a replica whose lag is not known leaves the pool. */
+  private static final Duration FITNESS_TIMEOUT = Duration.ofSeconds(4);
+
   private final Server server;
 
   public ServerProbe(Server server) {
@@ -58,7 +67,7 @@ public final class ServerProbe {
   }
 
   private Probe answered(ServerState state, OptionalLong pid) {
-    OptionalLong lag = lag(state);
+    OptionalLong lag = lag(state, PROBE_TIMEOUT);
     Role role = state.inRecovery() ? Role.REPLICA : Role.PRIMARY;
     String following =
         state.inRecovery()
@@ -122,7 +131,7 @@ public final class ServerProbe {
     if (state.get().sender().isEmpty()) {
       return Optional.of("the server does not stream from its primary");
     }
-    OptionalLong lag = lag(state.get());
+    OptionalLong lag = lag(state.get(), FITNESS_TIMEOUT);
     if (lag.isEmpty()) {
       return Optional.of("its lag is not known: the primary could not be asked for its position");
     }
@@ -134,15 +143,17 @@ public final class ServerProbe {
         : Optional.empty();
   }
 
-  private OptionalLong lag(ServerState state) {
+  private OptionalLong lag(ServerState state, Duration timeout) {
     if (state.sender().isEmpty() || state.replayed().isEmpty()) {
       return OptionalLong.empty();
     }
     ServerState.Sender sender = state.sender().get();
     try (ReplicationConnection primary =
-        server.tryOpen(server.address(sender.host(), sender.port()))) {
+        ReplicationConnection.tryOpen(
+            server.address(sender.host(), sender.port()),
+            Comparators.min(timeout, server.settings().connectTimeout()))) {
       return OptionalLong.of(primary.identify().position().bytesAheadOf(state.replayed().get()));
-    } catch (SQLException unreachable) {
+    } catch (SQLException | EnvironmentException unreachable) {
       // An unknown lag is a valid answer. Callers that need the lag report that it is unknown.
       return OptionalLong.empty();
     }

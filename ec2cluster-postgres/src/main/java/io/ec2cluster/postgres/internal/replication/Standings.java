@@ -6,6 +6,7 @@ import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.PostmasterFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
@@ -48,23 +49,32 @@ public final class Standings {
     if (reply.answer().isPresent()) {
       return running(CandidateFacts.of(reply.answer().get().get(0)));
     }
+    Optional<PostmasterFile> postmaster = server.processes().postmaster();
+    if (reply.isAlive()
+        && postmaster.filter(file -> file.status().equals("stopping")).isPresent()) {
+      return Standing.denied("the server of " + server.data().path() + " is shutting down");
+    }
     Optional<Role> serves =
-        reply.isAlive()
-            ? server.data().roleWhileUp(server.processes().postmaster())
-            : Optional.empty();
+        reply.isAlive() ? server.data().roleWhileUp(postmaster) : Optional.empty();
     return serves.isPresent()
-        ? answered(
-            serves,
-            server.data().control().systemIdentifier(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            "the server of " + server.data().path() + ", which does not let ec2cluster in,")
+        ? refusing(serves.get())
         : Standing.silent(
             ("processes %s of a server in %s that does not answer: it starts or stops, or is "
                     + "not consistent yet")
                 .formatted(processes, server.data().path()));
+  }
+
+  /** From version 12 on a full server still admits replication connections (release notes). */
+  private Standing refusing(Role role) throws InterruptedException {
+    String identity = server.data().control().systemIdentifier();
+    return answered(
+        Optional.of(role),
+        identity,
+        identifySelf(identity),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        "the server of " + server.data().path() + ", which does not let ec2cluster in,");
   }
 
   /** The standing of another member, from what its walsender tells any replica. */
@@ -75,20 +85,23 @@ public final class Standings {
   private Reply<Standing> ask(Member member) {
     ReplicationConnection.Address address = server.address(member.host(), member.port());
     try (ReplicationConnection connection = ReplicationConnection.tryOpen(address, patience())) {
-      ReplicationConnection.Identity identity = connection.identify();
       Optional<Role> role =
           connection.inRecovery().map(recovers -> recovers ? Role.REPLICA : Role.PRIMARY);
       Optional<CandidateFacts> vitals =
           role.equals(Optional.of(Role.REPLICA)) ? tryVitals(address) : Optional.empty();
+      // Asked last, so that the position is not older than the proof that it is complete.
+      ReplicationConnection.Identity identity = connection.identify();
+      Optional<String> doubt = role.filter(Role.REPLICA::equals).flatMap(any -> doubt(vitals));
       return new Reply.Answer<>(
           answered(
               role,
               identity.systemIdentifier(),
-              Optional.of(identity.position().on(identity.timeline())),
+              Optional.of(identity.position().on(identity.timeline()))
+                  .filter(any -> doubt.isEmpty()),
               vitals.flatMap(CandidateFacts::delay),
               vitals.flatMap(CandidateFacts::unfit),
               vitals.flatMap(CandidateFacts::unfit),
-              member.toString()));
+              member + doubt.map(why -> ", which " + why + ",").orElse("")));
     } catch (SQLException failure) {
       return SqlFailure.reply(failure, member.toString());
     } catch (EnvironmentException failure) {
@@ -96,6 +109,16 @@ public final class Standings {
           ? SqlFailure.reply(cause, member.toString())
           : new Reply.Silence<>(member + " does not answer as a server: " + failure.getMessage());
     }
+  }
+
+  /** Why a standby may have more log than its walsender reports. */
+  private Optional<String> doubt(Optional<CandidateFacts> vitals) {
+    if (vitals.isEmpty()) {
+      return Optional.of("does not let the replication user into the database postgres")
+          .filter(any -> server.context().settings().synchronous().replicas() > 0);
+    }
+    return Optional.of("still replays the log on its disk")
+        .filter(any -> vitals.get().replaysOwnLog() && new StandbyPlan(server).streams());
   }
 
   /**
@@ -108,7 +131,7 @@ public final class Standings {
     // SQL learns of a standby's new timeline only at its next restart point; the walsender knows it
     // already.
     Optional<Position> position =
-        (vitals.inRecovery() ? identifySelf(vitals) : Optional.<Position>empty())
+        (vitals.inRecovery() ? identifySelf(vitals.systemIdentifier()) : Optional.<Position>empty())
             .or(() -> vitals.position().map(lsn -> lsn.on(vitals.timeline())));
     Optional<String> unfit =
         lacking.isPresent() ? Optional.empty() : vitals.unfit().or(this::recoveryConfTarget);
@@ -122,13 +145,13 @@ public final class Standings {
         "the server of " + server.data().path());
   }
 
-  private Optional<Position> identifySelf(CandidateFacts vitals) {
+  private Optional<Position> identifySelf(String systemIdentifier) {
     ReplicationConnection.Address self =
         server.address(server.serverSettings().ownHost(), server.layout().port());
     try (ReplicationConnection connection = ReplicationConnection.tryOpen(self, patience())) {
       ReplicationConnection.Identity identity = connection.identify();
       return Optional.of(identity)
-          .filter(found -> found.systemIdentifier().equals(vitals.systemIdentifier()))
+          .filter(found -> found.systemIdentifier().equals(systemIdentifier))
           .map(found -> found.position().on(found.timeline()));
     } catch (SQLException | EnvironmentException refused) {
       // The replication user may be refused from here. Then the position that SQL knows is used.

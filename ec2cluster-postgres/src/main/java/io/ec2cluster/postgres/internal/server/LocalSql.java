@@ -71,7 +71,9 @@ public final class LocalSql {
   }
 
   private boolean isSilence(CommandResult failed) {
-    return failed.timedOut() || failed.errors().contains(TIMED_OUT) || !processes.canAnswer();
+    return failed.timedOut()
+        || failed.errors().contains(TIMED_OUT)
+        || processes.postmaster().isEmpty();
   }
 
   /**

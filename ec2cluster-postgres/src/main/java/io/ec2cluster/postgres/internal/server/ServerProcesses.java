@@ -5,6 +5,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.PostmasterFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +30,17 @@ public final class ServerProcesses {
     this.dataDirectory = dataDirectory;
   }
 
-  /** The content of postmaster.pid, if the process that it names is a server of this data. */
+  /**
+   * The content of postmaster.pid, if the process that it names is a living server of this data. A
+   * killed one keeps its id while the kernel frees its memory, and until its parent has waited for
+   * it. Its command line is empty then (proc(5), /proc/pid/cmdline).
+   */
   public Optional<PostmasterFile> postmaster() {
+    return recorded()
+        .filter(file -> !Files.isDirectory(PROC) || !commandLine(file.pid()).isEmpty());
+  }
+
+  private Optional<PostmasterFile> recorded() {
     return PostmasterFile.parse(OwnedFiles.read(dataDirectory.resolve("postmaster.pid")))
         .filter(file -> isServer(file.pid()));
   }
@@ -41,7 +51,7 @@ public final class ServerProcesses {
    */
   public List<Long> all() {
     List<Long> pids = new ArrayList<>();
-    postmaster().ifPresent(file -> pids.add(file.pid()));
+    recorded().ifPresent(file -> pids.add(file.pid()));
     for (long pid : processes()) {
       if (!pids.contains(pid) && isPostgres(pid) && worksHere(pid).orElse(false)) {
         pids.add(pid);
@@ -50,20 +60,13 @@ public final class ServerProcesses {
     return List.copyOf(pids);
   }
 
-  /**
-   * Whether there is a postmaster that could answer. A killed one keeps its id while the kernel
-   * frees its memory, and until its parent has waited for it. Its command line is empty then
-   * (proc(5), /proc/pid/cmdline).
-   */
-  boolean canAnswer() {
-    return postmaster().filter(file -> hasCommandLine(file.pid())).isPresent();
-  }
-
-  private static boolean hasCommandLine(long pid) {
+  private static String commandLine(long pid) {
     try {
-      return Files.readAllBytes(PROC.resolve(pid + "/cmdline")).length > 0;
+      return new String(Files.readAllBytes(PROC.resolve(pid + "/cmdline")), StandardCharsets.UTF_8)
+          .replace('\0', ' ')
+          .strip();
     } catch (IOException ended) {
-      return !Files.isDirectory(PROC);
+      return "";
     }
   }
 
@@ -78,13 +81,8 @@ public final class ServerProcesses {
    */
   Map<Long, String> acts() {
     Map<Long, String> acts = new LinkedHashMap<>();
-    for (long pid : all()) {
-      try {
-        acts.put(pid, Files.readString(PROC.resolve(pid + "/cmdline")).replace('\0', ' ').strip());
-      } catch (IOException ended) {
-        // The process has ended.
-      }
-    }
+    all().forEach(pid -> acts.put(pid, commandLine(pid)));
+    acts.values().removeIf(String::isEmpty);
     return acts;
   }
 

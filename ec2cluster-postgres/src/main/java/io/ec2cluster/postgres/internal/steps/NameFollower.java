@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.replication.StandbyPlan;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -19,7 +20,8 @@ import java.util.function.Supplier;
  * the address stays until the next init.
  *
  * <p>By default this waits longer than {@code dns.settle}. On a node that runs the tool only at
- * boot, nothing else would switch to the name.
+ * boot, nothing else would switch to the name. With automatic failover it does not wait: the agent
+ * switches later, and the replica could not take over meanwhile.
  */
 final class NameFollower {
   /** From 13 on a changed primary_conninfo does not need a restart (release notes). */
@@ -48,7 +50,7 @@ final class NameFollower {
               + assignment.get().primary().address()
               + ": the name "
               + assignment.get().names().primary()
-              + " is not safe to resolve yet; the next init changes to it");
+              + " is not safe to resolve yet; the next init changes to it, as does a running agent");
       return;
     }
     if (plan.writtenHost().equals(name)) {
@@ -86,7 +88,8 @@ final class NameFollower {
 
   private Optional<String> awaitName(StepContext step) throws InterruptedException {
     Duration patience = server.settings().nameTimeout();
-    if (patience.isZero() || assignment.get().primary().publishedAt().isEmpty()) {
+    boolean hasAgent = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
+    if (hasAgent || patience.isZero() || assignment.get().primary().publishedAt().isEmpty()) {
       return plan.safeName(assignment.get());
     }
     try {

@@ -31,12 +31,12 @@ class KilledPostmasterTest {
       awaitState(parent.pid(), "(sleep) S");
       awaitState(pid, "(postgres) S");
       ServerProcesses processes = new ServerProcesses(data.toRealPath());
-      assertThat(processes.canAnswer()).isTrue();
+      assertThat(processes.postmaster()).isPresent();
 
       parent.children().forEach(ProcessHandle::destroyForcibly);
       awaitState(pid, "(postgres) Z");
 
-      assertThat(processes.canAnswer()).isFalse();
+      assertThat(processes.postmaster()).isEmpty();
       assertThat(processes.all()).as("its id still keeps a new server from starting").contains(pid);
     } finally {
       parent.children().forEach(ProcessHandle::destroyForcibly);
