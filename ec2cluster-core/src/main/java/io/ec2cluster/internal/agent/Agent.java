@@ -65,6 +65,7 @@ public final class Agent {
   private final ServiceNotice notice;
   private final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
   private final List<Worker> workers = new ArrayList<>();
+  private final List<Worker> heartbeats = new ArrayList<>();
   private final List<Worker> firsts = new ArrayList<>();
   private final List<EngineWatch> watches = new ArrayList<>();
   private final List<EndPoints.Engine> engines = new ArrayList<>();
@@ -244,7 +245,7 @@ public final class Agent {
     EndedFailover ended =
         new EndedFailover(
             state,
-            new QuickRoleRecord(part, engine, state.self(), () -> {}, time, news),
+            new QuickRoleRecord(part, engine, state, () -> {}, time, news),
             lease,
             surroundings.random());
     workers.add(worker(part.id() + " ended failover", TICK, ended::round));
@@ -267,7 +268,6 @@ public final class Agent {
             part,
             engine,
             state,
-            bounds,
             connected -> members(part, engine, state, bounds, connected),
             time,
             surroundings.random(),
@@ -281,7 +281,7 @@ public final class Agent {
         part.id(), new EndPoints.Peer(failover::attendance, failover::promise, handovers::wake));
     workers.add(worker(part.id() + " handover", Duration.ZERO, handovers::round));
     ends.add(failover::end);
-    workers.add(worker(part.id() + " failover", AT_ONCE, failover::round));
+    heartbeats.add(worker(part.id() + " failover", AT_ONCE, failover::round));
     workers.add(worker(part.id() + " primary", Duration.ofSeconds(1), failover::look));
     workers.add(worker(part.id() + " takeover", AT_ONCE, failover::promote));
   }
@@ -350,6 +350,7 @@ public final class Agent {
 
   private void serve() throws InterruptedException {
     try {
+      heartbeats.forEach(Worker::start);
       workers.forEach(Worker::start);
       for (Worker first : firsts) {
         first.awaitFirst();
@@ -371,6 +372,9 @@ public final class Agent {
     notice.stopping(LONGEST_END);
     workers.forEach(Worker::end);
     workers.forEach(Worker::join);
+    // Last, or the write lease would run out while a change is taken back.
+    heartbeats.forEach(Worker::end);
+    heartbeats.forEach(Worker::join);
     ends.forEach(Runnable::run);
     if (interrupted) {
       Thread.currentThread().interrupt();

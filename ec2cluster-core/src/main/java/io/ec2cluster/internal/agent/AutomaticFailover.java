@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.HealthAnswers.Health;
 import io.ec2cluster.internal.failover.BootClock;
@@ -28,6 +29,7 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -53,13 +55,16 @@ final class AutomaticFailover {
   /** How old a reading of the role record must be to count, after a write whose answer was late. */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
+  /** How long the commits of a new primary wait for the other candidates to follow it. */
+  private static final Duration FOLLOWING = Duration.ofSeconds(10);
+
   /** A frozen engine has ended before another node could take over from a frozen machine. */
   private static final double SILENCE = 0.6;
 
   private final AgentPart part;
   private final RoleEngine engine;
   private final EngineState state;
-  private final Bounds bounds;
+
   private final Duration after;
   private final Time time;
   private final News news;
@@ -70,13 +75,21 @@ final class AutomaticFailover {
   private final WriteLeaseFile lease;
   private final PrimaryWatch primary;
   private final QuickRoleRecord record;
-  private final StoredHeartbeats heartbeats;
+  private final TakeoverPromotion promotion;
+  private final StrayPrimary stray;
+  private final CandidateWatch members;
   private final SeenHeartbeats seen;
   private final OtherCandidates others;
   private final AwaitedReplicas awaited;
   private final TakeoverNotes notes;
   private final FailoverNode node;
   private volatile boolean leads;
+
+  /** Whether the heartbeat lease names another node. */
+  private volatile boolean hasSuccessor;
+
+  /** When this node's last promotion ended, by the monotonic clock. */
+  private volatile Optional<Long> promotedAt = Optional.empty();
 
   /** When this node lost the role, by the monotonic clock. */
   private long lost;
@@ -104,7 +117,6 @@ final class AutomaticFailover {
       AgentPart part,
       RoleEngine engine,
       EngineState state,
-      Bounds bounds,
       Function<Supplier<Set<String>>, CandidateWatch> watch,
       Time time,
       RandomGenerator random,
@@ -115,7 +127,7 @@ final class AutomaticFailover {
     this.part = part;
     this.engine = engine;
     this.state = state;
-    this.bounds = bounds;
+
     this.time = time;
     this.lost = time.nanos();
     this.news = news;
@@ -127,20 +139,26 @@ final class AutomaticFailover {
     this.lease = WriteLeaseFile.of(context);
     WriteLease writes = lease.open();
     state.writeLease = () -> writes.left(clock.nanos());
+    this.stray = new StrayPrimary(state);
+    this.promotion =
+        new TakeoverPromotion(
+            part, engine, this::takenRole, () -> hasSuccessor, clock, lease, news);
     this.primary =
         new PrimaryWatch(
             part,
             engine,
-            this::takenRole,
+            promotion,
+            this::isShutDown,
             clock,
-            lease,
             Duration.ofMillis((long) (after.toMillis() * SILENCE)),
             news);
-    this.record = new QuickRoleRecord(part, engine, state.self(), lease::reinstate, time, news);
-    this.heartbeats = StoredHeartbeats.of(context);
-    this.seen = new SeenHeartbeats(heartbeats, state, time);
-    CandidateWatch members = watch.apply(() -> primary.near().orElse(Set.of()));
-    this.awaited = new AwaitedReplicas(part, engine, members::fit, news);
+    this.record = new QuickRoleRecord(part, engine, state, lease::reinstate, time, news);
+
+    this.seen = new SeenHeartbeats(StoredHeartbeats.of(context), state, time);
+    this.members = watch.apply(() -> primary.near().orElse(Set.of()));
+    this.awaited =
+        new AwaitedReplicas(
+            part, engine, () -> members.alive().orElse(Map.of()), this::connected, news);
     this.notes = new TakeoverNotes(PastTakeovers.of(context), time, random, news);
     this.others =
         new OtherCandidates(
@@ -163,7 +181,11 @@ final class AutomaticFailover {
 
   /** Does this node's part, and then pauses. */
   void round() throws InterruptedException {
-    if (!node.role().isPresent() && !runs()) {
+    if (node.role().isEmpty()) {
+      // Before any request, because it cancels a promotion.
+      tell(Optional.empty());
+    }
+    if (node.role().isEmpty() && !runs()) {
       // Without a running engine a node can neither be the primary nor become it, but may come
       // back.
       seen.read().join().ifPresent(this::lookOut);
@@ -172,13 +194,13 @@ final class AutomaticFailover {
     }
     state.read().ifPresent(this::weigh);
     Duration pause = node.round().join();
-    heartbeats
-        .problem()
+    seen.problem()
         .ifPresentOrElse(
             why -> news.say(HEARTBEAT, "no answer: " + why), () -> news.isWell(HEARTBEAT));
     tell(node.role());
     if (!leads) {
       seen.last().ifPresent(this::lookOut);
+      seen.last().filter(last -> stray.isProven(last, time.nanos())).ifPresent(this::fence);
     }
     time.sleep(pause);
   }
@@ -222,9 +244,40 @@ final class AutomaticFailover {
     }
   }
 
+  private void fence(Heartbeat last) {
+    news.say(
+        WRITES,
+        "%s runs as a primary here, and %s has the role: it is killed"
+            .formatted(part.id(), last.holder().orElseThrow()));
+    lease.revoke();
+    boolean unused = isGuarded();
+  }
+
+  /** The members that commits can wait for. Not known while they turn to a new primary. */
+  private Optional<Set<String>> connected() {
+    if (promotion.isPending()
+        || promotedAt.filter(at -> time.nanos() - at < FOLLOWING.toNanos()).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<Set<String>> alive = members.alive().map(Map::keySet);
+    if (primary.near().isEmpty()) {
+      return alive;
+    }
+    return primary
+        .replicas()
+        .map(ConnectedReplicas::near)
+        .flatMap(
+            near ->
+                near.isEmpty()
+                    ? Optional.of(near)
+                    : alive.map(ids -> Sets.intersection(near, ids).immutableCopy()));
+  }
+
+  /** By the last probe, however old: the next one may be waiting for a dead primary. */
   private boolean runs() {
     return state
-        .lookWithin(bounds.look(), time.nanos())
+        .seen()
+        .map(EngineState.Seen::look)
         .filter(look -> look.runsAs(Role.PRIMARY) || look.runsAs(Role.REPLICA))
         .isPresent();
   }
@@ -234,11 +287,14 @@ final class AutomaticFailover {
     leads = role.isPresent();
     state.succeeds = role.filter(taken -> taken.state() == RoleState.CLAIMED).isPresent();
     state.candidates = leads ? OptionalInt.of(node.candidates().size()) : OptionalInt.empty();
+    hasSuccessor = node.candidates().stream().anyMatch(id -> !id.equals(state.self()));
     if (led && !leads) {
       primary.rests();
       lost = time.nanos();
     }
-    if (!leads) {
+    if (leads) {
+      stray.reset();
+    } else {
       judgeEnd();
     }
     if (!led && role.filter(taken -> taken.previous().isPresent()).isPresent()) {
@@ -259,7 +315,10 @@ final class AutomaticFailover {
     Optional<NodeLook> look =
         state.seen().filter(seen -> seen.begun() - lost > 0).map(EngineState.Seen::look);
     if (look.filter(seen -> seen.runsAs(Role.REPLICA)).isPresent()) {
-      lease.retire();
+      // While the watchdog runs, this may be a replica whose promotion is still to come.
+      if (lease.hasEnded(clock.nanos()) && !new Watchdog(lease, List.of()).runs()) {
+        lease.retire();
+      }
       news.isWell(WRITES);
     } else if (look.isPresent() && lease.hasEnded(clock.nanos())) {
       news.say(WRITES, "over: %s may not accept writes here, and is stopped".formatted(part.id()));
@@ -283,8 +342,14 @@ final class AutomaticFailover {
       }
       watchdog = Optional.of(new Watchdog(lease, kill));
     }
-    watchdog.get().start();
-    return true;
+    try {
+      watchdog.get().start();
+      news.isWell("watchdog");
+      return true;
+    } catch (EnvironmentException notStarted) {
+      news.say("watchdog", String.valueOf(notStarted.getMessage()));
+      return false;
+    }
   }
 
   /** Looks at the engine while this node is the primary. */
@@ -300,7 +365,7 @@ final class AutomaticFailover {
       boolean unused = isGuarded();
       urgent.run();
     }
-    primary.promote();
+    promotion.attempt();
     awaited.round();
     notes.round();
   }
@@ -316,10 +381,20 @@ final class AutomaticFailover {
         nonce.flatMap(record::written),
         nonce.flatMap(any -> others.pool()),
         followers,
+        promotion.isRequested(),
+        this::promoting,
         this::promoted);
   }
 
+  private void promoting() {
+    if (!isGuarded() && !lease.isEndless()) {
+      throw new RefusedException("no watchdog runs, and another node may take over from this one");
+    }
+    promotion.request();
+  }
+
   private void promoted() {
+    promotedAt = Optional.of(time.nanos());
     notes.succeeds();
     changed.run();
   }
@@ -328,8 +403,7 @@ final class AutomaticFailover {
   Health attendance() {
     return seen.isAnswered(after)
         ? Health.yes("watches the heartbeat lease")
-        : Health.no(
-            "cannot read the heartbeat lease: " + heartbeats.problem().orElse("no answer yet"));
+        : Health.no("cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
   }
 
   /**
@@ -388,10 +462,10 @@ final class AutomaticFailover {
   }
 
   private void pause() {
-    if (node.pause().join()) {
-      watchdog.ifPresent(Watchdog::end);
-    } else {
+    if (!node.pause().join()) {
       news.say("the other nodes could not be told that the agent ends: one may take over");
+    } else if (lease.isEndless()) {
+      watchdog.ifPresent(Watchdog::end);
     }
   }
 }

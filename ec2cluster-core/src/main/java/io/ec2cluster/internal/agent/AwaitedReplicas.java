@@ -33,6 +33,7 @@ final class AwaitedReplicas implements Commits {
   private final AgentPart part;
   private final RoleEngine engine;
   private final Supplier<Map<String, Member>> members;
+  private final Supplier<Optional<Set<String>>> connected;
   private final News news;
   private final int replicas;
   private volatile Optional<Wish> wish = Optional.empty();
@@ -42,10 +43,16 @@ final class AwaitedReplicas implements Commits {
   /**
    * Creates it.
    *
-   * @param members where the replicas are that could take over, by their ids
+   * @param members where the replicas are, by their ids
+   * @param connected see {@link #connected()}
    */
   AwaitedReplicas(
-      AgentPart part, RoleEngine engine, Supplier<Map<String, Member>> members, News news) {
+      AgentPart part,
+      RoleEngine engine,
+      Supplier<Map<String, Member>> members,
+      Supplier<Optional<Set<String>>> connected,
+      News news) {
+    this.connected = connected;
     this.part = part;
     this.engine = engine;
     this.members = members;
@@ -56,6 +63,11 @@ final class AwaitedReplicas implements Commits {
 
   private EngineNode node() {
     return engine.node(part.run("agent").context());
+  }
+
+  @Override
+  public Optional<Set<String>> connected() {
+    return connected.get();
   }
 
   @Override

@@ -10,9 +10,11 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +34,7 @@ final class CandidateWatch {
   private final Time time;
   private Optional<Long> looked = Optional.empty();
   private volatile Map<String, Member> fit = Map.of();
+  private volatile Optional<Map<String, Member>> alive = Optional.empty();
 
   /**
    * Creates a watch.
@@ -62,11 +65,17 @@ final class CandidateWatch {
     return fit;
   }
 
+  /** The members that answered, fit or not; empty until they have been asked. */
+  Optional<Map<String, Member>> alive() {
+    return alive;
+  }
+
   /** Asks the members if that is due. */
   void look() {
     Optional<RoleRecord> record = state.read().flatMap(EngineState.Read::record);
     if (record.filter(state::isPublished).isEmpty()) {
       fit = Map.of();
+      alive = Optional.empty();
       looked = Optional.empty();
       return;
     }
@@ -82,16 +91,20 @@ final class CandidateWatch {
     looked = Optional.of(now);
     OperationContext context = part.run("agent").context();
     EngineNode node = engine.node(context);
-    Map<String, Member> found =
-        Successors.of(context, node, record.get()).rows().stream()
-            .filter(row -> row.whyNot().isEmpty())
-            .map(Successors.Row::member)
-            .collect(ImmutableMap.toImmutableMap(Member::instanceId, member -> member));
+    List<Successors.Row> rows = Successors.of(context, node, record.get()).rows();
     // When a primary dies, its replicas become unfit for readers, and leave the pool. Those that
     // were fit until then are needed now.
     if (node.probe().running() == Probe.Running.YES) {
-      fit = found;
+      alive = Optional.of(members(rows, Successors.Row::alive));
+      fit = members(rows, row -> row.whyNot().isEmpty());
     }
+  }
+
+  private static Map<String, Member> members(
+      List<Successors.Row> rows, Predicate<Successors.Row> chosen) {
+    return rows.stream()
+        .filter(chosen)
+        .collect(ImmutableMap.toImmutableMap(Successors.Row::node, Successors.Row::member));
   }
 
   private static Duration least(Duration one, Duration other) {

@@ -22,6 +22,9 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Standing.Answer;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,10 @@ final class OtherCandidates implements Peers {
   /** How long a heartbeat waits to hear of an agent. A later answer counts for the next one. */
   private static final int ATTENDANCE_MILLIS = 100;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final String STAYS_OUT = "this node cannot take over";
+
+  private final TimedCalls calls = new TimedCalls();
   private final AgentPart part;
   private final RoleEngine engine;
   private final String self;
@@ -54,6 +61,12 @@ final class OtherCandidates implements Peers {
 
   /** When the agents last said that they watch the heartbeat lease. */
   private final Map<String, Long> attended = new ConcurrentHashMap<>();
+
+  /** The members by their addresses, because a promise is needed when no name may resolve. */
+  private final Map<String, Member> resolved = new ConcurrentHashMap<>();
+
+  /** Whose name is being looked up, so that a stalled resolver holds one thread for each. */
+  private final Set<String> resolving = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
@@ -137,12 +150,31 @@ final class OtherCandidates implements Peers {
     if (isYes("candidate " + member.instanceId(), agent(member).attendance())) {
       attended.put(member.instanceId(), System.nanoTime());
     }
+    if (resolving.add(member.instanceId())) {
+      resolve(member);
+    }
+  }
+
+  private void resolve(Member member) {
+    try {
+      String address = InetAddress.getAllByName(member.host())[0].getHostAddress();
+      resolved.put(member.instanceId(), new Member(member.instanceId(), address, member.port()));
+    } catch (UnknownHostException unresolved) {
+      // The last address stays. An agent says who it is, so a wrong one does no harm.
+    } finally {
+      resolving.remove(member.instanceId());
+    }
   }
 
   @Override
   public Map<String, String> places() {
     return Maps.transformValues(
         places, place -> HostAndPort.fromParts(place.host(), place.port()).toString());
+  }
+
+  @Override
+  public Optional<Position> floor() {
+    return primary.replicas().flatMap(ConnectedReplicas::floor);
   }
 
   @Override
@@ -156,7 +188,8 @@ final class OtherCandidates implements Peers {
     Optional<Member> member = Optional.ofNullable(places.get(instanceId));
     return member.isEmpty()
         ? CompletableFuture.completedFuture(false)
-        : CompletableFuture.supplyAsync(() -> promises(member.get()), threads);
+        : CompletableFuture.supplyAsync(() -> promises(member.get()), threads)
+            .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private boolean promises(Member member) {
@@ -164,7 +197,8 @@ final class OtherCandidates implements Peers {
   }
 
   private AgentClient agent(Member member) {
-    return AgentClient.of(part.run("agent").context(), part.id(), member);
+    return AgentClient.of(
+        part.run("agent").context(), part.id(), resolved.getOrDefault(member.instanceId(), member));
   }
 
   private boolean isYes(String subject, AgentClient.Reply reply) {
@@ -183,9 +217,10 @@ final class OtherCandidates implements Peers {
     return CompletableFuture.completedFuture(compare(now, record, node));
   }
 
-  private static Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
+  private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
     try {
-      return Optional.of(PoolMembers.read(context, new Candidates(context).of(node)));
+      return Optional.of(
+          calls.within(TIMEOUT, () -> PoolMembers.read(context, new Candidates(context).of(node))));
     } catch (Ec2ClusterException later) {
       return Optional.empty();
     }
@@ -197,6 +232,14 @@ final class OtherCandidates implements Peers {
         own.answer() == Answer.UNTOLD
             || (own.role().equals(Optional.of(Role.REPLICA)) && own.unfit().isEmpty());
     if (!mayBe) {
+      news.say(STAYS_OUT, own.unfit().orElse(own.description()));
+      return Precedence.NEVER;
+    }
+    if (free.isBelowFloor(own.position())) {
+      news.say(
+          STAYS_OUT,
+          "it lacks data that the primary's last heartbeat demands: %s. Bring the primary back, or accept the loss with 'ec2cluster promote'"
+              .formatted(own.description()));
       return Precedence.NEVER;
     }
     try {

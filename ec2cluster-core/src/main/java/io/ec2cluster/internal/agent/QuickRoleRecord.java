@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.failover.RoleRecords;
@@ -27,6 +28,11 @@ final class QuickRoleRecord implements RoleRecords {
   /** Longer than for the heartbeat lease, because Route 53 takes longer to write. */
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
+  /** For a reading and a write together. */
+  private static final Duration LONGEST = Duration.ofSeconds(6);
+
+  private final TimedCalls calls = new TimedCalls();
+  private final EngineState state;
   private final AgentPart part;
   private final RoleEngine engine;
   private final String self;
@@ -42,11 +48,17 @@ final class QuickRoleRecord implements RoleRecords {
    * @param rewritten called after each write that is known to have succeeded
    */
   QuickRoleRecord(
-      AgentPart part, RoleEngine engine, String self, Runnable rewritten, Time time, News news) {
+      AgentPart part,
+      RoleEngine engine,
+      EngineState state,
+      Runnable rewritten,
+      Time time,
+      News news) {
     this.rewritten = rewritten;
     this.part = part;
     this.engine = engine;
-    this.self = self;
+    this.state = state;
+    this.self = state.self();
     this.time = time;
     this.news = news;
     this.written = time.nanos();
@@ -85,29 +97,41 @@ final class QuickRoleRecord implements RoleRecords {
       return read();
     }
     written = time.nanos();
+    RoleView known = last;
     return answer(
-        () -> {
-          RoleLease lease = lease();
-          RoleView now = isLast(seen) ? last : lease.view();
-          last = now;
-          last = isLast(seen) ? lease.swap(now, next) : now;
-          if (isLast(next)) {
-            rewritten.run();
-          }
-          return last;
-        },
-        any -> true);
+            () -> {
+              RoleLease lease = lease();
+              RoleView now = shows(known, seen) ? known : lease.view();
+              return shows(now, seen) ? lease.swap(now, next) : now;
+            },
+            any -> true)
+        .thenApply(
+            now -> {
+              if (shows(last, next)) {
+                rewritten.run();
+              }
+              return now;
+            });
   }
 
-  private boolean isLast(RoleRecord record) {
-    return last.record().filter(known -> known.nonce().equals(record.nonce())).isPresent();
+  private static boolean shows(RoleView view, RoleRecord record) {
+    return view.record().filter(known -> known.nonce().equals(record.nonce())).isPresent();
+  }
+
+  /** Leaves half of the write lease for the next heartbeat, as long as a call has a chance. */
+  private Duration timeout() {
+    return state
+        .writeLease
+        .get()
+        .map(left -> Comparators.max(LIMIT, Comparators.min(LONGEST, left.dividedBy(2))))
+        .orElse(LONGEST);
   }
 
   private CompletableFuture<Optional<RoleRecord>> answer(
       Supplier<RoleView> call, Predicate<RoleRecord> counts) {
     Optional<RoleRecord> answer = Optional.empty();
     try {
-      last = call.get();
+      last = calls.within(timeout(), call);
       answer = last.record().filter(counts);
       news.isWell("role record for failover");
     } catch (Ec2ClusterException unanswered) {

@@ -33,8 +33,7 @@ final class ScheduledTask {
   private final News news;
   private long next;
   private Optional<Long> asked = Optional.empty();
-  private Optional<Thread> running = Optional.empty();
-  private boolean interrupted;
+  private final Cancellation cancellation = new Cancellation();
   private int failures;
   private List<String> told = List.of();
 
@@ -85,8 +84,7 @@ final class ScheduledTask {
    * a primary that has been replaced. Called by another thread than {@link #round}.
    */
   synchronized void endOutdated() {
-    if (!interrupted
-        && asked.filter(moment -> time.nanos() - moment >= GRACE.toNanos()).isPresent()) {
+    if (asked.filter(moment -> time.nanos() - moment >= GRACE.toNanos()).isPresent()) {
       makeRoom();
     }
   }
@@ -109,34 +107,14 @@ final class ScheduledTask {
   }
 
   /** Interrupts a run, because the node is needed for something more urgent. */
-  synchronized void makeRoom() {
-    running.ifPresent(
-        thread -> {
-          interrupted = true;
-          thread.interrupt();
-        });
-  }
-
-  private Report change() {
-    begins(Optional.of(Thread.currentThread()));
-    try {
-      return Changes.run(part.run(id()), part.operations(), id(), task.options());
-    } finally {
-      begins(Optional.empty());
-    }
-  }
-
-  private synchronized void begins(Optional<Thread> thread) {
-    running = thread;
-    if (interrupted) {
-      // The thread goes on with its next round.
-      boolean unused = Thread.interrupted();
-      interrupted = false;
-    }
+  void makeRoom() {
+    cancellation.cancel();
   }
 
   private void run() {
-    Report report = change();
+    Report report =
+        cancellation.run(
+            () -> Changes.run(part.run(id()), part.operations(), id(), task.options()));
     if (report.outcome() == Outcome.INTERRUPTED) {
       return;
     }

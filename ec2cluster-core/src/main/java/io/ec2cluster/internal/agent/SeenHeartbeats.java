@@ -2,14 +2,17 @@ package io.ec2cluster.internal.agent;
 
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.HeartbeatStore;
+import io.ec2cluster.internal.failover.StoredHeartbeats;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Remembers the last heartbeats that this node has read or written. Whoever knows one of them may
@@ -20,13 +23,18 @@ final class SeenHeartbeats implements HeartbeatStore {
   /** A candidate and the primary have not always seen the same last one. */
   private static final int REMEMBERED = 4;
 
-  private final HeartbeatStore store;
+  /** A little more than the store allows itself. */
+  private static final Duration TIMEOUT = Duration.ofMillis(1500);
+
+  private final TimedCalls calls = new TimedCalls();
+  private volatile Optional<String> problem = Optional.empty();
+  private final StoredHeartbeats store;
   private final EngineState state;
   private final Time time;
   private final EvictingQueue<Heartbeat> last = EvictingQueue.create(REMEMBERED);
   private Optional<Long> answered = Optional.empty();
 
-  SeenHeartbeats(HeartbeatStore store, EngineState state, Time time) {
+  SeenHeartbeats(StoredHeartbeats store, EngineState state, Time time) {
     this.store = store;
     this.state = state;
     this.time = time;
@@ -34,19 +42,35 @@ final class SeenHeartbeats implements HeartbeatStore {
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> read() {
-    return store.read().thenApply(this::remember);
+    return timed(store::read).thenApply(this::remember);
   }
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
-    return store
-        .replace(seen, next)
+    return timed(() -> store.replace(seen, next))
         .thenApply(
             answer -> {
               boolean done = answer.filter(next::isSameWrite).isPresent();
               (done ? state.heartbeats : state.failedHeartbeats).incrementAndGet();
               return remember(answer);
             });
+  }
+
+  private CompletableFuture<Optional<Heartbeat>> timed(
+      Supplier<CompletableFuture<Optional<Heartbeat>>> call) {
+    try {
+      CompletableFuture<Optional<Heartbeat>> answer = calls.within(TIMEOUT, call);
+      problem = store.problem();
+      return answer;
+    } catch (EnvironmentException late) {
+      problem = Optional.of(String.valueOf(late.getMessage()));
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+  }
+
+  /** Why the last call was not answered; empty if it was. */
+  Optional<String> problem() {
+    return problem;
   }
 
   private synchronized Optional<Heartbeat> remember(Optional<Heartbeat> answer) {

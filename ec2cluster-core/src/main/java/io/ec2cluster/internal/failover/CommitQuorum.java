@@ -1,9 +1,11 @@
 package io.ec2cluster.internal.failover;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Decides whom the primary's heartbeats name while commits wait for replicas, so that whoever takes
@@ -23,6 +25,9 @@ class CommitQuorum {
   private Optional<Copies> held = Optional.empty();
 
   private Optional<Change> change = Optional.empty();
+
+  /** For whom commits were last told to wait; empty if that has failed. */
+  private Optional<Set<String>> awaited = Optional.empty();
 
   CommitQuorum(Commits commits) {
     this.commits = commits;
@@ -65,8 +70,33 @@ class CommitQuorum {
     if (change.isPresent()) {
       return during(change.get().next()).named();
     }
+    if (toAwait(fit).isEmpty()) {
+      return held.orElse(NONE).named();
+    }
     Copies next = wanted(fit);
     return held.filter(next::equals).isPresent() ? next.named() : during(next).named();
+  }
+
+  /**
+   * For whom commits have to wait; empty while that is not known. Where too few replicas are fit,
+   * others that are connected make up the number. No more are added, so each fit one still gets
+   * every commit.
+   */
+  private Optional<Set<String>> toAwait(Set<String> fit) {
+    int missing = commits.replicas() - fit.size();
+    if (missing <= 0) {
+      return Optional.of(ImmutableSet.copyOf(fit));
+    }
+    return commits
+        .connected()
+        .map(
+            connected ->
+                fit.isEmpty()
+                    ? connected
+                    : Stream.concat(
+                            fit.stream(),
+                            Sets.difference(connected, fit).stream().sorted().limit(missing))
+                        .collect(ImmutableSet.toImmutableSet()));
   }
 
   private Copies wanted(Set<String> fit) {
@@ -86,6 +116,7 @@ class CommitQuorum {
 
   private void end(Change ended) {
     boolean done = ended.done().join();
+    awaited = awaited.filter(any -> done);
     held = done ? Optional.of(ended.next()) : held.map(old -> either(old, ended.next()));
     change = Optional.empty();
   }
@@ -100,8 +131,11 @@ class CommitQuorum {
   void adapt(Set<String> fit, Named nameable) {
     Copies next = wanted(fit);
     boolean safe = nameable.candidates().isEmpty() || nameable.equals(during(next).named());
-    if (commits.replicas() > 0 && change.isEmpty() && !held.equals(Optional.of(next)) && safe) {
-      change = Optional.of(new Change(next, commits.await(fit)));
+    Optional<Set<String>> replicas = toAwait(fit);
+    boolean differs = !held.equals(Optional.of(next)) || !awaited.equals(replicas);
+    if (commits.replicas() > 0 && change.isEmpty() && replicas.isPresent() && differs && safe) {
+      awaited = replicas;
+      change = Optional.of(new Change(next, commits.await(replicas.get())));
     }
   }
 
@@ -120,6 +154,7 @@ class CommitQuorum {
                 taken ->
                     new Copies(
                         taken.candidates(), taken.candidates().size() - taken.answers() + 1));
+    awaited = held.map(Copies::members);
     change = Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -7,6 +8,12 @@ import java.util.concurrent.CompletableFuture;
 public interface Commits {
   /** How many replicas each commit has to wait for; 0 if none. Sends no requests. */
   int replicas();
+
+  /**
+   * The members that commits can wait for, whether or not they could take over; empty while that is
+   * not known. Sends no requests.
+   */
+  Optional<Set<String>> connected();
 
   /**
    * Makes commits wait for {@link #replicas()} of these replicas, or for all if there are fewer.

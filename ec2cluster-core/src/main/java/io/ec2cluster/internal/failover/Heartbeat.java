@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.spi.Position;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param places where their engines are reached, HOST:PORT by instance id; replicas leave the pool
  *     when the primary dies, and could not be found there
  * @param paused until when no candidates are named, because a person has asked for that
+ * @param floor the position that a candidate must have reached, if the engine tells positions
  */
 public record Heartbeat(
     long version,
@@ -49,7 +51,8 @@ public record Heartbeat(
     Set<String> candidates,
     int answers,
     Map<String, String> places,
-    Optional<Instant> paused) {
+    Optional<Instant> paused,
+    Optional<Position> floor) {
   private static final String WORD = "failover";
   private static final Duration LEAST_MARGIN = Duration.ofSeconds(1);
   private static final int MARGIN = 10;
@@ -73,6 +76,7 @@ public record Heartbeat(
         Set.of(),
         0,
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -88,7 +92,8 @@ public record Heartbeat(
         Set.of(),
         0,
         Map.of(),
-        paused);
+        paused,
+        Optional.empty());
   }
 
   /**
@@ -106,7 +111,8 @@ public record Heartbeat(
         candidates,
         answers,
         places,
-        Optional.empty());
+        Optional.empty(),
+        floor);
   }
 
   private static Instant seconds(Instant now) {
@@ -141,7 +147,33 @@ public record Heartbeat(
         newCandidates,
         newAnswers,
         newPlaces,
-        newPaused);
+        newPaused,
+        floor);
+  }
+
+  /** The same write with another floor. */
+  Heartbeat withFloor(Position newFloor) {
+    return new Heartbeat(
+        version,
+        nonce,
+        holder,
+        token,
+        after,
+        since,
+        candidates,
+        answers,
+        places,
+        paused,
+        Optional.of(newFloor));
+  }
+
+  /**
+   * Whether a candidate has too little data. Where commits wait for replicas, the other candidates'
+   * answers decide that instead.
+   */
+  public boolean isBelowFloor(Optional<Position> own) {
+    return answers == 0
+        && floor.filter(least -> own.filter(at -> at.reaches(least)).isEmpty()).isPresent();
   }
 
   /**
@@ -209,7 +241,8 @@ public record Heartbeat(
                 places.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .map(place -> "place=" + place.getKey() + "/" + place.getValue()),
-                Stream.of("answers=" + answers).filter(any -> answers > 0))
+                Stream.of("answers=" + answers).filter(any -> answers > 0),
+                floor.stream().map(least -> "floor=" + least.recorded()))
             .flatMap(words -> words)
             .collect(Collectors.joining(" "));
     return new StoredRecord(key, text, version, nonce);
@@ -245,7 +278,8 @@ public record Heartbeat(
           fields.get("place").stream()
               .map(place -> Splitter.on('/').limit(2).splitToList(place))
               .collect(ImmutableMap.toImmutableMap(pair -> pair.get(0), pair -> pair.get(1))),
-          fields.get("paused").stream().findFirst().map(Instant::parse));
+          fields.get("paused").stream().findFirst().map(Instant::parse),
+          fields.get("floor").stream().findFirst().map(text -> Position.parse(text).orElseThrow()));
     } catch (IllegalArgumentException
         | IndexOutOfBoundsException
         | DateTimeException

@@ -129,7 +129,11 @@ class Leader {
     }
     state.names(named.candidates());
     Heartbeat next =
-        lease()
+        ports
+            .peers()
+            .floor()
+            .map(lease()::withFloor)
+            .orElseGet(this::lease)
             .renewed(
                 named.candidates(), named.answers(), ports.peers().places(), ports.nonces().get());
     return ports.heartbeats().replace(lease(), next).thenCompose(now -> beaten(now, next, sent));

@@ -74,6 +74,7 @@ public final class Leadership {
 
   /** Called when the record has the token of this grant. */
   void armed(Heartbeat grant, Set<String> candidates) {
+    disarming = false;
     lease = Optional.of(grant);
     named = ImmutableSet.copyOf(candidates);
   }

@@ -1,7 +1,9 @@
 package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Position;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +22,9 @@ public interface Peers {
 
   /** Where the engines are reached that were ever fit, HOST:PORT by instance id. */
   Map<String, String> places();
+
+  /** The position that the fit nodes must have, if it is known. Sends no requests. */
+  Optional<Position> floor();
 
   /** Whether none of these nodes is further behind than a candidate may be. Sends no requests. */
   boolean areNear(Set<String> instanceIds);

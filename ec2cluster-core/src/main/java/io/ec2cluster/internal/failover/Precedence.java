@@ -25,6 +25,7 @@ public enum Precedence {
    */
   public static Precedence of(
       Heartbeat lease, String self, Optional<Position> own, Map<String, Position> others) {
+
     boolean isLast =
         others.entrySet().stream()
             .anyMatch(other -> isAhead(other.getValue(), other.getKey(), own, self));

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Stores the heartbeat lease as a small record of the back end. Each call waits for the answer and
- * returns a completed future. For use by one thread.
+ * returns a completed future. Thread-safe.
  */
 public final class StoredHeartbeats implements HeartbeatStore {
   private static final Duration LIMIT = Duration.ofSeconds(1);

@@ -12,8 +12,10 @@ import java.util.Optional;
 
 /**
  * A small process that kills this node's engine when the write lease is over. The agent cannot do
- * that itself, because it may be frozen or dead by then. The process outlives the agent, and ends
- * when it has killed the engine or the lease is retired. Not thread-safe.
+ * that itself, because it may be frozen or dead by then. The process outlives the agent, and goes
+ * on killing, because a promotion or the init system may start the engine again. It ends when the
+ * lease is retired, when a {@link WriteFence} ends it, or when engine and state directory are both
+ * gone. Not thread-safe.
  */
 public final class Watchdog {
   /** The programs that it needs beside the shell. */
@@ -27,8 +29,8 @@ public final class Watchdog {
       trap '' HUP INT
       { echo -1000 >/proc/self/oom_score_adj; } 2>/dev/null
       read -r boot </proc/sys/kernel/random/boot_id
-      lease=$1
-      shift
+      lease=$1 home=$2
+      shift 2
       while :; do
         of= end= retired=
         { read -r of end <"$lease"; } 2>/dev/null
@@ -38,14 +40,15 @@ public final class Watchdog {
         [ "$retired" != "$boot" ] || exit
         case $end in
           endless) ;;
-          '' | *[!0-9]*) "$@" && exit ;;
-          *) [ "${up%.*}${up#*.}" -lt "$end" ] || { "$@" && exit; } ;;
+          '' | *[!0-9]*) "$@" && [ ! -d "$home" ] && exit ;;
+          *) [ "${up%.*}${up#*.}" -lt "$end" ] || { "$@" && [ ! -d "$home" ] && exit; } ;;
         esac
         sleep 0.25
       done
       """;
 
   private final Path lease;
+  private final Path stateDirectory;
   private final List<String> kill;
   private Optional<ProcessHandle> process = Optional.empty();
 
@@ -56,7 +59,8 @@ public final class Watchdog {
    *     io.ec2cluster.spi.EngineNode#killCommand}
    */
   public Watchdog(WriteLeaseFile lease, List<String> kill) {
-    this.lease = lease.path();
+    this.lease = lease.path().toAbsolutePath();
+    this.stateDirectory = lease.stateDirectory().toAbsolutePath();
     this.kill = List.copyOf(kill);
   }
 
@@ -80,7 +84,14 @@ public final class Watchdog {
     List<String> command =
         ImmutableList.<String>builder()
             // A session of its own, so that Ctrl-C in a terminal does not end it with the agent.
-            .add("setsid", "/bin/sh", "-c", SCRIPT, NAME, lease.toString())
+            .add(
+                "setsid",
+                "/bin/sh",
+                "-c",
+                SCRIPT,
+                NAME,
+                lease.toString(),
+                stateDirectory.toString())
             .addAll(kill)
             .build();
     try {
@@ -101,9 +112,16 @@ public final class Watchdog {
     }
   }
 
-  /** Ends it, because the write lease has no end. */
+  /** Ends it, also if another process has started it, and with it a kill that is under way. */
   public void end() {
-    process.ifPresent(ProcessHandle::destroy);
+    // A shell that has forked looks like a second watchdog for a moment.
+    for (ProcessHandle own : ProcessHandle.allProcesses().filter(this::isOwn).toList()) {
+      List<ProcessHandle> children = own.descendants().toList();
+      own.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+    process.ifPresent(ProcessHandle::destroyForcibly);
+    process = Optional.empty();
   }
 
   private boolean isOwn(ProcessHandle other) {

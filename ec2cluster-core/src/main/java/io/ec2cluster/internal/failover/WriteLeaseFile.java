@@ -41,8 +41,10 @@ public final class WriteLeaseFile {
 
   private final Path file;
   private final Path retirement;
+  private final Path stateDirectory;
 
-  WriteLeaseFile(Path file) {
+  WriteLeaseFile(Path file, Path stateDirectory) {
+    this.stateDirectory = stateDirectory;
     this.file = file;
     this.retirement = file.resolveSibling(file.getFileName() + "." + RETIRED);
   }
@@ -60,7 +62,11 @@ public final class WriteLeaseFile {
     Path inMemory = OWN.resolve(place).resolve(name);
     boolean there =
         Files.exists(inMemory) || Files.isWritable(Files.isDirectory(OWN) ? OWN : OWN.getParent());
-    return new WriteLeaseFile(there ? inMemory : stateDirectory.resolve(name));
+    return new WriteLeaseFile(there ? inMemory : stateDirectory.resolve(name), stateDirectory);
+  }
+
+  Path stateDirectory() {
+    return stateDirectory;
   }
 
   Path path() {
@@ -84,12 +90,16 @@ public final class WriteLeaseFile {
 
   /** Whether the lease has ended, which stopped the engine unless it had stopped before. */
   public boolean hasEnded(long now) {
-    return Files.exists(file) && !isRetired() && !lasts(now);
+    return isEnforced() && !lasts(now);
+  }
+
+  boolean isEnforced() {
+    return Files.exists(file) && !isRetired();
   }
 
   /** Called when the engine is no primary any more, so that it needs no write lease. */
   public void retire() {
-    if (Files.exists(file) && !isRetired()) {
+    if (isEnforced()) {
       write(retirement, RETIRED);
     }
   }
@@ -104,6 +114,17 @@ public final class WriteLeaseFile {
               .formatted(retirement, failure),
           failure);
     }
+  }
+
+  /** Enforces a lease that is over, because the engine accepts writes without one. */
+  public void revoke() {
+    write(WriteLease.OVER);
+    reinstate();
+  }
+
+  /** Whether nobody can take over, so that the engine needs no watchdog. */
+  public boolean isEndless() {
+    return read(file).filter(ENDLESS::equals).isPresent();
   }
 
   /** Whether nothing is enforced. */

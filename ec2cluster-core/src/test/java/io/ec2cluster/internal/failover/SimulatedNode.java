@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A node: the real classes as its agent, and an engine with its watchdog. Both are processes, which
@@ -397,6 +398,20 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   @Override
   public Map<String, String> places() {
     return Map.of();
+  }
+
+  @Override
+  public Optional<Position> floor() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Set<String>> connected() {
+    return Optional.of(
+        world.nodes.stream()
+            .filter(this::isConnected)
+            .map(SimulatedNode::id)
+            .collect(Collectors.toCollection(LinkedHashSet::new)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class WatchdogTest {
         Files.copy(
             Path.of("/bin/sleep"), folder.resolve("testdb"), StandardCopyOption.COPY_ATTRIBUTES);
     server = start(program, data);
-    file = new WriteLeaseFile(folder.resolve("node.write-lease"));
+    file = new WriteLeaseFile(folder.resolve("node.write-lease"), data);
     watchdog = new Watchdog(file, ServerKill.command(data, List.of("testdb")));
   }
 
@@ -60,9 +61,33 @@ class WatchdogTest {
     assertThat(lease.lasts(clock.nanos())).isFalse();
     assertThat(file.hasEnded(clock.nanos())).isTrue();
     assertThat(List.of(shell.isAlive(), elsewhere.isAlive())).containsOnly(true);
-    awaitEnd();
     shell.destroy();
     elsewhere.destroy();
+  }
+
+  @Test
+  void aServerThatIsStartedAgainIsKilledAgain() throws Exception {
+    file.revoke();
+    watchdog.start();
+    server.waitFor();
+    // Several rounds of the watchdog find nothing to kill.
+    Thread.sleep(1000);
+
+    server = start(data.resolveSibling("testdb"), data);
+
+    assertThat(server.waitFor(20, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void itEndsWithItsNode() throws Exception {
+    file.revoke();
+    watchdog.start();
+    server.waitFor();
+    assertThat(watchdog.runs()).isTrue();
+
+    Files.delete(data);
+
+    awaitEnd();
   }
 
   @Test

@@ -35,8 +35,11 @@ public final class AwsCredentialsChoice {
 
   private static AwsCredentialsProvider chain(
       Map<String, String> environment, Supplier<ProfileFile> profiles) {
+    // Refreshed in the background, so that no heartbeat waits for the metadata service.
     DefaultCredentialsProvider.Builder chain =
-        DefaultCredentialsProvider.builder().profileFile(profiles);
+        DefaultCredentialsProvider.builder()
+            .profileFile(profiles)
+            .asyncCredentialUpdateEnabled(true);
     Optional.ofNullable(environment.get("AWS_PROFILE"))
         .filter(name -> !name.isBlank())
         .ifPresent(chain::profileName);

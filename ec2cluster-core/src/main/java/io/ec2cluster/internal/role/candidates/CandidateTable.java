@@ -86,6 +86,22 @@ public final class CandidateTable {
         why(standing, rank));
   }
 
+  /** Whether a node was asked and was not silent. */
+  boolean isAlive(String id) {
+    return Optional.ofNullable(standings.get(id))
+        .filter(standing -> standing.answer() != Standing.Answer.NO)
+        .isPresent();
+  }
+
+  /** The replicas that cannot tell yet how much data they have, though others can. */
+  List<String> undecided() {
+    return standings.entrySet().stream()
+        .filter(node -> best.isPresent() && isOurReplica(node.getValue()))
+        .filter(node -> node.getValue().position().isEmpty())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /** The position that a node reported. */
   public Optional<Position> position(String id) {
     return Optional.ofNullable(standings.get(id)).flatMap(Standing::position);

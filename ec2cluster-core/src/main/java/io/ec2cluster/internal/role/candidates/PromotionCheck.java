@@ -7,9 +7,11 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks that this node can be promoted: none of the other nodes that answer has more data. */
 public final class PromotionCheck {
@@ -67,6 +69,9 @@ public final class PromotionCheck {
     }
     requireEntry(table);
     requireSynchronous(table);
+    if (!table.undecided().isEmpty()) {
+      told.note("told no position, and may have more: " + String.join(", ", table.undecided()));
+    }
     if (!table.silent().isEmpty()) {
       told.note("did not answer, and may have more: " + String.join(", ", table.silent()));
     }
@@ -106,11 +111,13 @@ public final class PromotionCheck {
    */
   private void requireSynchronous(CandidateTable table) {
     int replicas = context.settings().synchronous().replicas();
-    if (replicas > 0 && table.silent().size() >= replicas && !force) {
+    List<String> unknown =
+        Stream.concat(table.silent().stream(), table.undecided().stream()).toList();
+    if (replicas > 0 && unknown.size() >= replicas && !force) {
       throw new RefusedException(
           ("commits wait for %s of the replicas, and as many do not answer: %s. Bring them "
                   + "back, or give --force and lose the data that only they have\n%s")
-              .formatted(replicas, String.join(", ", table.silent()), table.text()));
+              .formatted(replicas, String.join(", ", unknown), table.text()));
     }
   }
 }

@@ -38,8 +38,9 @@ public record Successors(List<Row> rows, Optional<String> first) {
    *
    * @param whyNot what keeps it from taking over; empty if nothing does
    * @param lag how many bytes it is behind the primary, if known
+   * @param alive whether its engine answered, if only with a refusal
    */
-  public record Row(Member member, Optional<String> whyNot, OptionalLong lag) {
+  public record Row(Member member, Optional<String> whyNot, OptionalLong lag, boolean alive) {
     /** Its instance id. */
     public String node() {
       return member.instanceId();
@@ -83,7 +84,11 @@ public record Successors(List<Row> rows, Optional<String> first) {
             .position(member.instanceId())
             .flatMap(own -> primary.map(own::behind))
             .orElse(OptionalLong.empty());
-    return new Row(member, whyNot(table, member.instanceId(), primary, bound), lag);
+    return new Row(
+        member,
+        whyNot(table, member.instanceId(), primary, bound),
+        lag,
+        table.isAlive(member.instanceId()));
   }
 
   private static Optional<String> whyNot(

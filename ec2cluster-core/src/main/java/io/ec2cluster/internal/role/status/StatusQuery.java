@@ -3,6 +3,7 @@ package io.ec2cluster.internal.role.status;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -201,9 +202,14 @@ public final class StatusQuery {
 
   /** Only a running primary knows its followers. */
   private List<Follower> followers(Probe probe) {
-    return probe.running() == Probe.Running.YES && !probe.role().equals(Optional.of(Role.REPLICA))
-        ? node.followers()
-        : List.of();
+    try {
+      return probe.running() == Probe.Running.YES && !probe.role().equals(Optional.of(Role.REPLICA))
+          ? node.followers()
+          : List.of();
+    } catch (EnvironmentException refused) {
+      // The probe reports that the engine cannot be asked.
+      return List.of();
+    }
   }
 
   private static Optional<Long> boxed(OptionalLong value) {

@@ -5,6 +5,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.WriteFence;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.Phase;
 import io.ec2cluster.internal.hook.PhaseHooks;
@@ -98,17 +99,27 @@ public final class RoleSteps {
   /** Starts the engine in a role. Each start is announced to the back end first. */
   public List<Step> start(Role role, Supplier<Assignment> assignment) {
     List<Step> start = presence.announced(node.start(role, assignment));
-    return hooks.around(
-        Phase.START, role == Role.REPLICA ? start.stream().map(this::unguarded).toList() : start);
+    // The watchdog of automatic failover would kill a replica too.
+    Runnable admit =
+        role == Role.REPLICA ? () -> WriteLeaseFile.of(context).retire() : this::admitPrimary;
+    return hooks.around(Phase.START, before(start, admit));
   }
 
-  /** The watchdog of automatic failover would kill a replica too. */
-  private Step unguarded(Step start) {
-    return start.withAction(
-        step -> {
-          WriteLeaseFile.of(context).retire();
-          start.action().run(step);
-        });
+  private void admitPrimary() {
+    new WriteFence(context).liftForPrimary(() -> lease(context).view().record());
+  }
+
+  /** The same steps, each of which does something else first whenever it acts. */
+  public static List<Step> before(List<Step> steps, Runnable first) {
+    return steps.stream()
+        .map(
+            step ->
+                step.withAction(
+                    running -> {
+                      first.run();
+                      step.action().run(running);
+                    }))
+        .toList();
   }
 
   /** Tells the hooks of a promotion why it happens, and who was the primary. */
@@ -118,12 +129,12 @@ public final class RoleSteps {
 
   /** Adds hooks and announcements to the steps that promote a replica. */
   public List<Step> promoting(List<Step> promotion) {
-    return hooks.around(Phase.PROMOTE, presence.announced(promotion));
+    return hooks.around(Phase.PROMOTE, before(presence.announced(promotion), this::admitPrimary));
   }
 
   /** Adds hooks to the steps that turn a former primary into a replica. */
   public List<Step> demoting(List<Step> demotion) {
-    return hooks.around(Phase.DEMOTE, demotion);
+    return hooks.around(Phase.DEMOTE, before(demotion, new WriteFence(context)::liftForRepair));
   }
 
   /** Adds hooks to the step that publishes the primary name. */

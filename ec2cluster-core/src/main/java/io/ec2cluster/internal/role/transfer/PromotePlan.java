@@ -222,7 +222,7 @@ public final class PromotePlan {
     if (taken.isEmpty()) {
       requireRunning(allowed);
     }
-    promotionBegun = taken.isPresent() ? isPromoted() : allowed.resumed();
+    promotionBegun = taken.map(role -> role.requested() || isPromoted()).orElse(allowed.resumed());
     // If the engine was already promoted, the old primary was proven gone before that. Its return
     // changes nothing about it.
     boolean promoted = taken.isPresent() || (allowed.resumed() && isPromoted());
@@ -399,15 +399,12 @@ public final class PromotePlan {
    * the engine may be a primary.
    */
   private List<Step> begun(List<Step> promotion) {
-    return promotion.stream()
-        .map(
-            step ->
-                step.withAction(
-                    running -> {
-                      promotionBegun = true;
-                      step.action().run(running);
-                    }))
-        .toList();
+    return RoleSteps.before(
+        promotion,
+        () -> {
+          taken.ifPresent(role -> role.promoting().run());
+          promotionBegun = true;
+        });
   }
 
   private Step publish() {

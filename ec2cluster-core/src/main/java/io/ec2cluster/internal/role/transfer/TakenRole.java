@@ -12,10 +12,15 @@ import java.util.Set;
  * @param written the record as this node has just written it; empty if it has to be read
  * @param members the pool as this node has read it a moment ago; empty if it has to be read
  * @param awaited the replicas that commits wait for from the first one; empty if for none
+ * @param requested whether an earlier attempt may have asked the engine to promote itself, which
+ *     cannot be taken back
+ * @param promoting called before each step that promotes the engine; throws to forbid it
  * @param promoted called once the engine accepts writes, before that is published
  */
 public record TakenRole(
     Optional<RoleView> written,
     Optional<PoolMembers> members,
     Optional<Set<String>> awaited,
+    boolean requested,
+    Runnable promoting,
     Runnable promoted) {}
