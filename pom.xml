@@ -86,6 +86,8 @@
     <argLine/>
     <!-- Every cell and every step of the long tests instead of a sample: -Pfull. -->
     <ec2cluster.test.full>false</ec2cluster.test.full>
+    <!-- Chooses the share of the long tests that runs. Add one with each change that lands. -->
+    <ec2cluster.test.share>0</ec2cluster.test.share>
     <!-- Tests with this tag run under -Pci only; -Pci -Dgroups=ci runs them alone. -->
     <test.left-out>ci</test.left-out>
     <!-- Virtual machines that share a module's unit tests, and its integration tests. One each is enough for an
@@ -379,6 +381,7 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
+              <ec2cluster.test.share>${ec2cluster.test.share}</ec2cluster.test.share>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
@@ -398,6 +401,7 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
+              <ec2cluster.test.share>${ec2cluster.test.share}</ec2cluster.test.share>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>

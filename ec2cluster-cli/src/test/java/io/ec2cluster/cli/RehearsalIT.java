@@ -2,7 +2,7 @@ package io.ec2cluster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 @Tag("ci")
-@EveryFewDays
+@InRotation
 class RehearsalIT {
   /** The server is told by its name; its certificate is checked; both sides have all they need. */
   private static final List<String> OF_HTTPS =

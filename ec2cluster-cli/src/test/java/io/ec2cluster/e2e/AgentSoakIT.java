@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.RedisNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.CuttableLink;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53Fault;
 import io.ec2cluster.testing.standin.Route53Faults;
 import io.ec2cluster.testing.standin.Signals;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
  * more memory, descriptors and threads than before. How long it takes says {@link FaultSchedule}.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class AgentSoakIT {
   private static final int OK = 200;

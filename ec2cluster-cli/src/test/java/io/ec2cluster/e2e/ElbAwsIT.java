@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Time;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.SsmNode;
@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Listener;
  * DynamoDB.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class ElbAwsIT {

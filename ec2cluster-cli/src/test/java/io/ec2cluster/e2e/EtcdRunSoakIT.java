@@ -3,7 +3,7 @@ package io.ec2cluster.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.EtcdRunNodes.Node;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link FaultSchedule}.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class EtcdRunSoakIT {
   /** Their services live as long as the soak; the third one's is killed now and then. */

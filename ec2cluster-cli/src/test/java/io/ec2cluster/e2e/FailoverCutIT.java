@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code failover: automatic} while nodes reach neither Route 53 nor DynamoDB. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class FailoverCutIT {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PythonProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * over, and is given back. Systemd's part is done by the test.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 class FromPatroniIT {
   static final String PAGE = "docs/from-patroni.md";

@@ -3,7 +3,7 @@ package io.ec2cluster.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +63,7 @@ abstract class LifeCrashes<N extends LifeNodes.Member> {
                 test("leave", this::leave),
                 test("leave --last", this::leaveLast)),
             ownOperations());
-    return TodaysShare.of(all.toList(), 5).stream();
+    return Share.of(all.toList(), 5).stream();
   }
 
   @AfterAll

@@ -3,12 +3,10 @@ package io.ec2cluster.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -16,7 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
  * Lets operations die after their steps, and gives their commands again.
  *
  * <p>By default each operation dies once, at a step of its own plan that a seed chooses; the seed
- * changes with the day, is printed, and is replayed by the system property {@code
+ * changes with the share, is printed, and is replayed by the system property {@code
  * ec2cluster.test.seed}. With {@code ec2cluster.test.full} (Maven's profile {@code full}) it dies
  * after each step until it has none left.
  */
@@ -25,9 +23,7 @@ final class LifeDeaths {
   private static final int PATIENCE = 10;
   private static final boolean FULL = Boolean.getBoolean("ec2cluster.test.full");
 
-  private final long seed =
-      Optional.ofNullable(Long.getLong("ec2cluster.test.seed"))
-          .orElseGet(() -> LocalDate.now(ZoneOffset.UTC).toEpochDay());
+  private final long seed = Share.seed();
   private final Random random = new Random(seed);
   private final List<String> deaths = new ArrayList<>();
   private final Place place;

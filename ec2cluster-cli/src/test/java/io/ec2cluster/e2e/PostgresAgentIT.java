@@ -6,7 +6,7 @@ import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.e2e.RowWriter.Acknowledged;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The shipped agent beside real Postgres servers, a real HAProxy in front of them. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 class PostgresAgentIT {
   private static final int OK = 200;

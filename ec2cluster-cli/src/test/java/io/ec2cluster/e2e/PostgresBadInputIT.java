@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * else stands in the way. The replicas' replication needs a password.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class PostgresBadInputIT {

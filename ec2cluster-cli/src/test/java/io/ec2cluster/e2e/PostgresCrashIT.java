@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * replays it.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 class PostgresCrashIT {
   private static final int KILLED = 137;
@@ -32,8 +32,7 @@ class PostgresCrashIT {
 
   @RepeatedTest(2)
   void nodesThatWereKilledBecomeAHealthyClusterOnTheNextRun(TestInfo test) throws IOException {
-    long seed =
-        Optional.ofNullable(Long.getLong("ec2cluster.test.seed")).orElseGet(new Random()::nextLong);
+    long seed = Share.seed();
     System.out.println(test.getDisplayName() + ": -Dec2cluster.test.seed=" + seed);
     Random random = new Random(seed);
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local())) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * -Dec2cluster.test.rounds=N} lets as many machines die, one after the other.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(value = 5, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class PostgresFailoverIT {
   private static final int OK = 200;

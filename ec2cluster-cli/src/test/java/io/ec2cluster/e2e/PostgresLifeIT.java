@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -83,7 +83,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void replicaLeavesThePrimaryStaysAndOfTwoOperatorsOneWins() throws IOException {
     nodes.run(first, "leave").expect(REFUSED);
     assertThat(slots(first)).isEqualTo("2");
@@ -121,7 +121,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void handoverLosesNothingAndIsTakenBackIfNobodyComes() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
       nodes.run(first, "handover", "--to", second.id()).expect(0);
@@ -168,7 +168,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void frozenPrimaryIsOnlyReplacedByForceAndRepairedByRejoin() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
       nodes.freeze(first);

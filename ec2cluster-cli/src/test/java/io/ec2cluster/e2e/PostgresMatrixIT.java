@@ -1,7 +1,7 @@
 package io.ec2cluster.e2e;
 
 import io.ec2cluster.e2e.MatrixCell.Operation;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged. Without {@code --force} no two servers ever accept writes, in no cell; a handover,
  * a primary that stopped in order, and the synchronous mode lose nothing.
  *
- * <p>Within three days {@code mvn -Pci verify} runs a selection in which every two values meet;
- * {@code mvn -Pci,full verify} runs every cell, and a part of them on other releases. {@code
+ * <p>In six shares {@code mvn -Pci verify} runs a selection in which every two values meet; {@code
+ * mvn -Pci,full verify} runs every cell, and a part of them on other releases. {@code
  * -Dec2cluster.test.cells=REGEX} runs some of these, {@code -Dec2cluster.test.postgres-bin=FOLDER}
  * takes the servers from a folder. What was measured is printed, and written to {@code
  * target/postgres-matrix.md}.
@@ -57,7 +57,7 @@ class PostgresMatrixIT {
     return Stream.concat(
             arguments(
                 PackagedPostgres.INSTALLED,
-                full ? MatrixCell.all() : TodaysShare.of(MatrixCell.pairwise(), 6)),
+                full ? MatrixCell.all() : Share.of(MatrixCell.pairwise(), 6)),
             full ? releases : Stream.empty())
         .filter(cell -> wanted.matcher(cell.get()[0] + ", " + cell.get()[1]).find());
   }

@@ -7,7 +7,7 @@ import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.e2e.SystemdService.Start;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.postgres.BootGuard;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * shipped command.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 class PostgresRebootIT {
   private static final int DEGRADED = 10;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.RedisNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ class RedisFailoverIT {
   }
 
   /** The new primary lacks what was written while it hung; the old one has that on its disk. */
-  @EveryFewDays
+  @InRotation
   @ParameterizedTest(name = "brought back by {0}")
   @ValueSource(strings = {"agent", "init"})
   void whatOnlyTheOldPrimaryHadIsKeptAside(String command) throws Exception {

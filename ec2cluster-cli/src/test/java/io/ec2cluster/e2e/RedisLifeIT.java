@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.RedisNodes.Node;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,8 +107,7 @@ class RedisLifeIT {
   @Test
   @Tag("ci")
   void commandsThatWereKilledAreEndedByTheNextRun(TestInfo test) throws IOException {
-    long seed =
-        Optional.ofNullable(Long.getLong("ec2cluster.test.seed")).orElseGet(new Random()::nextLong);
+    long seed = Share.seed();
     System.out.println(test.getDisplayName() + ": -Dec2cluster.test.seed=" + seed);
     Random random = new Random(seed);
     for (Node node : all) {

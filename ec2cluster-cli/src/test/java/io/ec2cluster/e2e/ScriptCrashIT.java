@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code init} of the script engine, killed or told to end before and after every step, and run
- * again. The steps are those that an undisturbed run reports; each is due within six days.
+ * again. The steps are those that an undisturbed run reports; each is in one of six shares.
  */
 @Tag("ci")
 class ScriptCrashIT {
@@ -154,7 +154,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return TodaysShare.of(tests, 6).stream();
+    return Share.of(tests, 6).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

@@ -6,7 +6,7 @@ import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.Route53Action;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shipped command when AWS, another node or the configuration is not as it should be. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @ExtendWith(MotoExtension.class)
 @Timeout(120)
 class ScriptFaultIT {

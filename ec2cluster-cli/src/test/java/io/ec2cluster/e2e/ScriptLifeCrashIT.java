@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every operation of the role's life, whose process is killed after each of its steps, and run
  * again: it ends like a run that nobody disturbs. The steps are those that the report of such a run
- * lists, finalizers included, so that a new step cannot be forgotten. Each is due within six days.
+ * lists, finalizers included, so that a new step cannot be forgotten. Each is in one of six shares.
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -256,7 +256,7 @@ class ScriptLifeCrashIT {
     for (int number = 0; number < undisturbed.steps().size(); number++) {
       tests.add(death("after '", scene, Moment.AFTER, number, undisturbed.steps(), expected));
     }
-    return TodaysShare.of(tests, 6).stream();
+    return Share.of(tests, 6).stream();
   }
 
   private DynamicTest death(

@@ -6,7 +6,7 @@ import io.ec2cluster.documents.Document;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,10 +49,10 @@ import software.amazon.awssdk.services.rds.RdsClient;
  * docs/from-patroni.md}. What is only named, in sentences and tables, is not run: {@code
  * ShownCommandsTest} reads it.
  *
- * <p>To be run whole, once in three days: alone, a method leaves the lines of the others over.
+ * <p>To be run whole, in one share of three: alone, a method leaves the lines of the others over.
  */
 @Tag("ci")
-@EnabledIf("isDueToday")
+@EnabledIf("isDue")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(MotoExtension.class)
@@ -72,8 +72,8 @@ class ShownCommandsIT {
   private Tool tool;
   private Terminal terminal;
 
-  static boolean isDueToday() {
-    return TodaysShare.isDue(2, 3);
+  static boolean isDue() {
+    return Share.isDue("ShownCommandsIT", 2, 3);
   }
 
   ShownCommandsIT(MotoServer moto) throws IOException {

@@ -8,7 +8,7 @@ import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PackagedServer;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script {@code docs/cloudformation/try}, over moto. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @ExtendWith(MotoExtension.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TryIT {

@@ -6,8 +6,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.MoreCollectors;
 import io.ec2cluster.Time;
 import io.ec2cluster.shipped.Processes.Running;
-import io.ec2cluster.testing.standin.EveryFewDays;
 import io.ec2cluster.testing.standin.ImdsStandIn;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53StandIn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,7 +111,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void archiveHasWhatAStartOnEc2Loads() throws Exception {
     LoopbackCertificate certificate = new LoopbackCertificate(folder);
     Path loaded = folder.resolve("loaded.txt");
@@ -172,7 +172,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void archivesAreMadeOnRequestAndReplacedWhereTheyDoNotFit() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
 
@@ -236,7 +236,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @EveryFewDays
+  @InRotation
   void manyFirstRunsAtOnceMakeOneArchiveInTheBackground() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
     Path cache = folder.resolve("cache");

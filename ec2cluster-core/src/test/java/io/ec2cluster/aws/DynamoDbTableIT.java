@@ -11,7 +11,7 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.testing.contract.RecordTableContract;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /** Over the real SDK client, HTTP and DynamoDB Local. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 class DynamoDbTableIT extends RecordTableContract {
   private static final DynamoDbLocal DYNAMO_DB = DynamoDbLocal.start();
   private static final AtomicInteger TABLES = new AtomicInteger();

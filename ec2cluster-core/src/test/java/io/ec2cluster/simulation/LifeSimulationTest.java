@@ -3,7 +3,7 @@ package io.ec2cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +27,7 @@ class LifeSimulationTest {
   @Test
   @Tag("ci")
   void soDoesEveryOther(TestReporter reporter) {
-    TodaysShare.Seeds due = new TodaysShare.Seeds(FIRST_SEED + SEEDS, OTHERS).due(5);
+    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(5);
     run(due.first(), due.count(), reporter);
   }
 

@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -21,9 +21,9 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
   public static final String V3_5 = "3.5.35";
   public static final String V3_6 = "3.6.16";
 
-  /** The servers that no package has, and that are due today: a build takes minutes. */
+  /** The servers that no package has, and that are in this share: a build takes minutes. */
   public static Stream<Path> due() {
-    return TodaysShare.of(List.of(V3_5, V3_6), 2).stream().map(version -> version(version).etcd());
+    return Share.of(List.of(V3_5, V3_6), 2).stream().map(version -> version(version).etcd());
   }
 
   /** The packaged server, and the built ones that are due. */

@@ -8,7 +8,7 @@ import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.SsmNode;
@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * moto knows no waiting instances, and moto's DynamoDB for the records.
  */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @ExtendWith(MotoExtension.class)
 @Timeout(300)
 class GroupLifeIT {

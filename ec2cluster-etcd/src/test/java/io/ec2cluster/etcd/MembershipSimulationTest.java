@@ -3,7 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The real agent on many nodes over a simulated etcd, by seeds, on all processors: 300 of them, and
- * 19,700 more within five days where all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many,
+ * 19,700 more in five shares where all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many,
  * {@code -Dec2cluster.sim.seed=S} replays from one.
  */
 class MembershipSimulationTest {
@@ -57,7 +57,7 @@ class MembershipSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule() {
-    TodaysShare.Seeds due = new TodaysShare.Seeds(FIRST + COUNT, OTHERS).due(5);
+    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(5);
     runAll(due.first(), due.count());
   }
 

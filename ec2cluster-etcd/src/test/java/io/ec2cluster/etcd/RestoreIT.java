@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots, restore and refound, with real etcd. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(300)
 class RestoreIT {
   private static final String A = "127.75.0.11";

@@ -17,7 +17,7 @@ import io.ec2cluster.etcd.group.ScalingApi;
 import io.ec2cluster.etcd.group.ScalingGroup;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.TestSettings;
@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
 /** Over the real SDK and moto's Auto Scaling and EC2. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @ExtendWith(MotoExtension.class)
 class ScalingGroupIT {
   private static final String REGION = "eu-west-1";

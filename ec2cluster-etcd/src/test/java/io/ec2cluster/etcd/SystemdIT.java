@@ -3,7 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The unit, read by systemd itself, and what a service tells systemd. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(120)
 class SystemdIT {
   private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");

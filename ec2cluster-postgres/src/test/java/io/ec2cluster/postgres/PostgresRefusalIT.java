@@ -8,7 +8,7 @@ import io.ec2cluster.internal.run.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Probe;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init refuses, and what it leaves behind when something fails. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 class PostgresRefusalIT {
   private final TestCluster cluster = new TestCluster();
 

@@ -11,7 +11,7 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.contract.RoleEngineContract;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Tag;
 
 /** A real server at 127.0.0.12, and another one that it can be the replica of. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 class RedisEngineContractIT extends RoleEngineContract {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final RedisTestCluster.Node other = cluster.node(11);
   private final RedisTestCluster.Node node = cluster.node(12);
 
-  /** Not in a constructor: that runs for tests that are due on another day too. */
+  /** Not in a constructor: that runs for tests of other shares too. */
   @BeforeEach
   void startPrimary() {
     expect(cluster.init(other), 0);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.ledger.Entry;
-import io.ec2cluster.testing.standin.TodaysShare;
+import io.ec2cluster.testing.standin.Share;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * The real courses on simulated fleets, by seeds: 400 of them, and 19,600 more within five days
- * where all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many, {@code
- * -Dec2cluster.sim.seed=S} replays from one.
+ * The real courses on simulated fleets, by seeds: 400 of them, and 19,600 more in five shares where
+ * all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many, {@code -Dec2cluster.sim.seed=S}
+ * replays from one.
  */
 class TurnSimulationTest {
   private static final long FIRST = Long.getLong("ec2cluster.sim.seed", 1);
@@ -64,7 +64,7 @@ class TurnSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter report) {
-    TodaysShare.Seeds due = new TodaysShare.Seeds(FIRST + COUNT, OTHERS).due(5);
+    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(5);
     runAll(due.first(), due.count(), report);
   }
 

@@ -10,7 +10,7 @@ import io.ec2cluster.etcd.RealEtcd;
 import io.ec2cluster.etcd.Writer;
 import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of real etcd 3.4 that becomes one of 3.5 while it is written to. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 @Timeout(600)
 class UpgradeIT {
   private static final String A = "127.77.0.1";

@@ -12,7 +12,7 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.EveryFewDays;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Former primaries that come back, with real servers. */
 @Tag("ci")
-@EveryFewDays
+@InRotation
 class RejoinIT {
   private static final Rejoining RECLONE = new Rejoining(true, false);
 
