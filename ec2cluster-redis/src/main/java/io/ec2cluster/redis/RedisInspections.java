@@ -10,6 +10,8 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.connection.TlsInspection;
 import io.ec2cluster.redis.internal.format.RedisLayout;
+import io.ec2cluster.redis.internal.server.ApplicationUsers;
+import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.BootStart;
@@ -77,10 +79,17 @@ final class RedisInspections {
   }
 
   private static Finding password(Server server) {
-    return Finding.ok(
-        server.access().requirePasswords()
-            ? "the files of the passwords can be used"
-            : "none is set: whoever reaches the server may do everything");
+    new ApplicationUsers(server).wanted();
+    if (!server.access().requirePasswords()) {
+      return Finding.ok("none is set: whoever reaches the server may do everything");
+    }
+    List<String> gaps = new PasswordGuard(server).gaps();
+    return gaps.isEmpty()
+        ? Finding.ok("the files of the passwords can be used")
+        : Finding.problem(
+            String.join("; ", gaps),
+            "run 'ec2cluster init', which gives the default user the password; give every other"
+                + " user one, or switch it off");
   }
 
   private Finding data(Server server) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.ec2cluster.redis;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,8 +107,10 @@ public record RedisSettings(
     @Setting(
             "the server's log file; by default that of config-file, else beside the data directory")
         Optional<Path> logFile,
-    @Setting("further server settings") Map<String, String> settings) {
+    @Setting("further server settings") Map<String, String> settings,
+    @Setting("the ACL users of applications, by name") Map<String, RedisUser> users) {
   private static final Pattern SETTING_NAME = Pattern.compile("[a-z][a-z0-9-]*");
+  private static final Pattern USER_NAME = Pattern.compile("[A-Za-z0-9_.@-]+");
   private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9_.:*-]+");
 
   /** Server settings that follow from the role or have their own key here. */
@@ -162,6 +165,74 @@ public record RedisSettings(
                 ADDRESS.matcher(address).matches(),
                 "announce-ip '" + address + "' should be an address or a host name"));
     settings.keySet().forEach(RedisSettings::requireFree);
+    users = ImmutableMap.copyOf(users);
+    for (String name : users.keySet()) {
+      requireApplication(name, List.of("default", adminUser, replicationUser.orElse(adminUser)));
+    }
+  }
+
+  /** Settings without users of applications. */
+  public RedisSettings(
+      Optional<Path> configFile,
+      Optional<Path> includeFile,
+      Optional<Path> dataDirectory,
+      Optional<Path> program,
+      Optional<Integer> port,
+      Optional<String> user,
+      List<String> start,
+      List<String> stop,
+      String adminUser,
+      Optional<Path> passwordFile,
+      Optional<String> replicationUser,
+      Optional<Path> replicationPasswordFile,
+      boolean tls,
+      Optional<Path> tlsCaFile,
+      Optional<Path> tlsCertFile,
+      Optional<Path> tlsKeyFile,
+      Duration connectTimeout,
+      Duration startTimeout,
+      Duration syncTimeout,
+      Duration drainTimeout,
+      Duration maxLag,
+      int replicaPriority,
+      Optional<String> announceIp,
+      Optional<Integer> announcePort,
+      Optional<Integer> replicasExpected,
+      Duration minReplicasMaxLag,
+      List<String> listenAddresses,
+      Optional<Path> logFile,
+      Map<String, String> settings) {
+    this(
+        configFile,
+        includeFile,
+        dataDirectory,
+        program,
+        port,
+        user,
+        start,
+        stop,
+        adminUser,
+        passwordFile,
+        replicationUser,
+        replicationPasswordFile,
+        tls,
+        tlsCaFile,
+        tlsCertFile,
+        tlsKeyFile,
+        connectTimeout,
+        startTimeout,
+        syncTimeout,
+        drainTimeout,
+        maxLag,
+        replicaPriority,
+        announceIp,
+        announcePort,
+        replicasExpected,
+        minReplicasMaxLag,
+        listenAddresses,
+        logFile,
+        settings,
+        Map.of());
   }
 
   /** The settings with every default. */
@@ -172,6 +243,20 @@ public record RedisSettings(
   /** Starts from the defaults. */
   public static RedisSettingsBuilder builder() {
     return new RedisSettingsBuilder();
+  }
+
+  private static void requireApplication(String name, List<String> taken) {
+    if (taken.contains(name)) {
+      throw new InvalidSettingException(
+          "users",
+          "'"
+              + name
+              + "' is the default user, admin-user or replication-user: expected another name");
+    }
+    if (!USER_NAME.matcher(name).matches()) {
+      throw new InvalidSettingException(
+          "users", "'" + name + "' is no name for a user: expected letters, digits and _ . @ -");
+    }
   }
 
   private static void requireFree(String name) {

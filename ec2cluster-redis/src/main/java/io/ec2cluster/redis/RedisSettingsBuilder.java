@@ -1,5 +1,6 @@
 package io.ec2cluster.redis;
 
+import com.google.common.collect.ImmutableMap;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class RedisSettingsBuilder {
   private List<String> listenAddresses = List.of();
   private Optional<Path> logFile = Optional.empty();
   private Map<String, String> settings = Map.of();
+  private Map<String, RedisUser> users = Map.of();
 
   RedisSettingsBuilder() {}
 
@@ -214,6 +216,12 @@ public final class RedisSettingsBuilder {
     return this;
   }
 
+  /** Sets {@code users}. */
+  public RedisSettingsBuilder users(Map<String, RedisUser> value) {
+    users = ImmutableMap.copyOf(value);
+    return this;
+  }
+
   /** Returns the settings. Throws an {@link IllegalArgumentException} for an invalid value. */
   public RedisSettings build() {
     return new RedisSettings(
@@ -245,6 +253,7 @@ public final class RedisSettingsBuilder {
         minReplicasMaxLag,
         listenAddresses,
         logFile,
-        settings);
+        settings,
+        users);
   }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RedisSettingsTest {
   private static final ConfigurationScope SCOPE =
@@ -64,6 +67,26 @@ class RedisSettingsTest {
     assertBad(RedisSettings.builder().startTimeout(Duration.ZERO), "too short");
     assertBad(RedisSettings.builder().settings(Map.of("replicaof", "x 1")), "key of its own");
     assertBad(RedisSettings.builder().settings(Map.of("a b", "1")), "no name");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "default: {password-file: /p}; redis.users; 'default'",
+        "a b: {password-file: /p}; redis.users; 'a b'",
+        "app: {}; redis.users.app.password-file; nothing",
+        "app: {password-file: /p, rules: get}; redis.users.app.rules; is no ACL rule",
+        "app: {password-file: /p, rules: [+get, nopass]}; redis.users.app.rules; login",
+        "app: {password-file: /p, rules: +get >hidden}; redis.users.app.rules; login"
+      })
+  void wrongUserIsRefusedWithItsPlace(String user, String place, String problem) {
+    assertThatThrownBy(
+            () ->
+                Configuration.parse("t.yaml", "redis:\n  users: {" + user + "}", SCOPE)
+                    .section("redis", RedisSettings.class))
+        .hasMessageContainingAll("t.yaml:2", place, problem)
+        .hasMessageNotContaining(">hidden");
   }
 
   @Test

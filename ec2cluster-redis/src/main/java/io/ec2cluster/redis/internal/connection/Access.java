@@ -5,7 +5,6 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
-import io.ec2cluster.redis.internal.format.RedisConf;
 import java.util.Optional;
 import java.util.Set;
 
@@ -109,13 +108,10 @@ public final class Access {
         .filter(user -> !user.equals(DEFAULT_USER));
   }
 
-  /**
-   * The password that the server must require from everybody. Empty if the server's own
-   * configuration defines its users.
-   */
-  public Optional<Secret> requiredPassword(RedisConf own) {
-    boolean hasUsers =
-        own.has("user") || own.has("aclfile") || own.value("requirepass").isPresent();
-    return settings.adminUser().equals(DEFAULT_USER) && !hasUsers ? password() : Optional.empty();
+  /** The password for the default user, if the server's files give it none. */
+  public Optional<Secret> defaultPassword() {
+    boolean onlyReplicates =
+        !settings.adminUser().equals(DEFAULT_USER) && replicationUser().isEmpty();
+    return onlyReplicates ? replicationPassword() : password();
   }
 }

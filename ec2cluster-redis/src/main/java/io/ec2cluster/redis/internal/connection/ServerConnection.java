@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
+import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import java.io.EOFException;
 import java.net.SocketException;
@@ -106,6 +107,27 @@ public final class ServerConnection implements AutoCloseable {
   public Optional<String> setting(String name) throws ServerException {
     List<String> pair = list("CONFIG", "GET", name);
     return pair.size() == 2 ? Optional.of(pair.get(1)) : Optional.empty();
+  }
+
+  /** The server's users. */
+  public List<AclUser> users() throws ServerException {
+    return list("ACL", "LIST").stream().flatMap(line -> AclUser.parse(line).stream()).toList();
+  }
+
+  /** Whether the server serves a client that has not logged in. */
+  public boolean admitsAnybody() throws ServerException {
+    Address nobody =
+        new Address(
+            address.host(), address.port(), AclUser.DEFAULT, Optional.empty(), address.tls());
+    try (ServerConnection other = open(nobody, Duration.ofMillis(connection.getSoTimeout()))) {
+      other.ask("PING");
+      return true;
+    } catch (ServerException refused) {
+      if (refused.kind() != Kind.DENIED) {
+        throw refused;
+      }
+      return !refused.text().contains("NOAUTH");
+    }
   }
 
   /** Changes how long an answer may take. */

@@ -55,10 +55,16 @@ public final class RedisConf {
       all.add(directive);
       if (directive.name().equals("include") && depth < DEEPEST) {
         for (String included : directive.arguments()) {
-          files(Path.of("/").resolve(included)).forEach(path -> collect(path, all, depth + 1));
+          files(workingDirectory(all).resolve(included))
+              .forEach(path -> collect(path, all, depth + 1));
         }
       }
     }
+  }
+
+  /** The server changes to its {@code dir} as soon as it reads that line (config.c). */
+  private static Path workingDirectory(List<Directive> read) {
+    return Path.of("/").resolve(new RedisConf(read).value("dir").orElse(""));
   }
 
   /** The directives of a text, in order. */
@@ -78,7 +84,7 @@ public final class RedisConf {
   private static List<Path> files(Path included) {
     Path folder = included.resolveSibling("");
     String name = String.valueOf(included.getFileName());
-    if (!name.contains("*") && !name.contains("?")) {
+    if (!name.contains("*") && !name.contains("?") && !name.contains("[")) {
       return List.of(included);
     }
     List<Path> matching = new ArrayList<>();

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ConfWords;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The server's configuration file and our own file. The configuration file includes ours at its
@@ -86,7 +88,16 @@ public final class ConfigFiles {
   }
 
   private String text(Map<String, String> values) {
-    return content(values) + PLACE + server.layout().directory() + "\n";
+    return users() + content(values) + PLACE + server.layout().directory() + "\n";
+  }
+
+  /** The lines that {@link UserFile} has put into our file. */
+  private String users() {
+    return OwnedFiles.read(owned)
+        .lines()
+        .filter(line -> AclUser.parse(line).isPresent())
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
   }
 
   public boolean holds(Map<String, String> values) {
@@ -147,14 +158,17 @@ public final class ConfigFiles {
    * map.
    */
   private void requireWritable() {
-    Path folder = (Files.exists(main) ? real() : main).toAbsolutePath().resolveSibling("");
-    boolean possible =
-        Files.exists(main)
-            ? writable.test(main) && writable.test(folder)
-            : !Files.exists(folder) || writable.test(folder);
-    if (!possible) {
+    if (!isWritable()) {
       throw readOnly("it cannot be written");
     }
+  }
+
+  /** Whether the configuration file can be written. */
+  boolean isWritable() {
+    Path folder = (Files.exists(main) ? real() : main).toAbsolutePath().resolveSibling("");
+    return Files.exists(main)
+        ? writable.test(main) && writable.test(folder)
+        : !Files.exists(folder) || writable.test(folder);
   }
 
   private Path real() {

@@ -2,7 +2,6 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.redis.RedisSettings;
-import io.ec2cluster.redis.internal.format.RedisConf;
 import io.ec2cluster.spi.Assignment;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -49,7 +48,10 @@ public final class ServerSettings {
   /** The settings of both roles. */
   public Map<String, String> common() {
     Map<String, String> values = new LinkedHashMap<>();
-    RedisConf own = server.conf().without(server.layout().includeFile());
+    // A running server takes these in order: it has its password before it listens.
+    new PasswordGuard(server)
+        .requiredPassword()
+        .ifPresent(p -> values.put("requirepass", p.reveal()));
     values.put("bind", String.join(" ", listenAddresses()));
     String port = String.valueOf(server.layout().port());
     if (settings.tls()) {
@@ -62,7 +64,6 @@ public final class ServerSettings {
     } else {
       values.put("port", port);
     }
-    server.access().requiredPassword(own).ifPresent(p -> values.put("requirepass", p.reveal()));
     server.access().replicationUser().ifPresent(user -> values.put("masteruser", user));
     server.access().replicationPassword().ifPresent(p -> values.put("masterauth", p.reveal()));
     announceIp().ifPresent(ip -> values.put("replica-announce-ip", ip));

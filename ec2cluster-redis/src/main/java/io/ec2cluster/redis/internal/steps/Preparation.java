@@ -31,7 +31,11 @@ public final class Preparation {
   public List<Step> steps(Role role) {
     Step settings = new SettingsSteps(server, role, assignment).step();
     Step guard = new BootStart(server).step();
-    return List.of(role == Role.PRIMARY ? lookForUnread() : compare(), settings, guard);
+    return List.of(
+        role == Role.PRIMARY ? lookForUnread() : compare(),
+        new UserSteps(server).step(),
+        settings,
+        guard);
   }
 
   private Step lookForUnread() {

@@ -36,7 +36,11 @@ final class SettingsSteps {
         .action(step -> write());
   }
 
-  void write() {
+  void write() throws InterruptedException {
+    // Later only init sees to the users, so that a fault in them never holds up a takeover.
+    if (!server.config().isManaged()) {
+      new UserSteps(server).apply();
+    }
     server.makePlaces();
     server.config().write(values());
   }

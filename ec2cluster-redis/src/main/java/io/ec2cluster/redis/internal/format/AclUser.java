@@ -1,0 +1,92 @@
+package io.ec2cluster.redis.internal.format;
+
+import com.google.common.base.Ascii;
+import com.google.common.hash.Hashing;
+import io.ec2cluster.config.Secret;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A {@code user} line, as the configuration, an ACL file and {@code ACL LIST} have it. Its rules
+ * apply from left to right to a user that is off and has no password (Redis documentation, ACL).
+ */
+public record AclUser(String name, List<String> rules) {
+  /** The user of every client that has not logged in. */
+  public static final String DEFAULT = "default";
+
+  public AclUser {
+    rules = List.copyOf(rules);
+  }
+
+  /** The user that a line defines; empty for any other line. */
+  public static Optional<AclUser> parse(String line) {
+    List<String> words = ConfWords.split(line);
+    return words.size() >= 2 && Ascii.equalsIgnoreCase(words.get(0), "user")
+        ? Optional.of(new AclUser(words.get(1), words.subList(2, words.size())))
+        : Optional.empty();
+  }
+
+  /** A user who logs in with a password, of which only the hash is written down. */
+  public static AclUser of(String name, Secret password, List<String> rights) {
+    return new AclUser(
+        name, Stream.concat(Stream.of("on", hashRule(password)), rights.stream()).toList());
+  }
+
+  /** The rule that adds a password, and so ends {@code nopass}. */
+  public static String hashRule(Secret password) {
+    return "#" + Hashing.sha256().hashString(password.reveal(), StandardCharsets.UTF_8);
+  }
+
+  /** Whether anybody can log in as this user. */
+  public boolean isOpen() {
+    boolean on = false;
+    boolean anyPassword = false;
+    for (String rule : rules) {
+      switch (Ascii.toLowerCase(rule)) {
+        case "on" -> on = true;
+        case "off" -> on = false;
+        case "nopass" -> anyPassword = true;
+        case "resetpass" -> anyPassword = false;
+        case "reset" -> {
+          on = false;
+          anyPassword = false;
+        }
+        default -> anyPassword &= !rule.startsWith(">") && !rule.startsWith("#");
+      }
+    }
+    return on && anyPassword;
+  }
+
+  /** Whether this user is on, and has the passwords of another. */
+  public boolean logsInLike(AclUser other) {
+    return name.equals(other.name) && rules.contains("on") && hashes().equals(other.hashes());
+  }
+
+  private List<String> hashes() {
+    return rules.stream().filter(rule -> rule.startsWith("#")).toList();
+  }
+
+  /** The same user with a password in the place of {@code nopass}. */
+  public AclUser lockedBy(Secret password) {
+    List<String> locked = new ArrayList<>(rules);
+    locked.removeIf(rule -> Ascii.equalsIgnoreCase(rule, "nopass"));
+    locked.add(hashRule(password));
+    return new AclUser(name, locked);
+  }
+
+  /** The line. An ACL file knows no quotes, so only words that need them get some. */
+  public String line() {
+    List<String> words = new ArrayList<>(List.of("user", name));
+    rules.forEach(rule -> words.add(rule.matches("[^\\s\"']+") ? rule : ConfWords.quoted(rule)));
+    return String.join(" ", words);
+  }
+
+  /** Rules may hold passwords. */
+  @Override
+  public String toString() {
+    return "user '" + name + "'";
+  }
+}

@@ -1,0 +1,105 @@
+package io.ec2cluster.redis.internal.server;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.redis.RedisUser;
+import io.ec2cluster.redis.internal.connection.ServerConnection;
+import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.format.AclUser;
+import io.ec2cluster.redis.internal.format.ConfWords;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The users of {@code redis.users}. Redis does not replicate users, so each node writes them into
+ * its own files, where they outlast every restart and change of role. None is ever removed.
+ */
+public final class ApplicationUsers {
+  /** Before version 7, all of CLIENT and ACL counts as administrative. ROLE does in all. */
+  private static final List<String> USUAL_RIGHTS =
+      ConfWords.split(
+          "~* &* +@all -@admin +role +lastsave +acl|whoami +client|id +client|info +client|setname"
+              + " +client|getname +client|reply +client|tracking +client|trackinginfo"
+              + " +client|caching +client|getredir");
+
+  private final Server server;
+
+  public ApplicationUsers(Server server) {
+    this.server = server;
+  }
+
+  /** Reads the users' passwords. */
+  public List<AclUser> wanted() {
+    return server.settings().users().entrySet().stream()
+        .map(entry -> user(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  private static AclUser user(String name, RedisUser user) {
+    return AclUser.of(
+        name,
+        PasswordFile.read("redis.users." + name + ".password-file", user.passwordFile()),
+        user.rules().isEmpty() ? USUAL_RIGHTS : user.rules());
+  }
+
+  /** Whether the files have them, and the server if it runs. */
+  public boolean exist() {
+    List<AclUser> wanted = wanted();
+    UserFile file = new UserFile(server);
+    return wanted.isEmpty()
+        || (wanted.stream().allMatch(file::holds) && (!server.isRunning() || areKnown(wanted)));
+  }
+
+  private boolean areKnown(List<AclUser> wanted) {
+    try (ServerConnection connection = server.open()) {
+      List<AclUser> known = connection.users();
+      return wanted.stream().allMatch(user -> known.stream().anyMatch(k -> k.logsInLike(user)));
+    } catch (ServerException notAsked) {
+      return false;
+    }
+  }
+
+  /**
+   * Creates or changes them. The file comes last: the server words rules in its own way, so only
+   * the file tells a later run that they have changed.
+   */
+  public void create() throws InterruptedException {
+    List<AclUser> wanted = wanted();
+    UserFile file = new UserFile(server);
+    for (AclUser user : wanted) {
+      requireNotElsewhere(user, file);
+      if (!file.holds(user)) {
+        new RuleTrial(server).require(user);
+      }
+    }
+    if (server.isRunning()) {
+      tell(wanted);
+    }
+    file.put(wanted);
+  }
+
+  private static void requireNotElsewhere(AclUser user, UserFile file) {
+    for (UserFile.Defined other : file.defined()) {
+      if (other.user().name().equals(user.name()) && !other.file().equals(file.path())) {
+        throw new UsageException(
+            "redis.users.%s: %s defines this user too: remove one of the two"
+                .formatted(user.name(), other.file()));
+      }
+    }
+  }
+
+  private void tell(List<AclUser> users) {
+    try (ServerConnection connection = server.open()) {
+      for (AclUser user : users) {
+        List<String> words = new ArrayList<>(List.of("ACL", "SETUSER", user.name(), "reset"));
+        words.addAll(user.rules());
+        connection.ask(words.toArray(new String[0]));
+      }
+    } catch (ServerException refused) {
+      throw new EnvironmentException(
+          "creating redis.users (redis.admin-user needs +acl for that): " + refused.text(),
+          refused);
+    }
+  }
+}

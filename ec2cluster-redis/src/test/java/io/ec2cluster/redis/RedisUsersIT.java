@@ -1,0 +1,166 @@
+package io.ec2cluster.redis;
+
+import static io.ec2cluster.redis.RedisTestCluster.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.Report;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.connection.ServerConnection;
+import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
+import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.server.PasswordGuard;
+import io.ec2cluster.testing.standin.InRotation;
+import io.ec2cluster.testing.standin.TestSecrets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who gets into a server: the users of applications do, and nobody without a password. */
+@Tag("ci")
+@Timeout(120)
+class RedisUsersIT {
+  private static final String SECRET = "app " + TestSecrets.MARK;
+
+  private final RedisTestCluster cluster = new RedisTestCluster();
+  private final Path password = cluster.passwordFile("app", SECRET);
+
+  @AfterEach
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void applicationKeepsItsUserThroughRewriteHandoverAndRestart() throws IOException {
+    Node first = withApp(11);
+    Node second = withApp(12);
+    configure(first, "");
+    cluster.start(first, second);
+    assertThat(asApp(first, "SET a 1")).isEqualTo("OK");
+    cluster.ask(first, "CONFIG", "REWRITE");
+
+    expect(cluster.handover(first, second), 0);
+
+    assertThat(asApp(first, "GET a")).isEqualTo("1");
+    for (String allowed : List.of("SET b 1", "INFO", "ROLE", "WAIT 1 1", "CLIENT SETNAME x")) {
+      assertThat(asApp(second, allowed)).as(allowed).doesNotContain("NOPERM", "WRONGPASS");
+    }
+    for (String denied : List.of("CONFIG GET dir", "REPLICAOF NO ONE", "CLIENT PAUSE 1")) {
+      assertThat(asApp(second, denied)).as(denied).contains("NOPERM");
+    }
+    assertThat(Files.readString(second.conf())).doesNotContain(SECRET);
+  }
+
+  @Test
+  @InRotation
+  void runningServerTakesNewRulesAndNeverWrongOnes() {
+    Node node = withApp(11);
+    cluster.start(node);
+
+    expect(cluster.init(withApp(11, "~a:* +get")), 0);
+    Report wrong = expect(cluster.init(withApp(11, "~* +gett")), 2);
+
+    assertThat(wrong.message()).contains("redis.users.app.rules", "+gett");
+    assertThat(asApp(node, "GET a:1")).isEqualTo("null");
+    assertThat(asApp(node, "GET b")).contains("NOPERM");
+    assertThat(node.conf()).content().doesNotContain("+gett");
+  }
+
+  @Test
+  void aclFileGetsTheApplicationAndThePassword() throws IOException {
+    Node node = withApp(11);
+    configure(node, "aclfile users.acl");
+    Files.writeString(node.data().resolve("users.acl"), "user exporter on >other +info\n");
+
+    cluster.start(node);
+
+    assertThat(anonymous(node)).contains("NOAUTH");
+    assertThat(asApp(node, "SET a 1")).isEqualTo("OK");
+    assertThat(cluster.ask(node, "ACL", "GETUSER", "exporter")).isNotEqualTo("null");
+  }
+
+  @ParameterizedTest
+  @InRotation
+  @ValueSource(
+      strings = {
+        "user default on nopass ~* &* +@all",
+        "USER default ON >old NOPASS ~* &* +@all",
+        "user exporter on >other +info +ping",
+        "requirepass \"\""
+      })
+  void noLineLeavesTheServerOpen(String line) throws IOException {
+    Node node = cluster.node(11);
+    configure(node, line);
+
+    cluster.start(node);
+
+    assertThat(anonymous(node)).contains("NOAUTH");
+  }
+
+  @ParameterizedTest
+  @InRotation
+  @ValueSource(strings = {"user default on nopass ~* +@all", "user guest on nopass ~* +@all"})
+  void openUserOfAnIncludedFileIsRefused(String line) throws IOException {
+    Node node = cluster.node(11);
+    configure(node, "dir " + node.data() + "\ninclude more.conf");
+    Files.writeString(node.data().resolve("more.conf"), line + "\n");
+
+    Report refused = expect(cluster.init(node), 3);
+
+    assertThat(refused.message()).contains("more.conf", "nopass");
+    assertThat(cluster.isRunning(node)).isFalse();
+  }
+
+  @Test
+  @InRotation
+  void serverThatWasOpenedWhileItRunsIsReportedAndClosed() {
+    Node node = cluster.node(11);
+    cluster.start(node);
+    cluster.ask(node, "ACL", "SETUSER", "default", "nopass");
+    assertThat(new PasswordGuard(cluster.server(node, Files::isWritable)).gaps())
+        .containsExactly("user 'default' needs no password in the running server");
+
+    expect(cluster.init(node), 0);
+
+    assertThat(anonymous(node)).contains("NOAUTH");
+  }
+
+  private Node withApp(int number, String... rules) {
+    return cluster.node(
+        number, settings -> settings.users(Map.of("app", new RedisUser(password, List.of(rules)))));
+  }
+
+  private void configure(Node node, String line) throws IOException {
+    cluster.ownedFolder(node.folder());
+    cluster.ownedFolder(node.data());
+    Files.writeString(node.conf(), "protected-mode no\n" + line + "\n");
+    Files.setOwner(node.conf(), Files.getOwner(node.data()));
+  }
+
+  private String asApp(Node node, String command) {
+    return answer(node, Optional.of(Secret.of(SECRET)), command);
+  }
+
+  private String anonymous(Node node) {
+    return answer(node, Optional.empty(), "SET a 1");
+  }
+
+  private String answer(Node node, Optional<Secret> secret, String command) {
+    Address address = new Address(node.address(), cluster.port(), "app", secret, Optional.empty());
+    try (ServerConnection connection = ServerConnection.open(address, Duration.ofSeconds(2))) {
+      return connection.ask(command.split(" ", -1));
+    } catch (ServerException refused) {
+      return refused.text();
+    }
+  }
+}
