@@ -51,6 +51,7 @@
     <testcontainers.version>2.0.3</testcontainers.version>
     <asm.version>9.8</asm.version>
     <dnsjava.version>3.6.3</dnsjava.version>
+    <jna.version>5.18.1</jna.version>
     <dynamodb-local.version>2.6.1</dynamodb-local.version>
     <sqlite4java.version>1.0.392</sqlite4java.version>
     <embedded-redis-old.version>1.4.3</embedded-redis-old.version>
@@ -240,6 +241,11 @@
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>io.zonky.test.postgres</groupId>

@@ -1,0 +1,153 @@
+package io.ec2cluster.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * An application that writes numbered rows with its own user, and the judge of what it was told.
+ */
+final class Application implements AutoCloseable {
+  static final String PASSWORD_FILE = "/root/app.password";
+
+  private final Cluster cluster;
+  private final Host home;
+  private final String password;
+  private final Queue<Row> rows = new ConcurrentLinkedQueue<>();
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+  private final List<Host> writers = new ArrayList<>();
+
+  /**
+   * A write that was acknowledged. The times are those of {@link System#nanoTime}, which all hosts
+   * share.
+   *
+   * @param target the name or address that it was sent to
+   * @param server the address that took it
+   * @param history the server's timeline or replication id
+   */
+  record Row(String target, String server, String history, long number, long sent, long told) {
+    private static Row of(String line) {
+      List<String> words = Splitter.on(' ').splitToList(line);
+      return new Row(
+          words.get(0),
+          words.get(1),
+          words.get(2),
+          Long.parseLong(words.get(3)),
+          Long.parseLong(words.get(4)),
+          Long.parseLong(words.get(5)));
+    }
+  }
+
+  /** Starts it on a host. It writes by name, and also tries each node's address. */
+  Application(Cluster cluster, Host home, String password) {
+    this.cluster = cluster;
+    this.home = home;
+    this.password = password;
+    home.writeSecret(PASSWORD_FILE, password);
+    Await.until(() -> request(cluster.primaryName(), cluster.engine().preparation));
+    List<String> targets = new ArrayList<>(List.of(cluster.primaryName()));
+    cluster.nodes().forEach(node -> targets.add(node.address()));
+    write(home, targets);
+  }
+
+  /** Also writes on a node itself, as a client on its side of a cut does, until it reboots. */
+  void writeBeside(Host node) {
+    node.writeSecret(PASSWORD_FILE, password);
+    write(node, List.of(node.address()));
+  }
+
+  private void write(Host host, List<String> targets) {
+    writers.add(host);
+    host.write("/root/application.py", Shell.resource("application.py"));
+    Process process =
+        host.start(
+            "echo $$ >/run/application.pid; exec python3 /root/application.py %s app %s %d %s"
+                .formatted(
+                    cluster.engine().id,
+                    PASSWORD_FILE,
+                    writers.size() * 1_000_000_000L,
+                    String.join(" ", targets)));
+    new Thread(() -> process.inputReader(UTF_8).lines().forEach(this::note)).start();
+  }
+
+  private void note(String line) {
+    if (line.matches("\\S+ \\S+ \\S+ \\d+ \\d+ \\d+")) {
+      rows.add(Row.of(line));
+    } else {
+      failures.put(line.replaceFirst("^# (\\S+) .*", "$1"), line);
+    }
+  }
+
+  /** Sends one request from its host, and returns the answer. */
+  String request(String server, String request) {
+    return home.run(cluster.engine().request(PASSWORD_FILE, server, request));
+  }
+
+  /** The writes that were acknowledged so far. */
+  List<Row> rows() {
+    return List.copyOf(rows);
+  }
+
+  /** Waits until a write by name, begun from now on, is acknowledged by this node. */
+  void awaitWriteTo(Host node) {
+    long now = System.nanoTime();
+    Await.until(
+        () ->
+            assertThat(
+                    rows.stream()
+                        .filter(row -> row.target().equals(cluster.primaryName()))
+                        .anyMatch(row -> row.sent() > now && row.server().equals(node.address())))
+                .as("a write by name to %s; the last failures: %s", node, failures.values())
+                .isTrue());
+  }
+
+  /** The acknowledged writes that a node lacks. */
+  List<Row> missingOn(Host node) {
+    List<Row> acknowledged = rows();
+    return missingOn(node, acknowledged);
+  }
+
+  /** Those of these writes that a node lacks. */
+  List<Row> missingOn(Host node, List<Row> written) {
+    Set<String> there = request(node.address(), cluster.engine().reading).lines().collect(toSet());
+    return written.stream().filter(row -> !there.contains(Long.toString(row.number()))).toList();
+  }
+
+  /** Fails if a server acknowledged a write that was sent after its successor's first one. */
+  void assertNeverTwoWriters() {
+    Collection<List<Row>> terms =
+        rows.stream().collect(groupingBy(row -> row.server() + " " + row.history())).values();
+    for (List<Row> one : terms) {
+      for (List<Row> other : terms) {
+        if (!one.get(0).server().equals(other.get(0).server()) && !after(other, one).isEmpty()) {
+          assertThat(after(one, other))
+              .as("acknowledged beside %s", other.get(0).server())
+              .isEmpty();
+        }
+      }
+    }
+  }
+
+  private static List<Row> after(List<Row> term, List<Row> other) {
+    long first = other.stream().mapToLong(Row::told).min().orElseThrow();
+    return term.stream().filter(row -> row.sent() > first).toList();
+  }
+
+  @Override
+  public void close() {
+    for (Host host : writers) {
+      Shell.Result unused = host.attempt("kill $(cat /run/application.pid)");
+    }
+  }
+}

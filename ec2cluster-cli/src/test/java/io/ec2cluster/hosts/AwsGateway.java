@@ -1,0 +1,142 @@
+package io.ec2cluster.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** The one address at which hosts reach AWS. It passes each request on to its stand-in. */
+final class AwsGateway implements AutoCloseable {
+  private static final int PORT = 5000;
+  private static final String URL = "http://%s:%d".formatted(Network.GATEWAY, PORT);
+
+  /** What leads the SDK, the AWS CLI and the departure's script here. */
+  static final ImmutableList<String> ENVIRONMENT =
+      ImmutableList.of(
+          "AWS_ENDPOINT_URL=" + URL, "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + URL, "METADATA=" + URL);
+
+  /** Actions that moto lacks. They are noted, and succeed. */
+  private static final ImmutableSet<String> SIGNALS =
+      ImmutableSet.of(
+          "CompleteLifecycleAction", "RecordLifecycleActionHeartbeat", "SignalResource");
+
+  /** Headers that belong to one connection. */
+  private static final ImmutableSet<String> OWN =
+      ImmutableSet.of("connection", "content-length", "expect", "host", "transfer-encoding");
+
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<String, URI> metadata = new ConcurrentHashMap<>();
+  private final List<Map<String, String>> signals = new CopyOnWriteArrayList<>();
+  private final Object table = new Object();
+  private final URI moto;
+  private final URI route53;
+  private final HttpServer server;
+
+  AwsGateway(Network network, URI moto, URI route53) {
+    this.moto = moto;
+    this.route53 = route53;
+    this.server =
+        network.inside(() -> HttpServer.create(new InetSocketAddress(Network.GATEWAY, PORT), 0));
+    server.setExecutor(threads);
+    server.createContext("/", this::answer);
+    server.start();
+  }
+
+  /** Lets this stand-in answer the requests for metadata that come from an address. */
+  void serveMetadata(String address, URI standIn) {
+    metadata.put(address, standIn);
+  }
+
+  /** The parameters of the signals that hosts have sent to their group or stack. */
+  List<Map<String, String>> signals() {
+    return List.copyOf(signals);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      byte[] body = exchange.getRequestBody().readAllBytes();
+      String path = exchange.getRequestURI().getPath();
+      Map<String, String> form = form(new String(body, UTF_8));
+      if (path.startsWith("/latest/")) {
+        String from = exchange.getRemoteAddress().getAddress().getHostAddress();
+        forward(exchange, body, metadata.getOrDefault(from, moto));
+      } else if (path.startsWith("/2013-04-01/")) {
+        forward(exchange, body, route53);
+      } else if (SIGNALS.contains(form.getOrDefault("Action", ""))) {
+        signals.add(form);
+        String answer = "<Response><%sResult/></Response>".formatted(form.get("Action"));
+        send(exchange, 200, answer.getBytes(UTF_8));
+      } else {
+        forward(exchange, body, moto);
+      }
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static Map<String, String> form(String body) {
+    Map<String, String> form = new HashMap<>();
+    if (body.startsWith("Action=")) {
+      for (String pair : Splitter.on('&').split(body)) {
+        List<String> parts = Splitter.on('=').limit(2).splitToList(pair);
+        form.put(parts.get(0), URLDecoder.decode(parts.get(parts.size() - 1), UTF_8));
+      }
+    }
+    return form;
+  }
+
+  private void forward(HttpExchange exchange, byte[] body, URI standIn)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(standIn.toString() + exchange.getRequestURI()))
+            .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
+    exchange
+        .getRequestHeaders()
+        .forEach(
+            (name, values) -> {
+              if (!OWN.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> request.header(name, value));
+              }
+            });
+    String target = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
+    HttpResponse<byte[]> response;
+    // moto checks the condition of a write and makes it in two steps, and DynamoDB in one.
+    synchronized (target.startsWith("DynamoDB") ? table : exchange) {
+      response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+    exchange.getResponseHeaders().putAll(response.headers().map());
+    exchange.getResponseHeaders().remove("transfer-encoding");
+    send(exchange, response.statusCode(), response.body());
+  }
+
+  private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,8 @@
+package io.ec2cluster.hosts;
+
+/** Postgres from its template, whose {@code ProgramUrl} names the package. */
+class PostgresTemplateIT extends FromTemplate {
+  PostgresTemplateIT() {
+    super(Engine.POSTGRES, Program.deb());
+  }
+}

@@ -1,0 +1,8 @@
+package io.ec2cluster.hosts;
+
+/** Redis from its template, whose {@code ProgramUrl} names the jar. */
+class RedisTemplateIT extends FromTemplate {
+  RedisTemplateIT() {
+    super(Engine.REDIS, Program.JAR);
+  }
+}

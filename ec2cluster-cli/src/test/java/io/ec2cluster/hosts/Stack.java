@@ -1,0 +1,108 @@
+package io.ec2cluster.hosts;
+
+import io.ec2cluster.testing.standin.TemplateStack;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.ssm.SsmClient;
+import software.amazon.awssdk.services.ssm.model.ParameterType;
+
+/** A stack of one of the templates, made by moto, whose instances are hosts. */
+final class Stack {
+  static final String NAME = "maindb";
+
+  private static final String BUCKET = "programs";
+
+  private final Vpc vpc;
+  private final TemplateStack stack;
+  private final List<Host> hosts = new ArrayList<>();
+
+  /**
+   * Creates it, without starting its hosts.
+   *
+   * @param program the package or the jar, which goes to S3
+   * @param parameters the template's, beside those of the network and the program
+   */
+  Stack(Vpc vpc, String template, Path program, Map<String, String> parameters)
+      throws IOException, InterruptedException {
+    this.vpc = vpc;
+    String key = program.getFileName().toString();
+    try (S3Client s3 = vpc.client(S3Client.builder().forcePathStyle(true))) {
+      s3.createBucket(request -> request.bucket(BUCKET));
+      s3.putObject(request -> request.bucket(BUCKET).key(key), program);
+    }
+    Map<String, String> all = new HashMap<>();
+    all.put("ProgramUrl", "s3://" + BUCKET + "/" + key);
+    all.put("ProgramBucket", BUCKET);
+    all.put("ProgramChecksum", Shell.run("sha256sum \"$1\" | cut -c -64", program));
+    // moto knows the parameters of Amazon's images, not of Debian's.
+    all.put("ImageId", "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64");
+    all.putAll(parameters);
+    String text = Files.readString(Path.of("..", "docs", "cloudformation", template + ".yaml"));
+    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, text, all);
+  }
+
+  /** The stack of Postgres or Redis, with only the parameters that have no default. */
+  static Stack of(Vpc vpc, Engine engine, Path program) throws IOException, InterruptedException {
+    String parameter = "/ec2cluster/maindb/password";
+    try (SsmClient ssm = vpc.client(SsmClient.builder())) {
+      ssm.putParameter(
+          request -> request.name(parameter).type(ParameterType.SECURE_STRING).value("of-members"));
+    }
+    return new Stack(
+        vpc,
+        engine.id,
+        program,
+        Map.of(
+            "ClusterName",
+            NAME,
+            "HostedZone",
+            Vpc.ZONE,
+            "HostedZoneId",
+            Vpc.ZONE_ID,
+            "PasswordParameter",
+            parameter));
+  }
+
+  /**
+   * Boots a host for each instance of the group that has none, and runs the user data there.
+   *
+   * @param dataFolder where each has its volume
+   * @return the new hosts
+   */
+  List<Host> launch(String dataFolder) throws InterruptedException {
+    List<Host> launched = boot(dataFolder);
+    Await.each(launched, host -> host.run("bash /root/user-data"));
+    return launched;
+  }
+
+  /** The same, but the user data is only put at {@code /root/user-data}. */
+  List<Host> boot(String dataFolder) throws InterruptedException {
+    String userData = stack.userData();
+    List<Host> launched = new ArrayList<>();
+    for (String id : TemplateStack.all(stack.group(), "//Instances/member/InstanceId")) {
+      if (hosts.stream().noneMatch(host -> host.instanceId().equals(id))) {
+        Host host = vpc.host("node" + (hosts.size() + 1), id);
+        hosts.add(host);
+        launched.add(host);
+      }
+    }
+    Await.each(
+        launched,
+        host -> {
+          host.attachVolume(dataFolder);
+          host.boot();
+          host.write("/root/user-data", userData);
+        });
+    return launched;
+  }
+
+  String output(String key) throws InterruptedException {
+    return stack.output(key);
+  }
+}

@@ -1,0 +1,189 @@
+package io.ec2cluster.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.Closer;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.dns.RecordType;
+import io.ec2cluster.testing.standin.ImdsStandIn;
+import io.ec2cluster.testing.standin.MotoServer;
+import io.ec2cluster.testing.standin.Route53StandIn;
+import io.ec2cluster.testing.standin.Route53Zone;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.Instance;
+
+/**
+ * The default VPC of an account of its own, with hosts in it. Route 53 is the strict stand-in, all
+ * else of AWS is moto. Closing it ends the hosts, and keeps their logs in {@code target/hosts}.
+ */
+final class Vpc implements AutoCloseable {
+  static final String REGION = "us-east-1";
+  static final String ZONE = "example.com";
+  static final String ZONE_ID = "Z0123456789ABC";
+
+  private final Closer parts = Closer.create();
+  private final List<Host> hosts = new CopyOnWriteArrayList<>();
+  private final Map<Host, ImdsStandIn> metadata = new ConcurrentHashMap<>();
+  private final Path logs;
+  private final Path image = image();
+  private final Network network = new Network();
+  private final MotoServer moto = MotoServer.start();
+  private final Route53StandIn route53 = Route53StandIn.start();
+  private final Route53Zone zone = route53.createZone(ZONE_ID, ZONE, true);
+  private final AwsGateway gateway = new AwsGateway(network, moto.endpoint(), route53.endpoint());
+  private final Ec2Client ec2 = client(Ec2Client.builder());
+
+  /** Makes one without hosts; the name is that of its folder of logs. */
+  Vpc(String name) {
+    this.logs = Path.of("target", "hosts", name);
+    parts.register(network::close);
+    parts.register(moto::close);
+    parts.register(route53::close);
+    parts.register(gateway::close);
+    parts.register(ec2::close);
+    parts.register(new Resolver(network, this::addresses)::close);
+  }
+
+  /** The root that hosts start from. It is made once for each recipe, in the user's cache. */
+  private static Path image() {
+    String recipe = Shell.resource("image.sh");
+    String hash = Hashing.sha256().hashString(recipe, UTF_8).toString().substring(0, 12);
+    Path cache =
+        Path.of(
+            System.getenv()
+                .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"));
+    Path image = cache.resolve("ec2cluster").resolve("hosts-" + hash);
+    Shell.run(recipe, image);
+    return image;
+  }
+
+  /** A client of one of moto's services, which the caller closes. */
+  <B extends AwsClientBuilder<B, C>, C> C client(B builder) {
+    return builder
+        .endpointOverride(moto.endpoint())
+        .region(Region.of(REGION))
+        .credentialsProvider(
+            StaticCredentialsProvider.create(AwsBasicCredentials.create("testing", "testing")))
+        .build();
+  }
+
+  MotoServer moto() {
+    return moto;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  AwsGateway gateway() {
+    return gateway;
+  }
+
+  /** Runs an instance, and boots its host. */
+  Host launch(String name) {
+    String subnet = ec2.describeSubnets().subnets().get(0).subnetId();
+    Instance instance =
+        ec2.runInstances(
+                request ->
+                    request.imageId(MotoServer.IMAGE).subnetId(subnet).minCount(1).maxCount(1))
+            .instances()
+            .get(0);
+    Host host = host(name, instance.instanceId());
+    host.boot();
+    return host;
+  }
+
+  /** The host of an instance that moto has, switched off. */
+  Host host(String name, String instanceId) {
+    Instance instance =
+        ec2.describeInstances(request -> request.instanceIds(instanceId))
+            .reservations()
+            .get(0)
+            .instances()
+            .get(0);
+    try {
+      Host host = new Host(name, instanceId, instance.privateIpAddress(), network, image);
+      hosts.add(host);
+      gateway.serveMetadata(host.address(), metadata(host).endpoint());
+      return host;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** What a host learns from its instance metadata, the credentials of its role too. */
+  ImdsStandIn metadata(Host host) {
+    return metadata.computeIfAbsent(host, Vpc::startMetadata);
+  }
+
+  private static ImdsStandIn startMetadata(Host host) {
+    return ImdsStandIn.start()
+        .instance(host.instanceId(), REGION, "123456789012", host.address())
+        .put("meta-data/instance-id", host.instanceId())
+        .put("meta-data/local-ipv4", host.address())
+        .put("meta-data/placement/region", REGION)
+        .put("meta-data/placement/availability-zone", REGION + "a")
+        .put("meta-data/placement/availability-zone/", REGION + "a")
+        .put("meta-data/autoscaling/target-lifecycle-state", "InService")
+        .put("meta-data/iam/security-credentials/", "node")
+        .put(
+            "meta-data/iam/security-credentials/node",
+            """
+            {"Code": "Success", "Type": "AWS-HMAC", "AccessKeyId": "testing",
+             "SecretAccessKey": "testing", "Token": "testing", "Expiration": "%s"}
+            """
+                .formatted(
+                    Instant.now().plus(6, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  /** The hosts that a name leads to. */
+  List<Host> resolve(String name) {
+    List<String> values =
+        Stream.concat(
+                Stream.of(name),
+                zone.contents().stream()
+                    .filter(set -> set.name().absolute().equals(name + "."))
+                    .filter(set -> set.type() != RecordType.TXT)
+                    .map(RecordSet::values)
+                    .flatMap(List::stream))
+            .map(value -> value.replaceFirst("\\.$", ""))
+            .toList();
+    return hosts.stream()
+        .filter(host -> values.contains(host.address()) || values.contains(host.hostname()))
+        .toList();
+  }
+
+  private List<String> addresses(String name) {
+    return resolve(name).stream().map(Host::address).toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (parts) {
+      metadata.values().forEach(standIn -> parts.register(standIn::close));
+      hosts.forEach(host -> parts.register(host::close));
+      Files.createDirectories(logs);
+      for (Host host : hosts) {
+        Files.writeString(
+            logs.resolve(host + ".log"),
+            "%s %s%n%s%n".formatted(host.instanceId(), host.address(), host.log()));
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+"""application.py ENGINE USER PASSWORD_FILE FIRST_ID TARGET...
+
+Writes ten numbered rows a second to each target, and prints a line for each that is acknowledged:
+target, server, its history, the row's number, and when it was sent and acknowledged.
+"""
+import itertools, socket, sys, threading, time
+
+engine, user, password_file, first, *targets = sys.argv[1:]
+password = open(password_file).read().strip()
+numbers, output = itertools.count(int(first)), threading.Lock()
+
+
+def postgres(address):
+    import psycopg2
+    connection = psycopg2.connect(host=address, user=user, password=password, dbname=user, connect_timeout=2,
+                                  tcp_user_timeout=3000, keepalives_idle=1, keepalives_interval=1)
+    connection.autocommit = True
+    cursor = connection.cursor()
+
+    def write(number):
+        cursor.execute("INSERT INTO written VALUES (%s) RETURNING left(pg_walfile_name(pg_current_wal_lsn()), 8)", [number])
+        return cursor.fetchone()[0]
+    return write
+
+
+def redis(address):
+    import redis
+    connection = redis.Redis(address, username=user, password=password, socket_timeout=3, socket_connect_timeout=2)
+
+    def write(number):
+        return connection.pipeline().sadd("written", number).info("replication").execute()[1]["master_replid"]
+    return write
+
+
+def run(target):
+    while True:
+        try:
+            address = socket.gethostbyname(target)
+            write = {"postgres": postgres, "redis": redis}[engine](address)
+            while True:
+                number, sent = next(numbers), time.monotonic_ns()
+                history = write(number)
+                with output:
+                    print(target, address, history, number, sent, time.monotonic_ns(), flush=True)
+                time.sleep(0.1)
+        except BrokenPipeError:
+            return
+        except Exception as failure:
+            write = None
+            with output:
+                print("#", target, " ".join(str(failure).split()), flush=True)
+            time.sleep(0.5)
+
+
+for each in targets:
+    threading.Thread(target=run, args=[each]).start()

@@ -1,0 +1,53 @@
+# image.sh FOLDER: makes the root that all test hosts start from, unless it exists. This is the only
+# step that uses the network: this machine's package sources. Like Debian's image for EC2 it has
+# systemd and the AWS CLI. The servers are not installed, but apt finds them in a folder.
+image=$1
+mkdir -p "${image%/*}"
+exec 9>"$image.lock"
+flock 9
+[ ! -d "$image" ] || exit 0
+
+. /etc/os-release
+# The release's own Java, so that the one of the security archive is an update.
+java=$(apt-cache depends default-jre-headless | sed -n 's/.*Depends: \(openjdk.*\)/\1/p')
+installed="systemd systemd-sysv dbus sudo procps iproute2 curl unzip awscli default-jre-headless $java/$VERSION_CODENAME"
+installed="$installed postgresql-client redis-tools python3-psycopg2 python3-redis"
+# These only make the installation of the servers quick.
+installed="$installed libllvm14 libxslt1.1 locales ssl-cert ucf"
+offered="postgresql redis-server etcd-server etcd-client $java"
+# Units that would act on the shared kernel, or at a time of their own.
+masked="systemd-sysctl.service systemd-binfmt.service proc-sys-fs-binfmt_misc.automount systemd-modules-load.service
+  modprobe@.service systemd-random-seed.service systemd-remount-fs.service systemd-pstore.service
+  systemd-journald-audit.socket dev-hugepages.mount sys-kernel-config.mount sys-kernel-debug.mount
+  sys-kernel-tracing.mount sys-fs-fuse-connections.mount getty.target fstrim.timer e2scrub_all.timer
+  e2scrub_reap.service apt-daily.timer apt-daily-upgrade.timer"
+
+root=$image.making
+rm -rf "$root"
+set --
+for sources in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
+  [ ! -s "$sources" ] || set -- "$@" "$sources"
+done
+unshare --mount mmdebstrap --quiet --variant=minbase --include="$installed" --dpkgopt=force-unsafe-io \
+  --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*/*' \
+  --customize-hook='mkdir -p "$1/srv/debs/partial"
+    APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get -qq install --download-only --reinstall \
+      -o Dir::Cache::archives="$1/srv/debs" '"$offered" \
+  "$VERSION_CODENAME" "$root" "$@"
+
+cd "$root/srv/debs"
+# Each host unpacks them, so they are stored without compression.
+for deb in *.deb; do
+  dpkg-deb --raw-extract "$deb" unpacked
+  rm "$deb"
+  dpkg-deb -Znone --build unpacked "$(echo "$deb" | tr % _)" >/dev/null
+  rm -r unpacked
+done
+dpkg-scanpackages . >Packages 2>/dev/null
+
+cd "$root"
+rm -f etc/apt/sources.list.d/* etc/resolv.conf var/lib/dbus/machine-id
+echo 'deb [trusted=yes] file:/srv/debs ./' >etc/apt/sources.list
+echo LANG=C.UTF-8 >etc/default/locale
+for unit in $masked; do ln -s /dev/null "etc/systemd/system/$unit"; done
+mv "$root" "$image"
