@@ -4,6 +4,8 @@ import com.google.common.base.Suppliers;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.data.PackageCluster;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.replication.Detachment;
@@ -36,6 +38,7 @@ import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -172,9 +175,15 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
+    new HbaBlock(server.get()).require();
     return role == Role.PRIMARY
-        ? new PrimaryPreparation(server.get(), assignment).steps()
+        ? Interruptible.ask(() -> preparePrimary(assignment))
         : new ReplicaPreparation(server.get(), assignment).steps();
+  }
+
+  private List<Step> preparePrimary(Supplier<Assignment> assignment) throws InterruptedException {
+    new UsersAndDatabases(server.get()).require(() -> data().kind() == NodeData.Kind.EMPTY);
+    return new PrimaryPreparation(server.get(), assignment).steps();
   }
 
   @Override
@@ -184,7 +193,12 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
-    return new VerifySteps(server.get(), assignment).steps(role);
+    List<Step> steps = new ArrayList<>(new VerifySteps(server.get(), assignment).steps(role));
+    if (role == Role.PRIMARY) {
+      // Not part of a promotion: clients wait for that, and a new database can take a checkpoint.
+      steps.addAll(new UsersAndDatabases(server.get()).steps());
+    }
+    return List.copyOf(steps);
   }
 
   @Override

@@ -126,7 +126,15 @@ public record PostgresSettings(
     @Setting(
             "further server settings; unless set, wal_log_hints is on, wal_keep_size 1GB (before 13"
                 + " wal_keep_segments 64) and max_slot_wal_keep_size 16GB (from 13 on)")
-        Map<String, String> settings) {
+        Map<String, String> settings,
+    @Setting(
+            "lines of pg_hba.conf for applications, such as host app app 10.0.0.0/8 scram-sha-256;"
+                + " they stand behind those for replication and before hand-written ones")
+        List<String> hba,
+    @Setting("users by their names, which init creates on the primary if they are missing")
+        Map<String, User> users,
+    @Setting("databases by their names, which init creates on the primary if they are missing")
+        Map<String, Database> databases) {
   private static final Set<String> AUTH_METHODS =
       ImmutableSet.of("scram-sha-256", "md5", "trust", "cert");
   private static final Set<String> SSL_MODES =
@@ -156,6 +164,9 @@ public record PostgresSettings(
     bootstrapCommand = List.copyOf(bootstrapCommand);
     listenAddresses = List.copyOf(listenAddresses);
     settings = ImmutableMap.copyOf(settings);
+    hba = List.copyOf(hba);
+    users = ImmutableMap.copyOf(users);
+    databases = ImmutableMap.copyOf(databases);
     port.ifPresent(
         number ->
             require(
@@ -226,7 +237,102 @@ public record PostgresSettings(
                         + (OWNED.contains(name)
                             ? "' is set by ec2cluster or has a key of its own"
                             : "' is no name of a PostgreSQL setting")));
+    new PostgresSettingsProblems()
+        .hba(hba, settings)
+        .users(users.keySet(), user.orElse("postgres"), replicationUser)
+        .databases(databases)
+        .require();
   }
+
+  /** The settings without {@code hba}, {@code users} and {@code databases}. */
+  public PostgresSettings(
+      Optional<Path> dataDirectory,
+      Optional<Path> binDirectory,
+      Optional<Path> configDirectory,
+      Optional<Integer> port,
+      Optional<String> user,
+      List<String> start,
+      List<String> stop,
+      String replicationUser,
+      Optional<Path> passwordFile,
+      Optional<String> replicationAuth,
+      List<String> replicationFrom,
+      Optional<String> sslmode,
+      Duration connectTimeout,
+      Duration startTimeout,
+      Duration cloneTimeout,
+      Duration nameTimeout,
+      boolean manage,
+      boolean adoptPackageCluster,
+      DataSize maxLag,
+      boolean initdb,
+      List<String> initdbArgs,
+      List<String> bootstrapCommand,
+      boolean streaming,
+      PrimaryConninfo primaryConninfo,
+      Optional<String> restoreCommand,
+      Optional<Path> recoveryTemplatePrimary,
+      Optional<Path> recoveryTemplateReplica,
+      Optional<Path> recoveryFilename,
+      List<String> listenAddresses,
+      Optional<Path> socketDirectory,
+      Optional<Path> logFile,
+      Map<String, String> settings) {
+    this(
+        dataDirectory,
+        binDirectory,
+        configDirectory,
+        port,
+        user,
+        start,
+        stop,
+        replicationUser,
+        passwordFile,
+        replicationAuth,
+        replicationFrom,
+        sslmode,
+        connectTimeout,
+        startTimeout,
+        cloneTimeout,
+        nameTimeout,
+        manage,
+        adoptPackageCluster,
+        maxLag,
+        initdb,
+        initdbArgs,
+        bootstrapCommand,
+        streaming,
+        primaryConninfo,
+        restoreCommand,
+        recoveryTemplatePrimary,
+        recoveryTemplateReplica,
+        recoveryFilename,
+        listenAddresses,
+        socketDirectory,
+        logFile,
+        settings,
+        List.of(),
+        Map.of(),
+        Map.of());
+  }
+
+  /**
+   * An application's user. It may log in and has no other rights.
+   *
+   * @param passwordFile read when the user is created; without it the user has no password
+   */
+  public record User(
+      @Setting("file with the password that the user is created with; by default it has none")
+          Optional<Path> passwordFile) {}
+
+  /**
+   * An application's database.
+   *
+   * @param owner a user that exists or is created
+   */
+  public record Database(
+      @Setting("its owner; by default the entry of users with the same name, else the superuser")
+          Optional<String> owner) {}
 
   /** How {@code primary_conninfo} names the primary. */
   public enum PrimaryConninfo {

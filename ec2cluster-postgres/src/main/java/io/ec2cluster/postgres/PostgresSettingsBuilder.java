@@ -44,6 +44,9 @@ public final class PostgresSettingsBuilder {
   private Optional<Path> socketDirectory = Optional.empty();
   private Optional<Path> logFile = Optional.empty();
   private Map<String, String> settings = Map.of();
+  private List<String> hba = List.of();
+  private Map<String, PostgresSettings.User> users = Map.of();
+  private Map<String, PostgresSettings.Database> databases = Map.of();
 
   PostgresSettingsBuilder() {}
 
@@ -239,6 +242,24 @@ public final class PostgresSettingsBuilder {
     return this;
   }
 
+  /** Sets {@code hba}. */
+  public PostgresSettingsBuilder hba(List<String> value) {
+    hba = value;
+    return this;
+  }
+
+  /** Sets {@code users}. */
+  public PostgresSettingsBuilder users(Map<String, PostgresSettings.User> value) {
+    users = value;
+    return this;
+  }
+
+  /** Sets {@code databases}. */
+  public PostgresSettingsBuilder databases(Map<String, PostgresSettings.Database> value) {
+    databases = value;
+    return this;
+  }
+
   /** Returns the validated settings. */
   public PostgresSettings build() {
     return new PostgresSettings(
@@ -273,6 +294,9 @@ public final class PostgresSettingsBuilder {
         listenAddresses,
         socketDirectory,
         logFile,
-        settings);
+        settings,
+        hba,
+        users,
+        databases);
   }
 }

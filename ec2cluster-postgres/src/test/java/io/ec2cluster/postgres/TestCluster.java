@@ -9,6 +9,7 @@ import io.ec2cluster.config.Hooks;
 import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.TemplateSyntax;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.node.NodeContext;
@@ -308,6 +309,50 @@ public final class TestCluster implements AutoCloseable {
             "-c",
             sql);
     return program(vector);
+  }
+
+  /** SQL as an application sends it: by TCP, with its own user and password. */
+  public CommandResult asApplication(
+      Node node, String user, String password, String database, String sql) {
+    Map<String, String> login =
+        Map.of(
+            "PGHOST", node.address(),
+            "PGPORT", String.valueOf(port),
+            "PGUSER", user,
+            "PGPASSWORD", password,
+            "PGDATABASE", database);
+    // The environment of a child process holds only what the JVM's locale can encode.
+    StringBuilder script = new StringBuilder();
+    login.forEach(
+        (name, value) ->
+            script.append("export %s='%s'\n".formatted(name, value.replace("'", "'\\''"))));
+    script.append("exec '%s' -XqAtw -v ON_ERROR_STOP=1 -c \"%s\"\n".formatted(bin("psql"), sql));
+    try {
+      return processes.run(Command.of(List.of("/bin/sh")).withInput(script.toString()));
+    } catch (InterruptedException interrupted) {
+      throw new AssertionError(interrupted);
+    }
+  }
+
+  /** A file that only its owner can read. */
+  public Path secret(String name, String content) {
+    try {
+      return Files.setPosixFilePermissions(
+          Files.writeString(folder.resolve(name), content),
+          PosixFilePermissions.fromString("rw-------"));
+    } catch (IOException failure) {
+      throw new AssertionError(failure);
+    }
+  }
+
+  /** What one check of {@code doctor} finds. */
+  public Finding doctor(Node node, String subject) throws InterruptedException {
+    return new PostgresEngine(PackagedServer.machine())
+        .inspections(context(node, processes)).stream()
+            .filter(one -> one.subject().equals(subject))
+            .findFirst()
+            .orElseThrow()
+            .finding();
   }
 
   /** Waits until a statement has an answer: a replica shows what its primary has a little later. */

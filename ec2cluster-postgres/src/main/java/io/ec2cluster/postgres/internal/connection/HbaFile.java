@@ -8,8 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The lines of {@code pg_hba.conf} that ec2cluster owns. They are a marked block at the top,
- * because the first matching line decides (documentation, "The pg_hba.conf File"), and concern the
- * replication user only.
+ * because the first matching line decides (documentation, "The pg_hba.conf File").
  */
 public final class HbaFile {
   private static final String BEGIN = "# ec2cluster begin: written by ec2cluster, changes are lost";
@@ -34,11 +33,31 @@ public final class HbaFile {
         .toList();
   }
 
-  /** Puts the block into a file's text. It replaces the old block and leaves everything else. */
+  /** The line that lets the server's own user ask it over the Unix socket. */
+  public static String peerLine(String user) {
+    return "local " + ServerConnection.DATABASE + " " + quoted(user) + " peer";
+  }
+
+  /**
+   * Puts the block into a file's text. It replaces the old block and leaves everything else.
+   * Without lines there is no block.
+   */
   public static String with(String text, List<String> lines) {
+    if (lines.isEmpty()) {
+      return without(text);
+    }
     StringBuilder result = new StringBuilder(BEGIN).append('\n');
     lines.forEach(line -> result.append(line).append('\n'));
     return result.append(END).append('\n').append(without(text)).toString();
+  }
+
+  /** The lines of the block in a file's text. */
+  public static List<String> block(String text) {
+    return text.lines()
+        .dropWhile(line -> !line.equals(BEGIN))
+        .skip(1)
+        .takeWhile(line -> !line.equals(END))
+        .toList();
   }
 
   private static String without(String text) {

@@ -1,8 +1,9 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
+import io.ec2cluster.postgres.internal.connection.Verifier;
+import io.ec2cluster.postgres.internal.format.SqlText;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Check;
@@ -10,7 +11,6 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
 import java.util.Optional;
-import org.postgresql.util.PasswordUtil;
 
 /**
  * The role with which replicas connect. It is tested as a replica would use it: by a connection to
@@ -47,7 +47,7 @@ public final class ReplicationRole {
               + " postgres.replication-auth, then run init again");
       return;
     }
-    server.sql().execute(statement());
+    server.sql().administer(statement());
     Optional<SQLException> refusal = refusal();
     if (refusal.isPresent()) {
       report(refusal.get(), step);
@@ -93,26 +93,16 @@ public final class ReplicationRole {
 
   /** CREATE ROLE has no IF NOT EXISTS. An existing role keeps its other attributes. */
   private String statement() {
-    String role = identifier(server.settings().replicationUser());
-    String name = literal(server.settings().replicationUser());
+    String role = SqlText.identifier(server.settings().replicationUser());
+    String name = SqlText.literal(server.settings().replicationUser());
     String password =
         server
             .auth()
             .password()
-            .map(Secret::reveal)
-            .map(text -> " PASSWORD " + literal(PasswordUtil.encodeScramSha256(text.toCharArray())))
+            .map(secret -> " PASSWORD " + SqlText.literal(Verifier.of(secret)))
             .orElse("");
     return ("SELECT 'CREATE ROLE ' || quote_ident(%s) WHERE NOT EXISTS (SELECT FROM pg_roles WHERE "
             + "rolname = %s) \\gexec\nALTER ROLE %s LOGIN REPLICATION%s;")
         .formatted(name, name, role, password);
-  }
-
-  static String identifier(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
-  /** standard_conforming_strings may be off, so a backslash needs the E form. */
-  static String literal(String text) {
-    return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import io.ec2cluster.postgres.internal.format.SqlText;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
@@ -37,12 +38,12 @@ public final class RewindRights {
                 + server.settings().replicationUser()
                 + "' read the files of the data directory, for pg_rewind")
         .check(step -> areGranted() ? Check.State.DONE : Check.State.NEEDED)
-        .action(step -> server.sql().execute(String.join("\n", statements())));
+        .action(step -> server.sql().administer(String.join("\n", statements())));
   }
 
   /** The statements, for users who manage their server themselves. */
   public List<String> statements() {
-    String role = ReplicationRole.identifier(server.settings().replicationUser());
+    String role = SqlText.identifier(server.settings().replicationUser());
     Stream<String> checkpoint =
         mayCheckpoint() ? Stream.of("GRANT pg_checkpoint TO " + role + ";") : Stream.empty();
     return Stream.concat(
@@ -62,7 +63,7 @@ public final class RewindRights {
                 + functions
                 + checkpoint
                 + " FROM pg_roles WHERE rolname = "
-                + ReplicationRole.literal(server.settings().replicationUser())
+                + SqlText.literal(server.settings().replicationUser())
                 + ";")
         .equals(Optional.of(List.of("t")));
   }

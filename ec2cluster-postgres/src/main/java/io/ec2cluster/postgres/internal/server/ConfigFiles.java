@@ -154,7 +154,7 @@ public final class ConfigFiles {
   /** Whether pg_hba.conf holds our lines. */
   public boolean hbaHolds(List<String> lines) {
     String text = OwnedFiles.read(hbaFile());
-    return Files.exists(hbaFile()) && HbaFile.with(text, lines).equals(text);
+    return (lines.isEmpty() || Files.exists(hbaFile())) && HbaFile.with(text, lines).equals(text);
   }
 
   /**

@@ -30,6 +30,18 @@ public final class LocalSql {
   /** The first version with {@code transaction_timeout} (release notes). */
   private static final int TRANSACTION_TIMEOUT = 17;
 
+  /** Whichever of these settings the server has. Sampling is decided as a transaction begins. */
+  private static final String UNRECORDED =
+      """
+      SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
+        ('log_statement', 'none'), ('log_min_error_statement', 'panic'),
+        ('log_min_duration_statement', '-1'), ('log_min_duration_sample', '-1'),
+        ('log_transaction_sample_rate', '0'), ('debug_print_parse', 'off'),
+        ('debug_print_rewritten', 'off'), ('debug_print_plan', 'off'), ('track_activities', 'off'),
+        ('pg_stat_statements.track_utility', 'off'), ('pgaudit.log_statement', 'off')
+      ) AS quiet (name, value) USING (name);
+      """;
+
   private final PostgresLayout layout;
   private final Programs programs;
   private final ServerProcesses processes;
@@ -96,7 +108,16 @@ public final class LocalSql {
     return ask(sql).answer().flatMap(rows -> rows.stream().findFirst());
   }
 
-  /** Runs statements in one transaction, without a result. They may hold a password's check sum. */
+  /**
+   * Runs statements that create or change roles and databases, each in its own transaction. They
+   * wait for no replica, of which there may be none. They may hold a password's verifier, by which
+   * guesses can be tested, so the server is told not to record them.
+   */
+  public void administer(String sql) throws InterruptedException {
+    rows(UNRECORDED + "SET synchronous_commit = local;\n" + sql + "\n");
+  }
+
+  /** Runs statements in one transaction, without a result. */
   public void execute(String sql) throws InterruptedException {
     rows("BEGIN;\n" + sql + "\nCOMMIT;\n");
   }

@@ -51,7 +51,7 @@ public final class Promotion {
             .description(
                 "Make a replication slot for every other member, so that it can follow from here")
             .action(this::makeSlots));
-    steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).steps());
+    steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).stepsOfRoleChange());
     // Only standbys read the settings that change here. So nothing waits for them, and nothing is
     // restarted.
     steps.add(

@@ -60,7 +60,7 @@ public final class Rejoin {
                         : ""))
             .action(this::makeFollow));
     steps.add(replica.copyStep());
-    steps.addAll(new SettingsSteps(server, Role.REPLICA, assignment).steps());
+    steps.addAll(new SettingsSteps(server, Role.REPLICA, assignment).stepsOfRoleChange());
     return List.copyOf(steps);
   }
 

@@ -1,10 +1,12 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.data.RecoveryFiles;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.Recovery;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.replication.RewindRights;
 import io.ec2cluster.postgres.internal.replication.StandbyPlan;
 import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
@@ -46,6 +48,15 @@ final class SettingsSteps {
   }
 
   List<Step> steps() {
+    return steps(new HbaBlock(server).step());
+  }
+
+  /** The steps for a node that is promoted or rejoins. */
+  List<Step> stepsOfRoleChange() {
+    return steps(new HbaBlock(server).stepOfRoleChange());
+  }
+
+  private List<Step> steps(Step hba) {
     List<Step> steps = new ArrayList<>();
     steps.add(
         Step.named("write the settings")
@@ -58,13 +69,7 @@ final class SettingsSteps {
             .check(step -> isWritten() ? Check.State.DONE : Check.State.NEEDED)
             .action(this::write));
     if (server.settings().manage()) {
-      steps.add(
-          Step.named("let the replication user connect")
-              .description(
-                  "Keep a block for '%s' in %s"
-                      .formatted(server.settings().replicationUser(), server.config().hbaFile()))
-              .check(step -> hbaIsRight() ? Check.State.DONE : Check.State.NEEDED)
-              .action(step -> server.config().writeHba(server.auth().hbaLines())));
+      steps.add(hba);
     } else {
       steps.add(
           Step.named("say what to set")
@@ -170,17 +175,12 @@ final class SettingsSteps {
         : Optional.empty();
   }
 
-  private boolean hbaIsRight() {
-    List<String> lines = server.auth().hbaLines();
-    return lines.isEmpty() || server.config().hbaHolds(lines);
-  }
-
   private void say(StepContext step) throws InterruptedException {
     ofBothRoles().forEach((name, value) -> step.note("set " + ConfFile.line(name, value).strip()));
-    server
-        .auth()
-        .hbaLines()
-        .forEach(line -> step.note("pg_hba.conf needs a line such as: " + line));
+    new HbaBlock(server)
+        .lines().stream()
+            .filter(line -> !line.startsWith("#"))
+            .forEach(line -> step.note("pg_hba.conf needs a line such as: " + HbaLine.shown(line)));
     step.note(
         "replicas connect as the role '"
             + server.settings().replicationUser()

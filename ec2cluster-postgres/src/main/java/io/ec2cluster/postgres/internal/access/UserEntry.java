@@ -1,0 +1,60 @@
+package io.ec2cluster.postgres.internal.access;
+
+import io.ec2cluster.UsageException;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.postgres.internal.connection.Verifier;
+import io.ec2cluster.postgres.internal.format.SqlText;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * An application's user. One that exists keeps its password: otherwise a reboot, or an old file on
+ * the next primary, would undo a change of it and lock the application out.
+ */
+record UserEntry(String name, Optional<Path> passwordFile) implements Entry {
+  @Override
+  public String title() {
+    return "the user '" + name + "'";
+  }
+
+  @Override
+  public boolean isIn(Catalog catalog) {
+    return catalog.hasRole(name);
+  }
+
+  @Override
+  public String statement(Catalog catalog) {
+    return "CREATE ROLE %s LOGIN%s;"
+        .formatted(
+            SqlText.identifier(name),
+            password()
+                .map(secret -> " PASSWORD " + SqlText.literal(Verifier.of(secret)))
+                .orElse(""));
+  }
+
+  @Override
+  public Optional<String> difference(Catalog catalog) {
+    if (!catalog.mayLogIn(name)) {
+      return Optional.of(
+          "%s exists and may not log in; ALTER ROLE %s LOGIN allows it"
+              .formatted(title(), SqlText.identifier(name)));
+    }
+    try {
+      return password()
+          .filter(secret -> !catalog.hasPassword(name, secret))
+          .map(
+              secret ->
+                  ("%s exists and does not have the password in %s; correct the file, or set it"
+                          + " with \\password %s in psql on the primary")
+                      .formatted(title(), passwordFile.orElseThrow(), SqlText.identifier(name)));
+    } catch (UsageException unusable) {
+      return Optional.of(title() + " exists, but " + unusable.getMessage());
+    }
+  }
+
+  private Optional<Secret> password() {
+    return passwordFile.map(
+        file -> PasswordFile.read("postgres.users." + name + ".password-file", file));
+  }
+}

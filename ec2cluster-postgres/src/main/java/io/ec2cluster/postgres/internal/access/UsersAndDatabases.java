@@ -1,0 +1,112 @@
+package io.ec2cluster.postgres.internal.access;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Creates the users and databases that the primary lacks. It changes none that exists. They are
+ * data, so every replica and every later primary has them.
+ */
+public final class UsersAndDatabases {
+  private final Server server;
+  private final List<Entry> entries = new ArrayList<>();
+
+  public UsersAndDatabases(Server server) {
+    this.server = server;
+    PostgresSettings settings = server.settings();
+    settings.users().forEach((name, user) -> entries.add(new UserEntry(name, user.passwordFile())));
+    settings.databases().forEach((name, db) -> entries.add(DatabaseEntry.of(name, db, settings)));
+  }
+
+  /**
+   * Refuses, before anything is changed, an entry that is known to be missing and cannot be made. A
+   * password file that nobody needs any more must not keep a primary from starting.
+   *
+   * @param empty whether the node has no data yet
+   */
+  public void require(BooleanSupplier empty) throws InterruptedException {
+    if (entries.isEmpty() || !server.settings().manage()) {
+      return;
+    }
+    Optional<Catalog> known =
+        empty.getAsBoolean()
+            ? Optional.of(Catalog.ofNewServer(server))
+                .filter(fresh -> server.settings().bootstrapCommand().isEmpty())
+            : Catalog.find(server);
+    known.ifPresent(catalog -> missing(catalog).forEach(entry -> entry.statement(catalog)));
+  }
+
+  /** No steps if the settings name none. */
+  public List<Step> steps() {
+    if (entries.isEmpty()) {
+      return List.of();
+    }
+    String titles = entries.stream().map(Entry::title).collect(Collectors.joining(", "));
+    Step.Builder step = Step.named("create users and databases");
+    return List.of(
+        server.settings().manage()
+            ? step.description("Create, if missing, " + titles)
+                .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
+                .action(this::create)
+            : step.description("Say what to create: postgres.manage is false")
+                .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
+                .action(running -> running.notDone("the applications need " + titles)));
+  }
+
+  List<Entry> missing(Catalog catalog) {
+    return entries.stream().filter(entry -> !entry.isIn(catalog)).toList();
+  }
+
+  List<String> differences(Catalog catalog) {
+    return entries.stream()
+        .filter(entry -> entry.isIn(catalog))
+        .flatMap(entry -> entry.difference(catalog).stream())
+        .toList();
+  }
+
+  private boolean isAsSet() throws InterruptedException {
+    return Catalog.find(server)
+        .filter(catalog -> missing(catalog).isEmpty() && differences(catalog).isEmpty())
+        .isPresent();
+  }
+
+  private void create(StepContext step) throws InterruptedException {
+    Catalog catalog = Catalog.get(server);
+    differences(catalog).forEach(difference -> step.notDone("left as it is: " + difference));
+    for (Entry entry : missing(catalog)) {
+      try {
+        create(entry, entry.statement(catalog));
+        step.note("created " + entry.title());
+      } catch (UsageException lacking) {
+        // Found only now, when a primary starts that has data. Its clients come first.
+        step.notDone(
+            entry.title() + " and what follows it were not created: " + lacking.getMessage());
+        return;
+      }
+    }
+  }
+
+  private void create(Entry entry, String statement) throws InterruptedException {
+    try {
+      server.sql(server.startTimeout()).administer(statement);
+    } catch (EnvironmentException failed) {
+      // The server goes on with the statement of a run that was killed, and may have been first.
+      if (Catalog.find(server).filter(entry::isIn).isEmpty()) {
+        throw new EnvironmentException(
+            "creating %s failed: %s. Running init again goes on"
+                .formatted(entry.title(), failed.getMessage()),
+            failed);
+      }
+    }
+  }
+}
