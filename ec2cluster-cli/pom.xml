@@ -332,9 +332,17 @@
                       <type>directory</type>
                       <src>${project.basedir}/../docs/systemd</src>
                       <includes>*.service,*.timer</includes>
-                      <!-- A template brings it, with the program that it runs. -->
-                      <excludes>ec2cluster-departure.service</excludes>
                       <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix><filemode>644</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.basedir}/src/packaging/lib</src>
+                      <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/../docs/systemd/ec2cluster-departure</src>
+                      <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
                     </data>
                     <data>
                       <type>directory</type>
@@ -362,7 +370,7 @@
                     <data>
                       <type>file</type>
                       <src>${project.basedir}/src/packaging/deb/config.yaml</src>
-                      <mapper><type>perm</type><prefix>/etc/ec2cluster</prefix><filemode>644</filemode></mapper>
+                      <mapper><type>perm</type><prefix>/usr/share/ec2cluster</prefix><filemode>644</filemode></mapper>
                     </data>
                     <data>
                       <type>files</type>

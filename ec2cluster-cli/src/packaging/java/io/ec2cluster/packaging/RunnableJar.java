@@ -133,6 +133,7 @@ public final class RunnableJar {
       }
     }
     addTexts();
+    addInstallation();
     services.forEach((name, lines) -> put(name, String.join("\n", lines) + "\n"));
     put("META-INF/LICENSE", Files.readString(checkout.resolve("LICENSE")));
     put("META-INF/NOTICE", String.join("\n", notices));
@@ -208,6 +209,25 @@ public final class RunnableJar {
     for (Path text : filesIn(texts)) {
       put(licence(texts.relativize(text).toString()), Files.readString(text));
     }
+  }
+
+  /** Adds what the Debian package has beside the jar, and the script that puts it in place. */
+  private void addInstallation() throws IOException {
+    carry("", packaging.resolve("install"));
+    carry("", packaging.resolve("deb/config.yaml"));
+    carry("", packaging.resolve("deb/control/postinst"));
+    carry("bin/", checkout.resolve("ec2cluster-cli/bin/ec2cluster"));
+    for (Path program : filesIn(packaging.resolve("lib"))) {
+      carry("lib/", program);
+    }
+    for (Path file : filesIn(checkout.resolve("docs/systemd"))) {
+      boolean unit = file.toString().endsWith(".service") || file.toString().endsWith(".timer");
+      carry(unit ? "systemd/" : "lib/", file);
+    }
+  }
+
+  private void carry(String folder, Path file) throws IOException {
+    put("META-INF/ec2cluster/" + folder + file.getFileName(), Files.readString(file));
   }
 
   private static Set<String> without(Set<String> some, Set<String> others) {

@@ -72,10 +72,8 @@ class GettingStartedTest {
         Files.newDirectoryStream(Path.of("../docs/systemd"), "*.{service,timer}")) {
       for (Path unit : units) {
         String name = unit.getFileName().toString();
-        if (!name.equals("ec2cluster-departure.service")) {
-          assertThat(unit).content().contains("The package installs it");
-          assertThat(readme).contains(name.replace("pool-check.service", "pool-check.timer"));
-        }
+        assertThat(unit).content().contains("The package installs it");
+        assertThat(readme).contains(name.replace("pool-check.service", "pool-check.timer"));
       }
     }
   }

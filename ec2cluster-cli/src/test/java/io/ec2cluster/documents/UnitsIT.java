@@ -106,6 +106,14 @@ class UnitsIT {
     assertThat(lookers).hasSizeGreaterThanOrEqualTo(3);
   }
 
+  /** Lowering an OOM score takes that capability (proc_pid_oom_score_adj(5)). */
+  @Test
+  void agentMayProtectItsWatchdogFromALackOfMemory() {
+    assertThat(UNITS.resolve("ec2cluster-agent.service"))
+        .content()
+        .containsPattern("(?m)^CapabilityBoundingSet=.* CAP_SYS_RESOURCE\\b");
+  }
+
   private static Process analyze(String... words) throws IOException {
     return new ProcessBuilder(
             Stream.concat(Stream.of(ANALYZE.toString()), Stream.of(words)).toList())

@@ -19,12 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The unit, read by systemd itself, and what a service tells systemd. */
+/** What a service tells systemd, and how long that waits for it. */
 @Tag("ci")
 @InRotation
 @Timeout(120)
 class SystemdIT {
-  private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
   private static final Path UNIT = Path.of("../docs/systemd/ec2cluster-etcd.service");
   private static final String NODE = "127.74.0.9";
 
@@ -40,28 +39,6 @@ class SystemdIT {
           if text != 'BARRIER=1':
               print(text.replace('\\n', ' '), flush=True)
       """;
-
-  @Test
-  void unitIsOneThatSystemdUnderstandsWhole(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    assertThat(ANALYZE)
-        .as("this test needs systemd-analyze: install it (Debian: apt-get install systemd)")
-        .isExecutable();
-    String unit = Files.readString(UNIT);
-    assertThat(unit).contains("ExecStart=/usr/bin/ec2cluster etcd run\n");
-    Path copy = directory.resolve("ec2cluster-etcd.service");
-    // It is not installed here, and the program has to be there.
-    Files.writeString(copy, unit.replace("/usr/bin/ec2cluster", "/bin/true"));
-
-    Process process =
-        new ProcessBuilder(ANALYZE.toString(), "verify", copy.toString())
-            .redirectErrorStream(true)
-            .start();
-    String words = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-    assertThat(words).isEmpty();
-    assertThat(process.waitFor()).isZero();
-  }
 
   /** By its defaults a stop may take stop-timeout and etcd's own end. */
   @Test

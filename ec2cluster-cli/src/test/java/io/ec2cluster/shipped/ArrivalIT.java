@@ -1,0 +1,58 @@
+package io.ec2cluster.shipped;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The verdicts of the program {@code ec2cluster-arrival} that take minutes on a real machine. */
+@Tag("ci")
+@Timeout(60)
+class ArrivalIT {
+  private static final Path PROGRAM =
+      Path.of("src/packaging/lib/ec2cluster-arrival").toAbsolutePath();
+
+  /** The unit goes through the states, one each time it is asked, and stays in the last. */
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          init, auto-restart exited, 0,  running,    0,  is up
+          init, start,               10, running,    0,  is still at work
+          init, start,               5,  unknown,    0,  is still at work
+          init, auto-restart,        10, running,    5,  fails again and again
+          init, start failed,        11, unknown,    5,  has failed
+          init, auto-restart,        10, terminated, 11, has no primary
+          init, start,               11, unknown,    11, has no primary
+          etcd, start,               11, unknown,    0,  is still at work
+          """)
+  void verdictFollowsTheUnitAndTheCluster(
+      String unit,
+      String states,
+      int status,
+      String primary,
+      int verdict,
+      String words,
+      @TempDir Path folder)
+      throws IOException, InterruptedException {
+    StandInPrograms machine = new StandInPrograms(folder, Map.of("PATIENCE", "2"));
+    machine.succeed("printf '%s\\n' " + states + " >states");
+    machine.add(
+        "systemctl",
+        "case $* in *SubState*) head -n 1 states; sed -i '1{$!d}' states ;; *) echo first ;; esac");
+    machine.add(
+        "ec2cluster", "echo 'i-1  %s  no  -  published'; exit %d".formatted(primary, status));
+    machine.add("journalctl", "");
+
+    StandInPrograms.Outcome outcome = machine.run(PROGRAM + " ec2cluster-" + unit + ".service");
+
+    assertThat(outcome.words()).contains(words);
+    assertThat(outcome.exitCode()).isEqualTo(verdict);
+  }
+}

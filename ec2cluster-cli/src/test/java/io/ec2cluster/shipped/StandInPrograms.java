@@ -1,0 +1,47 @@
+package io.ec2cluster.shipped;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Runs shell lines in a folder, where scripts take the place of some programs.
+ *
+ * @param folder the working directory
+ * @param environment further variables
+ */
+record StandInPrograms(Path folder, Map<String, String> environment) {
+
+  /**
+   * How a line ended.
+   *
+   * @param exitCode its exit code
+   * @param words all that it said
+   */
+  record Outcome(int exitCode, String words) {}
+
+  /** Puts a script in the place of a program. */
+  void add(String program, String script) throws IOException {
+    Checkout.script(folder.resolve("bin").resolve(program), "#!/bin/sh\n" + script + "\n");
+  }
+
+  Outcome run(String line) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-ec", line).directory(folder.toFile()).redirectErrorStream(true);
+    builder.environment().putAll(environment);
+    builder.environment().put("PATH", folder.resolve("bin") + ":/usr/sbin:/usr/bin:/sbin:/bin");
+    Process process = builder.start();
+    String words = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return new Outcome(process.waitFor(), words);
+  }
+
+  /** Runs a line that has to end with 0, and returns what it said. */
+  String succeed(String line) throws IOException, InterruptedException {
+    Outcome outcome = run(line);
+    assertThat(outcome.exitCode()).as(outcome.words()).isZero();
+    return outcome.words();
+  }
+}
