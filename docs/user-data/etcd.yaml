@@ -1,9 +1,11 @@
 #cloud-config
 # An etcd member on Debian 12, of the Auto Scaling group GROUP.
 # The role needs docs/iam/etcd.json; TABLE is made by "ec2cluster etcd coordination create".
-# Replace URL (of ec2cluster.jar), SUM (its SHA-256), TABLE and GROUP.
+# The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
+# If a step fails, the later ones are left out, and 'cloud-init status' says "error".
+# Replace URL (of the package or of ec2cluster.jar), SUM (its SHA-256), TABLE and GROUP.
 package_update: true
-packages: [default-jre-headless, curl, etcd-server, etcd-client]
+packages: [default-jre-headless, curl, unzip, awscli]
 write_files:
 - path: /etc/ec2cluster/config.yaml
   content: |
@@ -15,59 +17,24 @@ write_files:
       zone: example.org
       binary: /usr/bin/etcd
       data-directory: /var/lib/etcd/maindb
-- path: /usr/bin/ec2cluster
-  permissions: "0755"
-  content: |
-    #!/bin/sh
-    exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar /usr/share/ec2cluster/ec2cluster.jar "$@"
-- path: /etc/systemd/system/ec2cluster-etcd.service
-  content: |
-    [Unit]
-    Description=ec2cluster: etcd
-    Wants=network-online.target
-    After=network-online.target
-    Conflicts=etcd.service
-    [Service]
-    Type=notify
-    TimeoutStartSec=infinity
-    NotifyAccess=all
-    ExecStart=/usr/bin/ec2cluster etcd run
-    User=etcd
-    TimeoutStopSec=120
-    KillMode=mixed
-    SuccessExitStatus=143
-    Restart=on-failure
-    RestartSec=5
-    RestartPreventExitStatus=2 3
-    LimitNOFILE=65536
-    StateDirectory=ec2cluster etcd
-    StateDirectoryMode=0700
-    CacheDirectory=ec2cluster
-    NoNewPrivileges=yes
-    ProtectSystem=strict
-    ProtectHome=yes
-    PrivateTmp=yes
-    PrivateDevices=yes
-    ProtectClock=yes
-    ProtectControlGroups=yes
-    ProtectHostname=yes
-    ProtectKernelLogs=yes
-    ProtectKernelModules=yes
-    ProtectKernelTunables=yes
-    LockPersonality=yes
-    RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-    RestrictNamespaces=yes
-    RestrictRealtime=yes
-    RestrictSUIDSGID=yes
-    SystemCallArchitectures=native
-    CapabilityBoundingSet=
-    UMask=0077
-    [Install]
-    WantedBy=multi-user.target
 runcmd:
-- [mkdir, -p, /usr/share/ec2cluster]
-- [curl, --fail, --silent, --show-error, --location, --retry, "5", --output, /usr/share/ec2cluster/ec2cluster.jar, URL]
-- [sh, -c, "echo 'SUM  /usr/share/ec2cluster/ec2cluster.jar' | sha256sum --check --quiet - || { rm /usr/share/ec2cluster/ec2cluster.jar; exit 1; }"]
-- [systemctl, daemon-reload]
-- [systemctl, disable, --now, etcd.service]
-- [systemctl, enable, --now, --no-block, ec2cluster-etcd.service]
+- |
+  set -e
+  export DEBIAN_FRONTEND=noninteractive
+  cd "$(mktemp -d)"
+  curl --fail --silent --show-error --location --retry 5 --output ec2cluster URL
+  echo 'SUM  ec2cluster' | sha256sum --check --quiet -
+  if [ "$(head -c 2 ec2cluster)" != PK ]; then
+    mv ec2cluster ec2cluster.deb
+    apt-get -qq install ./ec2cluster.deb
+  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+    sh META-INF/ec2cluster/install ec2cluster
+  else
+    echo 'the jar lacks the launcher and the units: it is older than this user data; build it again' >&2
+    exit 1
+  fi
+  /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/etcd
+  apt-get -qq install etcd-server etcd-client
+  systemctl disable --now etcd.service
+  systemctl enable --now --no-block ec2cluster-etcd.service
+  /usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-etcd.service

@@ -1,14 +1,12 @@
 #cloud-config
-# A Redis node on Debian 12: the primary or a replica of the cluster "maindb".
-# The role needs docs/iam/redis.json, docs/iam/failover.json and ssm:GetParameter on PARAMETER (a SecureString). Make the table once, by
-# 'ec2cluster coordination create', and let only the nodes reach port 8008. The data's volume is /dev/nvme1n1, formatted if it is empty.
-# Replace URL (of ec2cluster.jar), SUM (its SHA-256), ZONE (the id), REGION and PARAMETER.
-fs_setup:
-- {label: redisdata, filesystem: ext4, device: /dev/nvme1n1, partition: none, overwrite: false}
-mounts:
-- [LABEL=redisdata, /var/lib/redis, ext4, "defaults,noatime", "0", "2"]
+# A Redis node on Debian 12: the primary or a replica of the cluster "maindb". Applications connect as the user app.
+# The role needs docs/iam/redis.json, docs/iam/failover.json and ssm:GetParameter on two SecureStrings: PARAMETER, the members' password,
+# and APPLICATION, that of app. Make the table once, by 'ec2cluster coordination create', and let only the nodes reach port 8008.
+# The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
+# If a step fails, the later ones are left out, and 'cloud-init status' says "error".
+# Replace URL (of the package or of ec2cluster.jar), SUM (its SHA-256), ZONE (the id), REGION, PARAMETER and APPLICATION.
 package_update: true
-packages: [default-jre-headless, curl, awscli, redis-server]
+packages: [default-jre-headless, curl, unzip, awscli]
 write_files:
 - path: /etc/ec2cluster/config.yaml
   content: |
@@ -26,103 +24,30 @@ write_files:
     redis:
       password-file: /etc/ec2cluster/redis.password
       replicas-expected: 2
-- path: /usr/bin/ec2cluster
-  permissions: "0755"
-  content: |
-    #!/bin/sh
-    exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar /usr/share/ec2cluster/ec2cluster.jar "$@"
-- path: /etc/systemd/system/ec2cluster-init.service
-  content: |
-    [Unit]
-    Description=ec2cluster: role of this node
-    Wants=network-online.target
-    After=network-online.target
-    [Service]
-    Type=oneshot
-    RemainAfterExit=yes
-    ExecStart=/usr/bin/ec2cluster init
-    TimeoutStartSec=infinity
-    Restart=on-failure
-    RestartSec=30
-    RestartPreventExitStatus=2
-    StateDirectory=ec2cluster
-    RuntimeDirectory=ec2cluster
-    RuntimeDirectoryPreserve=yes
-    CacheDirectory=ec2cluster
-    ReadWritePaths=/etc/systemd/system -/etc/cron.d -/etc/postgresql -/var/lib/postgresql -/var/log/postgresql -/run/postgresql
-    ReadWritePaths=-/etc/redis -/var/lib/redis -/var/log/redis -/run/redis -/etc/valkey -/var/lib/valkey -/var/log/valkey -/run/valkey
-    NoNewPrivileges=yes
-    ProtectSystem=strict
-    ProtectHome=read-only
-    PrivateTmp=yes
-    PrivateDevices=yes
-    ProtectClock=yes
-    ProtectControlGroups=yes
-    ProtectHostname=yes
-    ProtectKernelLogs=yes
-    ProtectKernelModules=yes
-    ProtectKernelTunables=yes
-    LockPersonality=yes
-    RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-    RestrictNamespaces=yes
-    RestrictRealtime=yes
-    RestrictSUIDSGID=yes
-    SystemCallArchitectures=native
-    SystemCallFilter=@system-service
-    SystemCallErrorNumber=EPERM
-    CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_PTRACE
-    UMask=0077
-    [Install]
-    WantedBy=multi-user.target
-- path: /etc/systemd/system/ec2cluster-agent.service
-  content: |
-    [Unit]
-    Description=ec2cluster: agent
-    Wants=network-online.target
-    After=network-online.target
-    Conflicts=ec2cluster-pool-check.timer
-    StartLimitIntervalSec=0
-    [Service]
-    Type=notify
-    TimeoutStartSec=5min
-    NotifyAccess=all
-    ExecStart=/usr/bin/ec2cluster agent
-    TimeoutStopSec=150
-    KillMode=process
-    SuccessExitStatus=143
-    Restart=always
-    RestartSec=1
-    RestartPreventExitStatus=2
-    Nice=-5
-    StateDirectory=ec2cluster
-    RuntimeDirectory=ec2cluster
-    RuntimeDirectoryPreserve=yes
-    CacheDirectory=ec2cluster
-    NoNewPrivileges=yes
-    ProtectSystem=yes
-    ProtectHome=yes
-    ProtectClock=yes
-    ProtectControlGroups=yes
-    ProtectHostname=yes
-    ProtectKernelLogs=yes
-    ProtectKernelModules=yes
-    ProtectKernelTunables=yes
-    LockPersonality=yes
-    RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-    RestrictNamespaces=yes
-    RestrictRealtime=yes
-    RestrictSUIDSGID=yes
-    SystemCallArchitectures=native
-    SystemCallFilter=@system-service
-    SystemCallErrorNumber=EPERM
-    PrivateDevices=yes
-    CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_PTRACE
-    [Install]
-    WantedBy=multi-user.target
+      users: {app: {password-file: /etc/ec2cluster/app.password}}
 runcmd:
-- [mkdir, -p, /usr/share/ec2cluster]
-- [curl, --fail, --silent, --show-error, --location, --retry, "5", --output, /usr/share/ec2cluster/ec2cluster.jar, URL]
-- [sh, -c, "echo 'SUM  /usr/share/ec2cluster/ec2cluster.jar' | sha256sum --check --quiet - || { rm /usr/share/ec2cluster/ec2cluster.jar; exit 1; }"]
-- [sh, -c, "umask 077; aws ssm get-parameter --region REGION --name PARAMETER --with-decryption --query Parameter.Value --output text >/etc/ec2cluster/redis.password"]
-- [systemctl, daemon-reload]
-- [systemctl, enable, --now, --no-block, ec2cluster-init.service, ec2cluster-agent.service]
+- |
+  set -e
+  export DEBIAN_FRONTEND=noninteractive
+  cd "$(mktemp -d)"
+  curl --fail --silent --show-error --location --retry 5 --output ec2cluster URL
+  echo 'SUM  ec2cluster' | sha256sum --check --quiet -
+  if [ "$(head -c 2 ec2cluster)" != PK ]; then
+    mv ec2cluster ec2cluster.deb
+    apt-get -qq install ./ec2cluster.deb
+  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+    sh META-INF/ec2cluster/install ec2cluster
+  else
+    echo 'the jar lacks the launcher and the units: it is older than this user data; build it again' >&2
+    exit 1
+  fi
+  /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
+  apt-get -qq install redis-server
+  password() {
+    value=$(aws ssm get-parameter --region REGION --name "$1" --with-decryption --query Parameter.Value --output text)
+    echo "$value" | install -m 600 -o redis /dev/stdin "$2"
+  }
+  password PARAMETER /etc/ec2cluster/redis.password
+  password APPLICATION /etc/ec2cluster/app.password
+  systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service
+  /usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-init.service

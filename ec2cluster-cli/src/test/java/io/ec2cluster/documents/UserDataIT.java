@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ class UserDataIT {
   private static final Path UNITS = Path.of("..", "docs", "systemd");
   private static final Path SCHEMA =
       Path.of("src/test/resources/cloud-init/schema-cloud-config-v1.json");
+  private static final Pattern UNIT = Pattern.compile("ec2cluster-[a-z-]+\\.service");
   private static final YAMLMapper YAML = new YAMLMapper();
 
   static List<Path> snippets() throws IOException {
@@ -54,10 +56,10 @@ class UserDataIT {
             snippet.toString());
 
     assertThat(checked.exitCode()).as(checked.words()).isZero();
-    // That schema lets unknown keys pass.
+    // That schema lets unknown keys pass. And fs_setup may format a volume that holds data.
     assertThat(YAML.readTree(Files.readString(snippet)).fieldNames())
         .toIterable()
-        .isSubsetOf("fs_setup", "mounts", "package_update", "packages", "write_files", "runcmd");
+        .isSubsetOf("package_update", "packages", "write_files", "runcmd");
   }
 
   @ParameterizedTest
@@ -82,24 +84,31 @@ class UserDataIT {
 
   @ParameterizedTest
   @MethodSource("snippets")
-  void unitsAreTheShippedOnesAndEachIsStarted(Path snippet) throws IOException {
+  void unitsAreTheShippedOnes(Path snippet) throws IOException {
     JsonNode data = YAML.readTree(Files.readString(snippet));
-    String commands = data.path("runcmd").toString();
-    List<String> units =
-        files(data)
-            .map(file -> file.path("path").asText())
-            .filter(path -> path.startsWith("/etc/systemd/system/"))
-            .toList();
+    String script = data.path("runcmd").path(0).asText();
 
-    assertThat(units).isNotEmpty();
-    for (String unit : units) {
-      String name = unit.substring(unit.lastIndexOf('/') + 1);
-      assertThat(settings(written(snippet, unit).orElseThrow()))
-          .as(name)
-          .isEqualTo(settings(Files.readString(UNITS.resolve(name))));
-      boolean byTimer = units.contains(unit.replace(".service", ".timer")) && name.endsWith("ice");
-      assertThat(commands.contains("\"" + name + "\"")).as(name).isNotEqualTo(byTimer);
-    }
+    assertThat(files(data).map(file -> file.path("path").asText()))
+        .containsExactly("/etc/ec2cluster/config.yaml");
+    assertThat(UNIT.matcher(script).results().map(unit -> UNITS.resolve(unit.group())))
+        .isNotEmpty()
+        .allSatisfy(unit -> assertThat(unit).exists());
+  }
+
+  /** Its commands are those of a machine that has nothing, and whose download is damaged. */
+  @ParameterizedTest
+  @MethodSource("snippets")
+  void wrongChecksumEndsIt(Path snippet, @TempDir Path directory)
+      throws IOException, InterruptedException {
+    String script = YAML.readTree(Files.readString(snippet)).path("runcmd").path(0).asText();
+    String machine = "mktemp() { echo '%s'; }; curl() { echo damaged >ec2cluster; }\n";
+    String firstSteps = script.substring(0, script.indexOf("\nif ")).replace("SUM", "0".repeat(64));
+
+    Ended ended =
+        Ended.of("sh", "-c", machine.formatted(directory) + firstSteps + "\necho goes on");
+
+    assertThat(ended.words()).contains("ec2cluster: FAILED").doesNotContain("goes on");
+    assertThat(ended.exitCode()).isOne();
   }
 
   private static Stream<JsonNode> files(JsonNode data) {
@@ -111,11 +120,6 @@ class UserDataIT {
         .filter(file -> file.path("path").asText().equals(path))
         .map(file -> file.path("content").asText())
         .findFirst();
-  }
-
-  /** A unit without its remarks. */
-  private static List<String> settings(String unit) {
-    return unit.lines().filter(line -> !line.startsWith("#") && !line.isBlank()).toList();
   }
 
   /**
