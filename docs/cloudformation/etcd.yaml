@@ -30,7 +30,7 @@ Parameters:
     Type: Number
     Default: 20
     MinValue: 8
-    Description: GiB, encrypted.
+    Description: GiB of the data's volume, and of the root volume, where snapshots are tested; both encrypted.
   EtcdVersion:
     Type: String
     Default: 3.6.16
@@ -50,8 +50,8 @@ Parameters:
     Description: SHA-256 of etcd's archive for this version and architecture, from the release's SHA256SUMS.
   ProgramUrl:
     Type: String
-    AllowedPattern: (https|s3)://[A-Za-z0-9./_-]+
-    Description: ec2cluster.jar, as https://… or s3://BUCKET/KEY.
+    AllowedPattern: (https|s3)://[A-Za-z0-9./_~+-]+
+    Description: ec2cluster.jar, or on Debian the package, as https://… or s3://BUCKET/KEY.
   ProgramBucket:
     Type: String
     Default: ""
@@ -59,7 +59,7 @@ Parameters:
   ProgramChecksum:
     Type: String
     AllowedPattern: "[0-9a-f]{64}"
-    Description: SHA-256 of ec2cluster.jar.
+    Description: SHA-256 of that file.
   HostedZone:
     Type: String
     Default: ""
@@ -276,6 +276,24 @@ Resources:
                   Action: s3:GetObject
                   Resource: !Sub "arn:${AWS::Partition}:s3:::${ProgramBucket}/*"
                 - !Ref AWS::NoValue
+        # What the user data needs beside it.
+        - PolicyName: node
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: TellTheStackOfTheSetUp
+                Effect: Allow
+                Action: cloudformation:SignalResource
+                Resource: !Ref AWS::StackId
+              - Sid: GiveUpTheVolumeOfAFailedSetUp
+                Effect: Allow
+                Action: ec2:ModifyInstanceAttribute
+                Resource:
+                  - !Sub "arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:instance/*"
+                  - !Sub "arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:volume/*"
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/Name": !Ref AWS::StackName
 
   InstanceProfile:
     Type: AWS::IAM::InstanceProfile
@@ -304,6 +322,13 @@ Resources:
               VolumeType: gp3
               VolumeSize: !Ref VolumeSize
               DeleteOnTermination: true
+          # The data. It outlives its instance, which the group also ends when it is stopped: any copy may be the last.
+          - DeviceName: /dev/sdf
+            Ebs:
+              Encrypted: true
+              VolumeType: gp3
+              VolumeSize: !Ref VolumeSize
+              DeleteOnTermination: false
         TagSpecifications:
           - ResourceType: volume
             Tags:
@@ -314,38 +339,76 @@ Resources:
             Fn::Sub:
               - |
                 #!/bin/bash
-                # Installs Java, etcd and ec2cluster, and starts the service.
+                # Sets the node up as docs/getting-started.md does, and tells the group and the stack whether that has worked.
                 set -euo pipefail
-                fetched() {
-                  local url=$1 checksum=$2 file=$3
-                  case $url in
-                    s3://*) aws s3 cp --only-show-errors "$url" "$file" --region '${AWS::Region}' ;;
-                    *) curl --fail --silent --show-error --location --retry 5 --output "$file" "$url" ;;
-                  esac
-                  echo "$checksum  $file" | sha256sum --check --quiet -
+                export AWS_DEFAULT_REGION='${AWS::Region}' DEBIAN_FRONTEND=noninteractive
+                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
+                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
+                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
+
+                # A hook begins a moment after its cause.
+                complete_hook() {
+                  for _ in 1 2 3 4 5 6; do
+                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name '${AWS::StackName}' --instance-id "$instance" \
+                      --lifecycle-hook-name "${AWS::StackName}-$1" --lifecycle-action-result "$2" && return 0
+                    sleep 5
+                  done
+                  return 1
                 }
+                # Only a stack that waits for the instance accepts it.
+                signal() {
+                  aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
+                    --unique-id "$instance" --status "$1" || true
+                }
+                # The group tries again and again, so a node that never was a member takes its volume with it.
+                abandon() {
+                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
+                  aws ec2 modify-instance-attribute --instance-id "$instance" \
+                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
+                  signal FAILURE
+                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
+                }
+                fetch() {
+                  case $1 in
+                    s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
+                    *) curl -fsS --location --retry 5 --output "$3" "$1" ;;
+                  esac
+                  echo "$2  $3" | sha256sum --check --quiet -
+                }
+                # The image's own updates may hold the lock.
+                apt_get() {
+                  apt-get -qq -o DPkg::Lock::Timeout=300 "$@"
+                }
+                # Not where this is run again by hand: that node may hold data.
+                [ -e /var/lib/ec2cluster ] || trap abandon EXIT
+
                 if command -v dnf >/dev/null; then
-                  dnf -y -q install java-17-amazon-corretto-headless
+                  dnf -y -q install java-17-amazon-corretto-headless unzip
                 else
-                  export DEBIAN_FRONTEND=noninteractive
-                  apt-get -qq update
-                  apt-get -qq install default-jre-headless curl awscli
+                  apt_get update
+                  apt_get install awscli default-jre-headless unzip
                 fi
                 work=$(mktemp -d)
+                cd "$work"
+                fetch '${ProgramUrl}' '${ProgramChecksum}' ec2cluster
+                if [ "$(head -c 2 ec2cluster)" != PK ]; then
+                  mv ec2cluster ec2cluster.deb
+                  apt_get install ./ec2cluster.deb
+                elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+                  sh META-INF/ec2cluster/install ec2cluster
+                else
+                  echo '${ProgramUrl} lacks the launcher and the units: it is older than this template; build it again' >&2
+                  exit 1
+                fi
                 archive='etcd-v${EtcdVersion}-linux-${EtcdArchitecture}'
-                fetched "${EtcdSource}/v${EtcdVersion}/$archive.tar.gz" '${EtcdChecksum}' "$work/etcd.tar.gz"
-                tar --extract --gzip --no-same-owner --file "$work/etcd.tar.gz" --directory "$work"
-                install --mode=0755 "$work/$archive/etcd" "$work/$archive/etcdctl" /usr/bin/
-                mkdir -p /usr/share/ec2cluster /etc/ec2cluster
-                fetched '${ProgramUrl}' '${ProgramChecksum}' "$work/ec2cluster.jar"
-                install --mode=0644 "$work/ec2cluster.jar" /usr/share/ec2cluster/
+                fetch "${EtcdSource}/v${EtcdVersion}/$archive.tar.gz" '${EtcdChecksum}' etcd.tar.gz
+                tar --extract --gzip --no-same-owner --file etcd.tar.gz
+                install --mode=0755 "$archive/etcd" "$archive/etcdctl" /usr/bin/
+                cd /
                 rm -r "$work"
+                /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/etcd
                 getent passwd etcd >/dev/null || useradd --system --no-create-home --shell /sbin/nologin etcd
-                cat >/usr/bin/ec2cluster <<'END'
-                #!/bin/sh
-                exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar /usr/share/ec2cluster/ec2cluster.jar "$@"
-                END
-                chmod 0755 /usr/bin/ec2cluster
+
                 cat >/etc/ec2cluster/config.yaml <<'END'
                 cluster: ${AWS::StackName}
                 cloud: aws
@@ -358,66 +421,28 @@ Resources:
                   ${RegionsSetting}
                   ${SnapshotsSetting}
                 END
-                cat >/etc/systemd/system/ec2cluster-etcd.service <<'END'
-                [Unit]
-                Description=ec2cluster: etcd
-                Wants=network-online.target
-                After=network-online.target
-                Conflicts=etcd.service
+                systemctl enable --now --no-block ec2cluster-etcd.service
 
-                [Service]
-                Type=notify
-                TimeoutStartSec=infinity
-                NotifyAccess=all
-                ExecStart=/usr/bin/ec2cluster etcd run
-                User=etcd
-                TimeoutStopSec=120
-                KillMode=mixed
-                SuccessExitStatus=143
-                Restart=on-failure
-                RestartSec=5
-                RestartPreventExitStatus=2 3
-                LimitNOFILE=65536
-                StateDirectory=ec2cluster etcd
-                StateDirectoryMode=0700
-                CacheDirectory=ec2cluster
-                NoNewPrivileges=yes
-                ProtectSystem=strict
-                ProtectHome=yes
-                PrivateTmp=yes
-                PrivateDevices=yes
-                ProtectClock=yes
-                ProtectControlGroups=yes
-                ProtectHostname=yes
-                ProtectKernelLogs=yes
-                ProtectKernelModules=yes
-                ProtectKernelTunables=yes
-                LockPersonality=yes
-                RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-                RestrictNamespaces=yes
-                RestrictRealtime=yes
-                RestrictSUIDSGID=yes
-                SystemCallArchitectures=native
-                CapabilityBoundingSet=
-                UMask=0077
-
-                [Install]
-                WantedBy=multi-user.target
-                END
-                systemctl daemon-reload
-                systemctl enable ec2cluster-etcd.service
-                # Up is who votes, which may take as long as the others need to come.
-                systemctl start --no-block ec2cluster-etcd.service
+                # The service completes the hook itself, once its member votes.
+                /usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-etcd.service
+                trap - EXIT
+                signal SUCCESS
               - ZoneSetting: !If [HasZone, !Sub "zone: ${HostedZone}", "# no zone: no records"]
                 RegionsSetting: !If [HasOtherRegions, !Sub "regions: [${ActiveRegions}]", "# one region"]
                 SnapshotsSetting: !If [HasSnapshots, !Sub "snapshots: {to: 's3://${SnapshotBucket}/${SnapshotPrefix}'}", "# no snapshots"]
 
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
+    CreationPolicy:
+      ResourceSignal:
+        Count: !Ref InstanceCount
+        Timeout: PT30M
     UpdatePolicy:
       AutoScalingRollingUpdate:
         MaxBatchSize: 1
         MinInstancesInService: !Ref InstanceCount
+        WaitOnResourceSignals: true
+        PauseTime: PT30M
         SuspendProcesses:
           - AZRebalance
           - ReplaceUnhealthy

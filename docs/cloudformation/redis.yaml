@@ -22,7 +22,7 @@ Parameters:
   InstanceType:
     Type: String
     Default: t3.small
-    Description: Of the architecture of ImageId, without instance store (an empty disk is taken for the data).
+    Description: Of the architecture of ImageId.
   ImageId:
     Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
     Default: /aws/service/debian/release/12/latest/amd64
@@ -49,8 +49,8 @@ Parameters:
     Description: InstanceCount less one. From 2 on a primary that no replica answers refuses writes.
   ProgramUrl:
     Type: String
-    AllowedPattern: (https|s3)://[A-Za-z0-9./_-]+
-    Description: ec2cluster.jar, as https://… or s3://BUCKET/KEY.
+    AllowedPattern: (https|s3)://[A-Za-z0-9./_~+-]+
+    Description: The Debian package or ec2cluster.jar, as https://… or s3://BUCKET/KEY.
   ProgramBucket:
     Type: String
     Default: ""
@@ -58,7 +58,7 @@ Parameters:
   ProgramChecksum:
     Type: String
     AllowedPattern: "[0-9a-f]{64}"
-    Description: SHA-256 of ec2cluster.jar.
+    Description: SHA-256 of that file.
   HostedZone:
     Type: String
     AllowedPattern: "[a-z0-9-]+(\\.[a-z0-9-]+)+"
@@ -114,6 +114,17 @@ Resources:
       KeySchema:
         - AttributeName: key
           KeyType: HASH
+
+  # The password of the user app. The user data asks for it by this name.
+  ApplicationSecret:
+    Type: AWS::SecretsManager::Secret
+    DeletionPolicy: Delete
+    UpdateReplacePolicy: Delete
+    Properties:
+      Name: !Sub "${AWS::StackName}/app"
+      GenerateSecretString:
+        PasswordLength: 40
+        ExcludePunctuation: true
 
   MemberSecurityGroup:
     Type: AWS::EC2::SecurityGroup
@@ -176,10 +187,6 @@ Resources:
             Principal:
               Service: !Sub "ec2.${AWS::URLSuffix}"
             Action: sts:AssumeRole
-      ManagedPolicyArns: !If
-        - HasSsmAgent
-        - [!Sub "arn:${AWS::Partition}:iam::aws:policy/AmazonSSMManagedInstanceCore"]
-        - !Ref AWS::NoValue
       Policies:
         # docs/iam/redis.json
         - PolicyName: redis
@@ -227,7 +234,24 @@ Resources:
                 Effect: Allow
                 Action: ssm:GetParameter
                 Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${PasswordParameter}"
-              - Sid: CompleteOnesDeparture
+              - Sid: ReadTheApplicationsPassword
+                Effect: Allow
+                Action: secretsmanager:GetSecretValue
+                Resource: !Ref ApplicationSecret
+              - Sid: TellTheStackOfTheSetUp
+                Effect: Allow
+                Action: cloudformation:SignalResource
+                Resource: !Ref AWS::StackId
+              - Sid: GiveUpTheVolumeOfAFailedSetUp
+                Effect: Allow
+                Action: ec2:ModifyInstanceAttribute
+                Resource:
+                  - !Sub "arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:instance/*"
+                  - !Sub "arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:volume/*"
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/Name": !Ref AWS::StackName
+              - Sid: CompleteOnesArrivalAndDeparture
                 Effect: Allow
                 Action: autoscaling:CompleteLifecycleAction
                 Resource: !Sub "arn:${AWS::Partition}:autoscaling:${AWS::Region}:${AWS::AccountId}:autoScalingGroup:*:autoScalingGroupName/${AWS::StackName}"
@@ -249,6 +273,37 @@ Resources:
                     "aws:ResourceTag/aws:autoscaling:groupName": !Ref AWS::StackName
                   ForAllValues:StringEquals:
                     aws:TagKeys: ["ec2cluster:role", !Sub "ec2cluster:role:${ClusterName}"]
+              # docs/iam/ssm-agent.json. AWS's AmazonSSMManagedInstanceCore would also open every parameter of the account.
+              - !If
+                - HasSsmAgent
+                - Sid: RunTheAgentOfSystemsManager
+                  Effect: Allow
+                  Action:
+                    - ssm:DescribeAssociation
+                    - ssm:DescribeDocument
+                    - ssm:GetDeployablePatchSnapshotForInstance
+                    - ssm:GetDocument
+                    - ssm:GetManifest
+                    - ssm:ListAssociations
+                    - ssm:ListInstanceAssociations
+                    - ssm:PutComplianceItems
+                    - ssm:PutConfigurePackageResult
+                    - ssm:PutInventory
+                    - ssm:UpdateAssociationStatus
+                    - ssm:UpdateInstanceAssociationStatus
+                    - ssm:UpdateInstanceInformation
+                    - ssmmessages:CreateControlChannel
+                    - ssmmessages:CreateDataChannel
+                    - ssmmessages:OpenControlChannel
+                    - ssmmessages:OpenDataChannel
+                    - ec2messages:AcknowledgeMessage
+                    - ec2messages:DeleteMessage
+                    - ec2messages:FailMessage
+                    - ec2messages:GetEndpoint
+                    - ec2messages:GetMessages
+                    - ec2messages:SendReply
+                  Resource: "*"
+                - !Ref AWS::NoValue
               - !If
                 - HasProgramBucket
                 - Sid: FetchTheProgram
@@ -285,13 +340,13 @@ Resources:
               VolumeType: gp3
               VolumeSize: 10
               DeleteOnTermination: true
-          # The data. A replica's is copied anew, so it goes with its instance; what is to be kept is a backup's.
+          # The data. It outlives its instance, which the group also ends when it is stopped: any copy may be the last.
           - DeviceName: /dev/sdf
             Ebs:
               Encrypted: true
               VolumeType: gp3
               VolumeSize: !Ref VolumeSize
-              DeleteOnTermination: true
+              DeleteOnTermination: false
         TagSpecifications:
           - ResourceType: volume
             Tags:
@@ -302,56 +357,77 @@ Resources:
             Fn::Sub:
               - |
                 #!/bin/bash
-                # Mounts the data's volume, installs Java, Redis and ec2cluster, and starts the units. May be run again.
+                # Sets the node up as docs/getting-started.md does, and tells the group and the stack whether that has worked.
                 set -euo pipefail
-                fetched() {
-                  local url=$1 checksum=$2 file=$3
-                  case $url in
-                    s3://*) aws s3 cp --only-show-errors "$url" "$file" --region '${AWS::Region}' ;;
-                    *) curl --fail --silent --show-error --location --retry 5 --output "$file" "$url" ;;
+                export AWS_DEFAULT_REGION='${AWS::Region}' DEBIAN_FRONTEND=noninteractive
+                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
+                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
+                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
+
+                # A hook begins a moment after its cause.
+                complete_hook() {
+                  for _ in 1 2 3 4 5 6; do
+                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name '${AWS::StackName}' --instance-id "$instance" \
+                      --lifecycle-hook-name "${AWS::StackName}-$1" --lifecycle-action-result "$2" && return 0
+                    sleep 5
+                  done
+                  return 1
+                }
+                # Only a stack that waits for the instance accepts it.
+                signal() {
+                  aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
+                    --unique-id "$instance" --status "$1" || true
+                }
+                # The group tries again and again, so a node that never was a member takes its volume with it.
+                abandon() {
+                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
+                  aws ec2 modify-instance-attribute --instance-id "$instance" \
+                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
+                  signal FAILURE
+                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
+                }
+                fetch() {
+                  case $1 in
+                    s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
+                    *) curl -fsS --location --retry 5 --output "$3" "$1" ;;
                   esac
-                  echo "$checksum  $file" | sha256sum --check --quiet -
+                  echo "$2  $3" | sha256sum --check --quiet -
                 }
-                # The volume by its label; a new one is the disk with nothing on it, and only that is formatted.
-                mount_data() {
-                  local disk
-                  if ! blkid --label redisdata >/dev/null; then
-                    for disk in $(lsblk --noheadings --nodeps --paths --output NAME,TYPE | awk '$2 == "disk" { print $1 }'); do
-                      if [ "$(lsblk --noheadings --output NAME "$disk" | wc -l)" = 1 ] && [ -z "$(wipefs --noheadings "$disk")" ]; then
-                        mkfs.ext4 -q -L redisdata "$disk"
-                        break
-                      fi
-                    done
-                  fi
-                  mkdir -p /var/lib/redis
-                  grep -q '^LABEL=redisdata ' /etc/fstab || echo 'LABEL=redisdata /var/lib/redis ext4 defaults,noatime 0 2' >>/etc/fstab
-                  mountpoint -q /var/lib/redis || mount /var/lib/redis
+                # The image's own updates may hold the lock.
+                apt_get() {
+                  apt-get -qq -o DPkg::Lock::Timeout=300 "$@"
                 }
-                mount_data
-                export DEBIAN_FRONTEND=noninteractive
-                apt-get -qq update
-                apt-get -qq install default-jre-headless curl awscli
+                # Not where this is run again by hand: that node may hold data.
+                [ -e /var/lib/ec2cluster ] || trap abandon EXIT
+
+                apt_get update
+                apt_get install awscli default-jre-headless unzip
                 work=$(mktemp -d)
-                if [ '${SsmAgent}' = install ]; then
-                  curl --fail --silent --show-error --retry 5 --output "$work/agent.deb" \
-                    "https://s3.${AWS::Region}.${AWS::URLSuffix}/amazon-ssm-${AWS::Region}/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb"
-                  dpkg --install "$work/agent.deb"
+                cd "$work"
+                fetch '${ProgramUrl}' '${ProgramChecksum}' ec2cluster
+                if [ "$(head -c 2 ec2cluster)" != PK ]; then
+                  mv ec2cluster ec2cluster.deb
+                  apt_get install ./ec2cluster.deb
+                elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+                  sh META-INF/ec2cluster/install ec2cluster
+                else
+                  echo '${ProgramUrl} lacks the launcher and the units: it is older than this template; build it again' >&2
+                  exit 1
                 fi
-                apt-get -qq install redis-server
-                mkdir -p /usr/share/ec2cluster /etc/ec2cluster
-                fetched '${ProgramUrl}' '${ProgramChecksum}' "$work/ec2cluster.jar"
-                install --mode=0644 "$work/ec2cluster.jar" /usr/share/ec2cluster/
+                if [ '${SsmAgent}' = install ]; then
+                  curl -fsS --retry 5 --output agent.deb \
+                    "https://s3.${AWS::Region}.${AWS::URLSuffix}/amazon-ssm-${AWS::Region}/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb"
+                  apt_get install ./agent.deb
+                fi
+                cd /
                 rm -r "$work"
-                (
-                  umask 077
-                  aws ssm get-parameter --region '${AWS::Region}' --name '${PasswordParameter}' --with-decryption \
-                    --query Parameter.Value --output text >/etc/ec2cluster/redis.password
-                )
-                cat >/usr/bin/ec2cluster <<'END'
-                #!/bin/sh
-                exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar /usr/share/ec2cluster/ec2cluster.jar "$@"
-                END
-                chmod 0755 /usr/bin/ec2cluster
+                /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
+                apt_get install redis-server
+
+                password=$(aws ssm get-parameter --name '${PasswordParameter}' --with-decryption --query Parameter.Value --output text)
+                echo "$password" | install -m 600 -o redis /dev/stdin /etc/ec2cluster/redis.password
+                password=$(aws secretsmanager get-secret-value --secret-id '${AWS::StackName}/app' --query SecretString --output text)
+                echo "$password" | install -m 600 -o redis /dev/stdin /etc/ec2cluster/app.password
                 cat >/etc/ec2cluster/config.yaml <<'END'
                 cluster: ${ClusterName}
                 engine: redis
@@ -368,178 +444,21 @@ Resources:
                   target: local-ipv4
                 redis:
                   password-file: /etc/ec2cluster/redis.password
+                  users: {app: {password-file: /etc/ec2cluster/app.password}}
                   ${ReplicasSetting}
                 END
                 cat >/etc/default/ec2cluster-departure <<'END'
                 GROUP=${AWS::StackName}
                 HOOK=${AWS::StackName}-departure
                 END
-                cat >/etc/systemd/system/ec2cluster-init.service <<'END'
-                [Unit]
-                Description=ec2cluster: role of this node
-                Wants=network-online.target
-                After=network-online.target
-                [Service]
-                Type=oneshot
-                RemainAfterExit=yes
-                ExecStart=/usr/bin/ec2cluster init
-                TimeoutStartSec=infinity
-                Restart=on-failure
-                RestartSec=30
-                RestartPreventExitStatus=2
-                StateDirectory=ec2cluster
-                RuntimeDirectory=ec2cluster
-                RuntimeDirectoryPreserve=yes
-                CacheDirectory=ec2cluster
-                ReadWritePaths=/etc/systemd/system -/etc/cron.d -/etc/postgresql -/var/lib/postgresql -/var/log/postgresql -/run/postgresql
-                ReadWritePaths=-/etc/redis -/var/lib/redis -/var/log/redis -/run/redis -/etc/valkey -/var/lib/valkey -/var/log/valkey -/run/valkey
-                NoNewPrivileges=yes
-                ProtectSystem=strict
-                ProtectHome=read-only
-                PrivateTmp=yes
-                PrivateDevices=yes
-                ProtectClock=yes
-                ProtectControlGroups=yes
-                ProtectHostname=yes
-                ProtectKernelLogs=yes
-                ProtectKernelModules=yes
-                ProtectKernelTunables=yes
-                LockPersonality=yes
-                RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-                RestrictNamespaces=yes
-                RestrictRealtime=yes
-                RestrictSUIDSGID=yes
-                SystemCallArchitectures=native
-                SystemCallFilter=@system-service
-                SystemCallErrorNumber=EPERM
-                CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_PTRACE
-                UMask=0077
-                [Install]
-                WantedBy=multi-user.target
-                END
-                cat >/etc/systemd/system/ec2cluster-agent.service <<'END'
-                [Unit]
-                Description=ec2cluster: agent
-                Wants=network-online.target
-                After=network-online.target
-                Conflicts=ec2cluster-pool-check.timer
-                StartLimitIntervalSec=0
-                [Service]
-                Type=notify
-                TimeoutStartSec=5min
-                NotifyAccess=all
-                ExecStart=/usr/bin/ec2cluster agent
-                TimeoutStopSec=150
-                KillMode=process
-                SuccessExitStatus=143
-                Restart=always
-                RestartSec=1
-                RestartPreventExitStatus=2
-                Nice=-5
-                StateDirectory=ec2cluster
-                RuntimeDirectory=ec2cluster
-                RuntimeDirectoryPreserve=yes
-                CacheDirectory=ec2cluster
-                NoNewPrivileges=yes
-                ProtectSystem=yes
-                ProtectHome=yes
-                ProtectClock=yes
-                ProtectControlGroups=yes
-                ProtectHostname=yes
-                ProtectKernelLogs=yes
-                ProtectKernelModules=yes
-                ProtectKernelTunables=yes
-                LockPersonality=yes
-                RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-                RestrictNamespaces=yes
-                RestrictRealtime=yes
-                RestrictSUIDSGID=yes
-                SystemCallArchitectures=native
-                SystemCallFilter=@system-service
-                SystemCallErrorNumber=EPERM
-                PrivateDevices=yes
-                CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_PTRACE
-                [Install]
-                WantedBy=multi-user.target
-                END
-                cat >/etc/systemd/system/ec2cluster-departure.service <<'END'
-                [Unit]
-                Description=ec2cluster: departure from the cluster
-                Wants=network-online.target
-                After=network-online.target
-                [Service]
-                EnvironmentFile=/etc/default/ec2cluster-departure
-                ExecStart=/usr/local/sbin/ec2cluster-departure
-                Restart=on-failure
-                RestartSec=10
-                StateDirectory=ec2cluster
-                CacheDirectory=ec2cluster
-                ReadWritePaths=/etc/systemd/system -/etc/cron.d -/etc/postgresql -/var/lib/postgresql -/var/log/postgresql -/run/postgresql
-                ReadWritePaths=-/etc/redis -/var/lib/redis -/var/log/redis -/run/redis -/etc/valkey -/var/lib/valkey -/var/log/valkey -/run/valkey
-                NoNewPrivileges=yes
-                ProtectSystem=strict
-                ProtectHome=read-only
-                PrivateTmp=yes
-                PrivateDevices=yes
-                ProtectClock=yes
-                ProtectControlGroups=yes
-                ProtectHostname=yes
-                ProtectKernelLogs=yes
-                ProtectKernelModules=yes
-                ProtectKernelTunables=yes
-                LockPersonality=yes
-                RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
-                RestrictNamespaces=yes
-                RestrictRealtime=yes
-                RestrictSUIDSGID=yes
-                SystemCallArchitectures=native
-                SystemCallFilter=@system-service
-                SystemCallErrorNumber=EPERM
-                CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_PTRACE
-                UMask=0077
-                [Install]
-                WantedBy=multi-user.target
-                END
-                cat >/usr/local/sbin/ec2cluster-departure <<'END'
-                #!/bin/sh
-                [ -n "$METADATA" ] || METADATA=http://169.254.169.254
-                [ -n "$PAUSE" ] || PAUSE=5
-                metadata() {
-                  token=$(curl --silent --fail --max-time 5 --noproxy '*' --request PUT \
-                    --header 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$METADATA/latest/api/token") &&
-                    curl --silent --fail --max-time 5 --noproxy '*' --header "X-aws-ec2-metadata-token: $token" \
-                      "$METADATA/latest/meta-data/$1"
-                }
-                has_left() {
-                  ec2cluster lease check
-                  case $? in
-                    0)
-                      successor=$(ec2cluster failover) || { echo "$successor"; return 1; }
-                      echo "$successor" | grep '^failover  *automatic$'
-                      ;;
-                    10)
-                      # Who waits for the role, or brings this node back into the pool, would be in the way.
-                      systemctl stop ec2cluster-init.service ec2cluster-pool-check.timer ec2cluster-agent.service
-                      ec2cluster leave --allow-empty
-                      ;;
-                    *) false ;;
-                  esac
-                }
-                until [ "$(metadata autoscaling/target-lifecycle-state)" = Terminated ]; do sleep "$PAUSE"; done
-                echo "the group $GROUP ends this instance: leaving the cluster"
-                until has_left; do sleep "$((PAUSE * 6))"; done
-                instance=$(metadata instance-id)
-                region=$(metadata placement/region)
-                until aws autoscaling complete-lifecycle-action --region "$region" --auto-scaling-group-name "$GROUP" \
-                  --lifecycle-hook-name "$HOOK" --instance-id "$instance" --lifecycle-action-result CONTINUE; do
-                  sleep "$PAUSE"
-                done
-                END
-                chmod 0755 /usr/local/sbin/ec2cluster-departure
-                systemctl daemon-reload
-                systemctl enable --now ec2cluster-departure.service
-                # A replica copies the primary's data first.
-                systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service
+                systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service ec2cluster-departure.service
+
+                # Without a primary (11) the stack is not created. Later the node stays: it waits for one, or for the data.
+                result=SUCCESS
+                /usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-init.service || { [ $? = 11 ] || exit 1; result=FAILURE; }
+                trap - EXIT
+                signal "$result"
+                complete_hook arrival CONTINUE || echo 'the group holds no launch of this instance' >&2
               - ReplicasSetting: !If [ExpectsReplicas, !Sub "replicas-expected: ${ReplicasExpected}", "# one node: no replicas"]
 
   # Before the stack is deleted or the group made smaller, take that protection away, or the group waits for ever:
@@ -548,6 +467,10 @@ Resources:
   # the primary. A changed launch template reaches the instances one by one, as they are replaced by hand.
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
+    CreationPolicy:
+      ResourceSignal:
+        Count: !Ref InstanceCount
+        Timeout: PT30M
     Properties:
       # The instances have to know it before it is there.
       AutoScalingGroupName: !Ref AWS::StackName
@@ -560,8 +483,13 @@ Resources:
       LaunchTemplate:
         LaunchTemplateId: !Ref LaunchTemplate
         Version: !GetAtt LaunchTemplate.LatestVersionNumber
-      # Completed by ec2cluster-departure.service once the node has left, or a replica is ready to take over from it.
       LifecycleHookSpecificationList:
+        # Completed by the user data, which does not wait for the end of a long copy.
+        - LifecycleHookName: !Sub "${AWS::StackName}-arrival"
+          LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING
+          HeartbeatTimeout: 1800
+          DefaultResult: ABANDON
+        # Completed by ec2cluster-departure.service once the node has left, or a replica is ready to take over from it.
         - LifecycleHookName: !Sub "${AWS::StackName}-departure"
           LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
           HeartbeatTimeout: !Ref HandoverTime
@@ -578,6 +506,9 @@ Outputs:
     Value: !Sub "primary.${ClusterName}.${HostedZone}"
   ReplicaName:
     Value: !Sub "replica.${ClusterName}.${HostedZone}"
+  ApplicationSecret:
+    Description: The secret of Secrets Manager with the password of the user app.
+    Value: !Sub "${AWS::StackName}/app"
   MemberSecurityGroup:
     Value: !GetAtt MemberSecurityGroup.GroupId
   Role:

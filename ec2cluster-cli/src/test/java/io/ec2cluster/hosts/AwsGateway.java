@@ -124,7 +124,8 @@ final class AwsGateway implements AutoCloseable {
     synchronized (target.startsWith("DynamoDB") ? table : exchange) {
       response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     }
-    exchange.getResponseHeaders().putAll(response.headers().map());
+    // Unlike putAll, put spells the names as the server does, which would else send some twice.
+    response.headers().map().forEach(exchange.getResponseHeaders()::put);
     exchange.getResponseHeaders().remove("transfer-encoding");
     send(exchange, response.statusCode(), response.body());
   }

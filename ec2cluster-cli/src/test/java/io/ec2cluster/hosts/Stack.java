@@ -40,33 +40,50 @@ final class Stack {
     all.put("ProgramUrl", "s3://" + BUCKET + "/" + key);
     all.put("ProgramBucket", BUCKET);
     all.put("ProgramChecksum", Shell.run("sha256sum \"$1\" | cut -c -64", program));
-    // moto knows the parameters of Amazon's images, not of Debian's.
-    all.put("ImageId", "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64");
     all.putAll(parameters);
     String text = Files.readString(Path.of("..", "docs", "cloudformation", template + ".yaml"));
-    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, text, all);
+    // moto knows the parameters of Amazon's images, not of Debian's.
+    String known =
+        text.replace(
+            "/aws/service/debian/release/12/latest/amd64",
+            "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64");
+    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, known, all);
   }
 
   /** The stack of Postgres or Redis, with only the parameters that have no default. */
   static Stack of(Vpc vpc, Engine engine, Path program) throws IOException, InterruptedException {
+    return of(vpc, engine, program, Map.of());
+  }
+
+  /** The same with further parameters, or other values. */
+  static Stack of(Vpc vpc, Engine engine, Path program, Map<String, String> more)
+      throws IOException, InterruptedException {
     String parameter = "/ec2cluster/maindb/password";
     try (SsmClient ssm = vpc.client(SsmClient.builder())) {
       ssm.putParameter(
           request -> request.name(parameter).type(ParameterType.SECURE_STRING).value("of-members"));
     }
-    return new Stack(
-        vpc,
-        engine.id,
-        program,
-        Map.of(
-            "ClusterName",
-            NAME,
-            "HostedZone",
-            Vpc.ZONE,
-            "HostedZoneId",
-            Vpc.ZONE_ID,
-            "PasswordParameter",
-            parameter));
+    createSecret(vpc, NAME + "/app", "of-the-application");
+    Map<String, String> parameters = new HashMap<>();
+    parameters.put("ClusterName", NAME);
+    parameters.put("HostedZone", Vpc.ZONE);
+    parameters.put("HostedZoneId", Vpc.ZONE_ID);
+    parameters.put("PasswordParameter", parameter);
+    parameters.putAll(more);
+    return new Stack(vpc, engine.id, program, parameters);
+  }
+
+  /** moto 5.2.1 makes no secrets of a template. */
+  private static void createSecret(Vpc vpc, String name, String value) {
+    Shell.run(
+        """
+        curl -fsS --noproxy '*' --aws-sigv4 "aws:amz:$2:secretsmanager" --user testing:testing \\
+          -H 'X-Amz-Target: secretsmanager.CreateSecret' -H 'Content-Type: application/x-amz-json-1.1' \\
+          -d "$3" "$1"
+        """,
+        vpc.moto().endpoint(),
+        Vpc.REGION,
+        "{\"Name\": \"%s\", \"SecretString\": \"%s\"}".formatted(name, value));
   }
 
   /**
@@ -100,6 +117,18 @@ final class Stack {
           host.write("/root/user-data", userData);
         });
     return launched;
+  }
+
+  /** What a host has told the stack and the group, such as {@code maindb-arrival CONTINUE}. */
+  static List<String> signals(Vpc vpc, Host host) {
+    return vpc.gateway().signals().stream()
+        .filter(signal -> signal.containsValue(host.instanceId()))
+        .map(
+            signal ->
+                signal.containsKey("Status")
+                    ? signal.get("LogicalResourceId") + " " + signal.get("Status")
+                    : signal.get("LifecycleHookName") + " " + signal.get("LifecycleActionResult"))
+        .toList();
   }
 
   String output(String key) throws InterruptedException {

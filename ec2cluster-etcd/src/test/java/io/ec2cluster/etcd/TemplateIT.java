@@ -1,6 +1,7 @@
 package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.Time;
@@ -50,7 +51,6 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 @ExtendWith(MotoExtension.class)
 class TemplateIT {
   private static final Path TEMPLATE = Path.of("..", "docs", "cloudformation", "etcd.yaml");
-  private static final Path UNIT = Path.of("..", "docs", "systemd", "ec2cluster-etcd.service");
   private static final String REGION = "eu-west-1";
   private static final String SUM = "0".repeat(64);
 
@@ -97,8 +97,11 @@ class TemplateIT {
     ResponseLaunchTemplateData launched = launchTemplate();
     assertThat(launched.metadataOptions().httpTokensAsString()).isEqualTo("required");
     assertThat(launched.blockDeviceMappings())
-        .singleElement()
-        .satisfies(disk -> assertThat(disk.ebs().encrypted()).isTrue());
+        .extracting(
+            disk -> disk.deviceName(),
+            disk -> disk.ebs().encrypted(),
+            disk -> disk.ebs().deleteOnTermination())
+        .containsExactly(tuple("/dev/xvda", true, true), tuple("/dev/sdf", true, false));
     securityGroupOpensThePorts(launched.securityGroupIds().get(0));
     DynamoDbClient dynamo = cloud.clients().regional("DynamoDB", DynamoDbClient.builder());
     String table =
@@ -148,6 +151,8 @@ class TemplateIT {
       documented.addAll(
           IamPolicy.read(Path.of("..", "docs", "iam").resolve(file), Map.of()).actions());
     }
+    // What the user data needs.
+    documented.addAll(List.of("cloudformation:SignalResource", "ec2:ModifyInstanceAttribute"));
     String template = Files.readString(TEMPLATE);
     String role =
         template.substring(template.indexOf("  Role:"), template.indexOf("  InstanceProfile:"));
@@ -155,7 +160,10 @@ class TemplateIT {
     List<String> actions =
         Splitter.onPattern("[\\s,]+")
             .splitToStream(role)
-            .filter(word -> word.matches("(autoscaling|ec2|dynamodb|route53|s3):[A-Z][A-Za-z0-9]+"))
+            .filter(
+                word ->
+                    word.matches(
+                        "(autoscaling|cloudformation|ec2|dynamodb|route53|s3):[A-Z][A-Za-z0-9]+"))
             .distinct()
             .toList();
 
@@ -166,14 +174,16 @@ class TemplateIT {
   void hooksHoldWhoArrivesAndWhoDeparts() throws IOException {
     assertThat(Files.readString(TEMPLATE))
         .contains(
+            "CreationPolicy:\n      ResourceSignal:\n        Count: !Ref InstanceCount\n",
+            "WaitOnResourceSignals: true",
             "LifecycleHookSpecificationList:",
             "LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING",
             "LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING");
   }
 
   @Test
-  void userDataIsAShellScriptThatWritesTheUnitAndAConfigurationThatIsAccepted(
-      @TempDir Path directory) throws IOException, InterruptedException {
+  void userDataIsAShellScriptThatWritesAConfigurationThatIsAccepted(@TempDir Path directory)
+      throws IOException, InterruptedException {
     create(Map.of());
     String script =
         new String(Base64.getDecoder().decode(launchTemplate().userData()), StandardCharsets.UTF_8);
@@ -182,9 +192,7 @@ class TemplateIT {
 
     assertThat(new ProcessBuilder("bash", "-n", file.toString()).inheritIO().start().waitFor())
         .isZero();
-    assertThat(script).startsWith("#!/bin/bash\n").doesNotContain("${");
-    assertThat(settings(written(script, "/etc/systemd/system/ec2cluster-etcd.service")))
-        .isEqualTo(settings(Files.readString(UNIT)));
+    assertThat(script).startsWith("#!/bin/bash\n").doesNotContain("${", "[Service]");
     Configuration loaded = configuration(script, directory);
     EtcdSettings etcd = loaded.section("etcd", EtcdSettings.class);
     assertThat(etcd.group().autoScalingGroup()).contains(stack);
@@ -235,11 +243,6 @@ class TemplateIT {
     assertThat(begin).as(file).isPositive();
     int text = script.indexOf('\n', begin) + 1;
     return script.substring(text, script.indexOf("\nEND\n", text) + 1);
-  }
-
-  /** A unit without its remarks. */
-  private static List<String> settings(String unit) {
-    return unit.lines().filter(line -> !line.startsWith("#") && !line.isBlank()).toList();
   }
 
   private ResponseLaunchTemplateData launchTemplate() {

@@ -36,6 +36,7 @@ public abstract class GroupTemplateContract {
   private static final String DEBIAN = "/aws/service/debian/release/12/latest/amd64";
   private static final String AMAZON_LINUX =
       "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64";
+  private static final String SECRET = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:app";
   private static final String AGENT = "8008";
   private static final Path DOCS = Path.of("..", "docs");
 
@@ -74,6 +75,8 @@ public abstract class GroupTemplateContract {
     parameters.putAll(more);
     // moto knows the parameters of Amazon's images, not of Debian's.
     String known = Files.readString(template()).replace(DEBIAN, AMAZON_LINUX);
+    // Nor does it make the secrets of a template.
+    known = known.replace("!Ref ApplicationSecret", SECRET);
     return TemplateStack.create(moto, REGION, stack, known, parameters);
   }
 
@@ -99,9 +102,13 @@ public abstract class GroupTemplateContract {
 
   /** moto 5.2.1 makes no hooks of a template. */
   @Test
-  void hookHoldsWhoDeparts() throws IOException {
+  void hooksHoldWhoArrivesAndWhoDeparts() throws IOException {
     assertThat(Files.readString(template()))
         .contains(
+            "CreationPolicy:\n      ResourceSignal:\n        Count: !Ref InstanceCount\n",
+            "LifecycleHookName: !Sub \"${AWS::StackName}-arrival\"",
+            "LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING",
+            "DefaultResult: ABANDON",
             "LifecycleHookName: !Sub \"${AWS::StackName}-departure\"",
             "LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING",
             "DefaultResult: CONTINUE");
@@ -122,6 +129,15 @@ public abstract class GroupTemplateContract {
     assertThat(all(launched, "//blockDeviceMappingSet/item/ebs/volumeType"))
         .containsExactly("gp3", "gp3");
     assertThat(all(launched, "//launchTemplateData/keyName")).isEmpty();
+  }
+
+  @Test
+  void dataVolumeOutlivesItsInstance() throws IOException, InterruptedException {
+    String kept = "//blockDeviceMappingSet/item[ebs/deleteOnTermination='false']/deviceName";
+    TemplateStack made = create(Map.of());
+
+    assertThat(all(made.launchTemplate(), kept)).containsExactly("/dev/sdf");
+    assertThat(made.userData()).contains("/ec2cluster-volume /dev/sdf /var/lib/" + engine());
   }
 
   @Test
@@ -179,9 +195,12 @@ public abstract class GroupTemplateContract {
     assertThat(node.actions())
         .containsExactly(
             "autoscaling:CompleteLifecycleAction",
+            "cloudformation:SignalResource",
             "ec2:CreateTags",
+            "ec2:ModifyInstanceAttribute",
             "ec2:StopInstances",
             "s3:GetObject",
+            "secretsmanager:GetSecretValue",
             "ssm:GetParameter");
     String groups = "arn:aws:autoscaling:eu-west-1:123456789012:autoScalingGroup:0-0:";
     assertThat(
@@ -203,6 +222,9 @@ public abstract class GroupTemplateContract {
     assertThat(node.allows("ec2:StopInstances", instance, Map.of(groupTag, List.of("other"))))
         .isFalse();
     assertThat(node.allows("ec2:StopInstances", instance, Map.of())).isFalse();
+    assertThat(node.allows("ec2:ModifyInstanceAttribute", instance, Map.of())).isFalse();
+    assertThat(node.allows("secretsmanager:GetSecretValue", SECRET, List.of())).isTrue();
+    assertThat(node.allows("secretsmanager:GetSecretValue", SECRET + "2", List.of())).isFalse();
     assertThat(mayTag(node, stack, "ec2cluster:role:maindb")).isTrue();
     assertThat(mayTag(node, stack, "ec2cluster:role")).isTrue();
     assertThat(mayTag(node, "other", "ec2cluster:role")).isFalse();
@@ -213,14 +235,22 @@ public abstract class GroupTemplateContract {
     assertThat(made.userData()).contains("--name '" + PASSWORD + "' --with-decryption");
   }
 
-  /** moto 5.2.1 gives a template's role no policies of AWS. */
   @Test
-  void agentOfSystemsManagerComesWithItsPermissions() throws IOException, InterruptedException {
-    assertThat(Files.readString(template()))
-        .contains(
-            "ManagedPolicyArns: !If\n        - HasSsmAgent\n",
-            ":iam::aws:policy/AmazonSSMManagedInstanceCore");
-    assertThat(create(Map.of("SsmAgent", "install")).userData())
+  void agentOfSystemsManagerComesWithItsPermissionsAndNoOtherParameter()
+      throws IOException, InterruptedException {
+    TemplateStack made = create(Map.of("SsmAgent", "install"));
+
+    IamPolicy node = made.policy("node");
+    assertThat(node.statements())
+        .containsAll(IamPolicy.read(DOCS.resolve("iam/ssm-agent.json"), Map.of()).statements());
+    String other = "arn:aws:ssm:eu-west-1:123456789012:parameter/other";
+    assertThat(node.actions())
+        .filteredOn(action -> action.startsWith("ssm:GetParameter"))
+        .isNotEmpty()
+        .noneMatch(action -> node.allows(action, other, List.of()));
+    // moto 5.2.1 would not show such policies.
+    assertThat(Files.readString(template())).doesNotContain("ManagedPolicyArns");
+    assertThat(made.userData())
         .contains(
             "if [ 'install' = install ]; then",
             "https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_");
@@ -236,7 +266,7 @@ public abstract class GroupTemplateContract {
   }
 
   @Test
-  void userDataIsAShellScriptThatWritesTheUnitsAndAnAcceptedConfiguration(@TempDir Path directory)
+  void userDataIsAShellScriptThatWritesAnAcceptedConfiguration(@TempDir Path directory)
       throws IOException, InterruptedException {
     String script = create(Map.of()).userData();
     Path file = Files.writeString(directory.resolve("user-data"), script);
@@ -245,18 +275,7 @@ public abstract class GroupTemplateContract {
         .isZero();
     // EC2's limit of user data, before Base64.
     assertThat(script.length()).isLessThan(16 << 10);
-    assertThat(script).startsWith("#!/bin/bash\n").doesNotContain("${");
-    for (String unit :
-        List.of(
-            "ec2cluster-init.service",
-            "ec2cluster-agent.service",
-            "ec2cluster-departure.service")) {
-      assertThat(settings(written(script, "/etc/systemd/system/" + unit)))
-          .as(unit)
-          .isEqualTo(settings(Files.readString(DOCS.resolve("systemd").resolve(unit))));
-    }
-    assertThat(settings(written(script, "/usr/local/sbin/ec2cluster-departure")))
-        .isEqualTo(settings(Files.readString(DOCS.resolve("systemd/ec2cluster-departure"))));
+    assertThat(script).startsWith("#!/bin/bash\n").doesNotContain("${", "[Service]");
     assertThat(written(script, "/etc/default/ec2cluster-departure"))
         .isEqualTo("GROUP=%1$s\nHOOK=%1$s-departure\n".formatted(stack));
 
@@ -278,49 +297,6 @@ public abstract class GroupTemplateContract {
     assertThat(configuration(script, directory).cluster().failover()).isEqualTo(FailoverPolicy.OFF);
   }
 
-  @Test
-  void volumeIsFormattedOnceAndOnlyWhereItIsEmpty(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    String script = create(Map.of()).userData();
-    int begin = script.indexOf("mount_data() {");
-    String function = script.substring(begin, script.indexOf("\n}\n", begin) + 3);
-    Path fstab = Files.createFile(directory.resolve("fstab"));
-    Path log = directory.resolve("log");
-    // The root disk with partitions, a disk of somebody else's with a signature, and a new one.
-    String machine =
-        """
-        set -euo pipefail
-        lsblk() {
-          case "$*" in
-            *NAME,TYPE) printf '/dev/a disk\\n/dev/b disk\\n/dev/c disk\\n' ;;
-            *" /dev/a") printf 'a\\na1\\n' ;;
-            *) echo one ;;
-          esac
-        }
-        wipefs() { case $2 in /dev/b) echo xfs ;; esac; }
-        blkid() { [ -e '%1$s/formatted' ]; }
-        mkfs.ext4() { echo "mkfs $*" >>'%1$s/log'; touch '%1$s/formatted'; }
-        mountpoint() { [ -e '%1$s/mounted' ]; }
-        mount() { echo "mount $*" >>'%1$s/log'; touch '%1$s/mounted'; }
-        mkdir() { :; }
-        """
-            .formatted(directory);
-    Path file =
-        Files.writeString(
-            directory.resolve("mount"),
-            machine
-                + function.replace("/etc/fstab", fstab.toString())
-                + "mount_data\nmount_data\n");
-
-    assertThat(new ProcessBuilder("bash", file.toString()).inheritIO().start().waitFor()).isZero();
-
-    List<String> done = Files.readAllLines(log);
-    assertThat(done).hasSize(2);
-    assertThat(done.get(0)).startsWith("mkfs -q -L ").endsWith(" /dev/c");
-    assertThat(done.get(1)).startsWith("mount /var/lib/");
-    assertThat(Files.readAllLines(fstab)).hasSize(1);
-  }
-
   /** Read as 'config check' reads it. */
   private Configuration configuration(String script, Path directory) throws IOException {
     Path file = directory.resolve("config.yaml");
@@ -335,10 +311,5 @@ public abstract class GroupTemplateContract {
     assertThat(begin).as(file).isPositive();
     int text = script.indexOf('\n', begin) + 1;
     return script.substring(text, script.indexOf("\nEND\n", text) + 1);
-  }
-
-  /** A unit or a script without its remarks. */
-  private static List<String> settings(String text) {
-    return text.lines().filter(line -> !line.startsWith("#") && !line.isBlank()).toList();
   }
 }

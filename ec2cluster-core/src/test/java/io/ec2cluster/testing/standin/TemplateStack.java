@@ -133,8 +133,9 @@ public final class TemplateStack {
             "GetRolePolicy",
             Map.of("RoleName", role, "PolicyName", policyName));
     String document = URLDecoder.decode(only(answer, "//PolicyDocument"), StandardCharsets.UTF_8);
-    // moto 5.2.1 keeps what a template holds as a value of Python and tells that.
-    return IamPolicy.parse(document.replace('\'', '"'));
+    // moto 5.2.1 keeps what a template holds as a value of Python and tells that, with None for
+    // an item that is AWS::NoValue.
+    return IamPolicy.parse(document.replace(", None", "").replace('\'', '"'));
   }
 
   /** The texts that an XPath without namespaces finds. */
