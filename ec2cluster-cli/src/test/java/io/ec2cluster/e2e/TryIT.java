@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(MotoExtension.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TryIT {
+  private static final String APPLICATION =
+      """
+      hba: ["host app app 0.0.0.0/0 scram-sha-256"]
+        users: {app: {password-file: '%s'}}
+        databases: {app: {owner: app}}\
+      """;
+
   private final MotoServer moto;
   private final TryStage stage;
 
@@ -57,14 +65,17 @@ class TryIT {
    * agents, which find each other over a zone of their own.
    */
   @Test
-  void aRealClusterPassesAndNothingIsLeft() throws IOException, InterruptedException {
+  void aRealClusterPassesAndNothingIsLeft(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path password = Files.writeString(directory.resolve("app.password"), "of-the-app\n");
+    Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
     int agentPort = LoopbackPorts.free();
     try (AwsStage aws = new AwsStage(moto);
         PostgresNodes nodes =
             new PostgresNodes(
                 BackEnd.aws(aws)
                     .failingOver(agentPort)
-                    .with("", "coordination: {table: try-nodes}"))) {
+                    .with(APPLICATION.formatted(password), "coordination: {table: try-nodes}"))) {
       Process running = stage.startTry();
       String name = await(stage::name);
       List<String> instances =
@@ -77,7 +88,7 @@ class TryIT {
       nodes.initAtOnce(machines).forEach(result -> result.expect(0));
       Map<Node, ToolRun> agents = new HashMap<>();
       machines.forEach(node -> agents.put(node, nodes.start(node, "agent")));
-      Path programs = programs(nodes);
+      Path programs = programs(nodes, password);
       machines.forEach(node -> stage.register(node.id(), machine(node, nodes, programs, aws)));
 
       while (!running.waitFor(1, TimeUnit.SECONDS)) {
@@ -102,7 +113,7 @@ class TryIT {
   }
 
   /** What the nodes' machines have beside ec2cluster's own surroundings. */
-  private static Path programs(PostgresNodes nodes) throws IOException {
+  private static Path programs(PostgresNodes nodes, Path password) throws IOException {
     Path folder = Files.createDirectory(nodes.folder().resolve("machine"));
     TryStage.writeProgram(
         folder.resolve("ec2cluster"),
@@ -113,18 +124,7 @@ class TryIT {
         """
             .formatted(Tool.launcher()));
     TryStage.writeProgram(folder.resolve("systemctl"), "#!/bin/sh\n");
-    // 'runuser -u postgres -- psql …'
-    TryStage.writeProgram(
-        folder.resolve("runuser"),
-        """
-        #!/bin/sh
-        shift 4
-        [ "$(id -u)" = 0 ] || exec '%1$s/psql' "$@"
-        export PATH="$PLAIN"
-        exec runuser -u '%2$s' -- '%1$s/psql' "$@"
-        """
-            .formatted(folder, nodes.user()));
-    // No resolver of this machine knows the names.
+    // No resolver of this machine knows the names, and the password is elsewhere.
     TryStage.writeProgram(
         folder.resolve("psql"),
         """
@@ -132,11 +132,10 @@ class TryIT {
         case "$*" in
           *host=primary.try.*) PGHOSTADDR=$(cat '%1$s/primary') && export PGHOSTADDR ;;
           *host=replica.try.*) PGHOSTADDR=$(cat '%1$s/replica') && export PGHOSTADDR ;;
-          *) PGHOST=$(sed -n 5p "$NODE/data/postmaster.pid") && export PGHOST PGDATABASE=postgres ;;
         esac
-        PGPORT=%2$d exec '%3$s' "$@"
+        PGPASSWORD=$(cat '%4$s') PGPORT=%2$d exec '%3$s' "$@"
         """
-            .formatted(folder, nodes.port(), PostgresNodes.bin("psql")));
+            .formatted(folder, nodes.port(), PostgresNodes.bin("psql"), password));
     return folder;
   }
 
@@ -167,6 +166,13 @@ class TryIT {
     Process running = stage.startTry();
     String name = await(stage::name);
     await(() -> Optional.of(stage.said()).filter(said -> said.contains("waiting until")));
+    // The volume of an instance that has ended.
+    stage.aws(
+        "ec2",
+        "create-volume",
+        "--size=8",
+        "--availability-zone=eu-west-1a",
+        "--tag-specifications=ResourceType=volume,Tags=[{Key=Name,Value=%s}]".formatted(name));
     assertThat(stage.left(name)).hasSize(TryStage.lists());
     // A node has written it.
     String zone =

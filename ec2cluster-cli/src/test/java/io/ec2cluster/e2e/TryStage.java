@@ -40,6 +40,7 @@ final class TryStage implements AutoCloseable {
           "dynamodb list-tables",
           "iam list-roles",
           "ec2 describe-security-groups",
+          "ec2 describe-volumes",
           "ec2 describe-instances --filters Name=instance-state-name,Values=running");
 
   private final SsmStandIn ssm = SsmStandIn.start(Time.system());
