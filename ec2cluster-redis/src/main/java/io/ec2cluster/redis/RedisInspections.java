@@ -83,7 +83,12 @@ final class RedisInspections {
     if (!server.access().requirePasswords()) {
       return Finding.ok("none is set: whoever reaches the server may do everything");
     }
-    List<String> gaps = new PasswordGuard(server).gaps();
+    PasswordGuard guard = new PasswordGuard(server);
+    if (guard.isAsInstalled()) {
+      return Finding.warning(
+          "the running server needs no password yet", "run 'ec2cluster init', which sets it");
+    }
+    List<String> gaps = guard.gaps();
     return gaps.isEmpty()
         ? Finding.ok("the files of the passwords can be used")
         : Finding.problem(

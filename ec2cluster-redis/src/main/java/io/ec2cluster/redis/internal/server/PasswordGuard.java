@@ -7,6 +7,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.server.UserFile.Defined;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,13 @@ public final class PasswordGuard {
         .forEach(open -> gaps.add(open.user() + " needs no password by " + open.file()));
     inServer().forEach(open -> gaps.add(open + " needs no password in the running server"));
     return gaps;
+  }
+
+  /** Whether the only way in is that of a server which its package has started. */
+  public boolean isAsInstalled() {
+    return Files.notExists(server.layout().includeFile())
+        && inFiles(new UserFile(server)).isEmpty()
+        && inServer().stream().map(AclUser::name).toList().equals(List.of(AclUser.DEFAULT));
   }
 
   private static List<Defined> inFiles(UserFile file) {
