@@ -62,6 +62,34 @@ class DemoIT {
   }
 
   @Test
+  @Tag("ci")
+  void demoRefusesAtOnceWhereThereIsNoProc() throws Exception {
+    // Java finds its own libraries through /proc.
+    String hidden =
+        """
+        mount -t tmpfs none /proc
+        LD_LIBRARY_PATH=$JAVA_HOME/lib EC2CLUSTER_ARCHIVE=off exec "$0" demo --directory "$1"
+        """;
+
+    Process demo =
+        start(
+            List.of(
+                "unshare",
+                "--map-root-user",
+                "--mount",
+                "sh",
+                "-ec",
+                hidden,
+                LAUNCHER.toString(),
+                folder.toString()));
+    List<String> lines = linesOf(demo);
+
+    assertThat(lines).singleElement().asString().contains("found no /proc, expected Linux");
+    assertThat(demo.waitFor()).isEqualTo(5);
+    assertNothingLeft();
+  }
+
+  @Test
   void demoOfRedisShowsAPrimaryAndTwoReplicas() throws Exception {
     Process demo = demo("demo", "redis", "--directory", folder.toString());
     List<String> lines = linesOf(demo);

@@ -47,9 +47,8 @@ final class DemoAddresses {
     } catch (IOException failure) {
       throw new EnvironmentException(
           ("cannot listen at %s (%s): the demo gives every node a loopback address of its own. "
-                  + "On Linux all of 127.0.0.0/8 is there by itself; on macOS add each address with "
-                  + "'sudo ifconfig lo0 alias %s'")
-              .formatted(address, failure.getMessage(), address),
+                  + "All of 127.0.0.0/8 is there once the loopback device is up: 'ip link set lo up'")
+              .formatted(address, failure.getMessage()),
           failure);
     }
   }

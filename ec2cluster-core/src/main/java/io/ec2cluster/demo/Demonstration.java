@@ -6,6 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.run.UninterruptedWork;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Service;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,10 +45,20 @@ public final class Demonstration {
   }
 
   private void run() throws InterruptedException {
+    requireProc();
     if (options.stop().isPresent()) {
       stop(options.stop().get());
     } else {
       demonstrate();
+    }
+  }
+
+  /** The local back end tells living nodes from dead ones by it, and the engines their servers. */
+  private static void requireProc() {
+    if (!Files.exists(Path.of("/proc/self/stat"))) {
+      throw new EnvironmentException(
+          "found no /proc, expected Linux: the demo needs it to watch its servers. On macOS or"
+              + " Windows run it in a Linux container or virtual machine. Nothing was changed");
     }
   }
 

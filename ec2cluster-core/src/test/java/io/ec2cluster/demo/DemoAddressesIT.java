@@ -26,10 +26,10 @@ class DemoAddressesIT {
 
   @Test
   void addressOfAnotherMachineIsNamedWithWhatToDo() {
-    // A network for documentation (RFC 5737): on macOS 127.0.0.11 is as foreign as that.
+    // A network for documentation (RFC 5737).
     assertThatThrownBy(() -> DemoAddresses.freePort(List.of("192.0.2.1")))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("cannot listen at 192.0.2.1")
-        .hasMessageContaining("ifconfig lo0 alias 192.0.2.1");
+        .hasMessageContaining("ip link set lo up");
   }
 }
