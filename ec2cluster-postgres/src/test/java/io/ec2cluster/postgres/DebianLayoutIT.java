@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -115,7 +116,17 @@ class DebianLayoutIT {
   @Test
   void untouchedClusterIsMovedAsideAlthoughItRunsAndAFreshOneFounded() throws IOException {
     start();
-    Node adopting = debianNode(true);
+    age();
+    Node adopting =
+        cluster.at(
+            11,
+            node.data(),
+            settings ->
+                settings
+                    .adoptPackageCluster(true)
+                    .hba(List.of("host app app samenet trust", "local all all reject"))
+                    .users(Map.of("app", new PostgresSettings.User(Optional.empty())))
+                    .databases(Map.of("app", new PostgresSettings.Database(Optional.empty()))));
     EngineNode engine = cluster.engine(adopting, machine);
     NodeData before = engine.data();
 
@@ -129,6 +140,8 @@ class DebianLayoutIT {
     assertThat(adopting.data().resolve("postgresql.conf")).doesNotExist();
     assertThat(Files.readString(config.resolve("pg_hba.conf"))).contains("\"replicator\"");
     assertThat(engine.probe().running()).isEqualTo(Probe.Running.YES);
+    assertThat(cluster.asApplication(adopting, "app", "", "app", "CREATE TABLE t ();").errors())
+        .isEmpty();
     assertThat(cluster.engine(adopting, machine).data().kind()).isEqualTo(NodeData.Kind.PRESENT);
     try (var siblings = Files.list(adopting.data().getParent())) {
       assertThat(siblings.map(path -> path.getFileName().toString()))
@@ -143,12 +156,43 @@ class DebianLayoutIT {
     cluster.sql(adopting, "CREATE ROLE somebody;");
 
     RunResult refused = become(cluster.engine(adopting, machine), TestCluster.founder(adopting));
+    cluster.awaitSql(adopting, "SELECT 'runs on';", "runs on");
+    cluster.stop(adopting, "fast");
     NodeData stopped = cluster.engine(adopting, machine).data();
 
     assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
     assertThat(refused.message()).contains("not the untouched cluster");
     assertThat(stopped.kind()).isEqualTo(NodeData.Kind.PRESENT);
     assertThat(stopped.madeFor()).isEqualTo(Optional.of(Role.PRIMARY));
+  }
+
+  @Test
+  void agedClusterIsUntouchedAfterAStopARestartAndACrash() {
+    Node adopting = debianNode(true);
+    start();
+    age();
+
+    cluster.stop(node, "fast");
+    assertThat(cluster.engine(adopting, machine).data().kind()).isEqualTo(NodeData.Kind.EMPTY);
+    start();
+    assertThat(cluster.engine(adopting, machine).data().kind()).isEqualTo(NodeData.Kind.EMPTY);
+    cluster.stop(node, "immediate");
+    RunResult moved = moveAside(adopting);
+
+    assertThat(moved.outcome()).as(moved.message()).isEqualTo(Outcome.DONE);
+    assertThat(node.data()).doesNotExist();
+  }
+
+  @Test
+  void roleThatIsOnlyInTheLogOfACrashedClusterIsFound() {
+    start();
+    cluster.sql(node, "CREATE ROLE somebody;");
+    cluster.stop(node, "immediate");
+
+    RunResult refused = moveAside(debianNode(true));
+
+    assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
+    assertThat(node.data().resolve("PG_VERSION")).exists();
   }
 
   /** As where Patroni has started it: to stop its unit succeeds, and ends nothing. */
@@ -186,6 +230,21 @@ class DebianLayoutIT {
 
     assertThat(engine.data().description()).contains(node.data().toString());
     assertThat(engine.port()).isEqualTo(cluster.port());
+  }
+
+  /** Does what autovacuum does after a minute. */
+  private void age() {
+    cluster.sql(node, "ANALYZE; CHECKPOINT;");
+    assertThat(cluster.sql(node, "SELECT next_oid > 16384 FROM pg_control_checkpoint();"))
+        .isEqualTo("t");
+  }
+
+  private RunResult moveAside(Node adopting) {
+    return cluster.run(
+        cluster
+            .engine(adopting, machine)
+            .prepare(Role.PRIMARY, TestCluster.founder(adopting))
+            .subList(0, 1));
   }
 
   private Node debianNode(boolean adopt) {

@@ -64,7 +64,6 @@ class FileFormsTest {
     assertThat(control.cleanlyStopped()).isTrue();
     assertThat(control.knownEnd()).isEqualTo(Lsn.parse("0/2000000"));
     assertThat(control.knownTimeline()).isEqualTo(4);
-    assertThat(control.nextOid()).isEqualTo(16385);
     assertThat(control.logsHints()).isTrue();
     assertThat(ControlFile.parse(CONTROL.replace(" on", " off"), "/data").logsHints()).isFalse();
   }

@@ -2,36 +2,24 @@ package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 
 /**
  * The cluster {@code main} that Debian's package makes on every machine, each with its own system
  * identifier. It counts as untouched only if all of this is true: Debian lists it; it is on its
- * first timeline; it is neither a standby nor a backup; its next object id is one that only initdb
- * gives; no file in it belongs to a user's object. Roles, tables and functions of users get ids
- * from 16384 on (source, {@code FirstNormalObjectId}). The control file has the next id as of the
- * last checkpoint. So data that neither runs nor was stopped cleanly never counts as untouched, and
- * a running cluster is checked again after it is stopped.
+ * first timeline; it is neither a standby nor a backup; it holds no {@link UserObjects}. The files
+ * are complete only as of the last checkpoint. So before it is moved it is stopped or recovered,
+ * and looked at again.
  */
 public final class PackageCluster {
-  static final long FIRST_USER_OID = 16384;
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
-
   private final Server server;
 
   public PackageCluster(Server server) {
@@ -64,6 +52,10 @@ public final class PackageCluster {
     if (server.data().isEmpty()) {
       return;
     }
+    // A server that turns out to be somebody's is better not stopped.
+    if (server.sql().ask("CHECKPOINT;").answer().isPresent() && !isThere()) {
+      throw touched("It runs on as it was");
+    }
     server.control().stop(step);
     if (!server.processes().all().isEmpty()) {
       throw new EnvironmentException(
@@ -71,12 +63,12 @@ public final class PackageCluster {
               + server.data().path()
               + " does not stop: stop it, then run init again");
     }
-    if (!isUntouched(server.data().control())) {
-      throw new RefusedException(
-          server.data().path()
-              + " is not the untouched cluster of Debian's package after all: somebody has made"
-              + " objects in it. It was stopped and is otherwise as it was; start it again with"
-              + " 'pg_ctlcluster "
+    if (!server.data().control().cleanlyStopped()) {
+      CrashRecovery.run(server, step);
+    }
+    if (!isThere()) {
+      throw touched(
+          "It is stopped and otherwise as it was; start it again with 'pg_ctlcluster "
               + server.layout().debian().map(c -> c.version() + " " + c.name()).orElse("")
               + " start'");
     }
@@ -84,51 +76,28 @@ public final class PackageCluster {
     step.note("the package's cluster was moved to " + aside + ": remove it when it is not needed");
   }
 
+  private RefusedException touched(String state) {
+    return new RefusedException(
+        server.data().path()
+            + " is not the untouched cluster of Debian's package after all: somebody has made"
+            + " objects in it. "
+            + state);
+  }
+
+  /** After a crash the log may hold more, which only the step that moves it aside finds out. */
   public boolean isUntouched(ControlFile control) {
     DataDirectory data = server.data();
     Path path = data.path();
-    return (control.cleanlyStopped() || server.processes().postmaster().isPresent())
+    return (control.cleanlyStopped()
+            || server.settings().adoptPackageCluster()
+            || server.processes().postmaster().isPresent())
         && !Files.exists(path.resolve(DataDirectory.ORIGIN))
         && server.layout().debian().isPresent()
         && !server.layout().configIsInData()
         && control.timeline() == 1
-        && control.nextOid() <= FIRST_USER_OID
         && !data.isRestoredBackup()
         && !Files.exists(path.resolve("standby.signal"))
         && !Files.exists(path.resolve("recovery.conf"))
-        && !holdsUserFiles(path.resolve("base"))
-        && !holdsUserFiles(path.resolve("global"))
-        && !holdsUserFiles(path.resolve("pg_tblspc"));
-  }
-
-  private static boolean holdsUserFiles(Path folder) {
-    AtomicBoolean found = new AtomicBoolean();
-    try {
-      Files.walkFileTree(
-          folder,
-          new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path at, BasicFileAttributes attributes) {
-              return look(at);
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path at, BasicFileAttributes attributes) {
-              return look(at);
-            }
-
-            private FileVisitResult look(Path at) {
-              String name = at.getFileName().toString();
-              if (NUMBER.matcher(name).matches() && Long.parseLong(name) >= FIRST_USER_OID) {
-                found.set(true);
-                return FileVisitResult.TERMINATE;
-              }
-              return FileVisitResult.CONTINUE;
-            }
-          });
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("looking through", folder, failure);
-    }
-    return found.get();
+        && !UserObjects.areIn(path);
   }
 }

@@ -97,7 +97,7 @@ public final class Rewind {
         return Optional.of(
             "it is a standby that did not stop in order ('" + control.state() + "')");
       }
-      program.recover(step);
+      CrashRecovery.run(server, step);
       if (divergence.get().isEmpty()) {
         return Optional.empty();
       }

@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres.internal.data;
 
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.format.Conninfo;
@@ -94,28 +93,6 @@ final class RewindProgram {
         && server.layout().version() >= RECOVERS) {
       values.put(RESTORE, restore.get());
       config.write(values, Role.PRIMARY, true);
-    }
-  }
-
-  /**
-   * Runs the crash recovery in the single-user server, as pg_rewind itself does from 13 on. That
-   * server takes no connections and ends when its input ends.
-   */
-  void recover(StepContext step) throws InterruptedException {
-    step.progress("recovering " + server.data().path() + ", whose server did not stop in order");
-    Command command =
-        server
-            .programs()
-            .command(
-                "postgres",
-                List.of(
-                    "--single", "-D", server.layout().configDirectory().toString(), "template1"));
-    server.programs().require(bounded(command), "the crash recovery of " + server.data().path());
-    if (!server.data().control().cleanlyStopped()) {
-      throw new EnvironmentException(
-          ("the crash recovery of %s ended, but its control file says '%s': see what else "
-                  + "starts a server there, then run this again")
-              .formatted(server.data().path(), server.data().control().state()));
     }
   }
 

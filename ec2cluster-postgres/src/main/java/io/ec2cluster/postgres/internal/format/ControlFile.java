@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param minimumRecovery the position up to which a standby has replayed at least; {@code 0/0} on a
  *     primary
  * @param minimumRecoveryTimeline the timeline of that position; 0 on a primary
- * @param nextOid the next object id: 16384 or more once users have made objects
  * @param logsHints whether every change of a page is in the log, as pg_rewind needs: by {@code
  *     wal_log_hints} or data check sums
  * @param limits the minimum that a standby needs of some settings, by setting name
@@ -31,7 +30,6 @@ public record ControlFile(
     int timeline,
     Lsn minimumRecovery,
     int minimumRecoveryTimeline,
-    long nextOid,
     boolean logsHints,
     Map<String, Integer> limits) {
   private static final Map<String, String> LIMITS =
@@ -72,7 +70,6 @@ public record ControlFile(
           Integer.parseInt(field(fields, "Latest checkpoint's TimeLineID")),
           Lsn.parse(field(fields, "Minimum recovery ending location")),
           Integer.parseInt(field(fields, "Min recovery ending loc's timeline")),
-          Long.parseLong(field(fields, "Latest checkpoint's NextOID")),
           field(fields, "wal_log_hints setting").equals("on")
               || !field(fields, "Data page checksum version").equals("0"),
           limits(fields));
