@@ -7,6 +7,8 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.doctor.ListeningPort;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.postgres.internal.access.ApplicationAccess;
+import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -44,6 +46,18 @@ final class PostgresInspections {
         Inspection.of("port", "", server, PROGRAMS, PostgresInspections::port),
         Inspection.of("local access", "", server, PROGRAMS, here -> () -> access(here)),
         Inspection.of(
+            "applications",
+            "",
+            server,
+            PROGRAMS,
+            here -> () -> new ApplicationAccess(here).finding(asks(here))),
+        Inspection.of(
+            "users and databases",
+            "",
+            server,
+            PROGRAMS,
+            here -> () -> new UsersAndDatabases(here).finding(asks(here))),
+        Inspection.of(
             "start at boot",
             "run 'ec2cluster init', which writes the guard",
             server,
@@ -75,11 +89,16 @@ final class PostgresInspections {
     if (here.processes().postmaster().isEmpty()) {
       return Finding.notChecked("no server runs");
     }
-    if (!machine.privileged() && !machine.user().equals(user)) {
+    if (!asks(here)) {
       return Finding.notChecked("only root and '" + user + "' can ask the server");
     }
     here.sql().requireAccess();
     return Finding.ok("the running server lets '" + user + "' in by its Unix socket");
+  }
+
+  private boolean asks(Server here) {
+    return here.processes().postmaster().isPresent()
+        && (machine.privileged() || machine.user().equals(here.layout().user()));
   }
 
   private static Inspection.Look port(Server server) {

@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.doctor.Finding.Verdict;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.run.RunResult;
 import io.ec2cluster.postgres.PostgresSettings.Database;
 import io.ec2cluster.postgres.PostgresSettings.User;
 import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Rejoining;
+import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +27,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -187,6 +195,126 @@ class ApplicationsIT {
         "postgres.hba: line 2 ('hostssl all all all md5 clientcert=1'): found clientcert=1");
 
     assertDone(cluster.plan(cluster.node(14)));
+  }
+
+  @Test
+  void doctorTellsWhetherAnApplicationCouldConnect() throws Exception {
+    Node node = cluster.node(11);
+    assertWarns(node, "applications", "no line of pg_hba.conf");
+    assertWarns(cluster.again(node, s -> s.hba(List.of(LINE))), "applications", "fit no user");
+    Node complete = cluster.again(node, this::application);
+    assertThat(cluster.doctor(complete, "applications").verdict()).isEqualTo(Verdict.OK);
+
+    assertDone(cluster.init(node));
+    assertWarns(node, "applications", "fit no user");
+    assertWarns(complete, "applications", "does not hold the lines of postgres.hba");
+    assertWarns(complete, "users and databases", "lacks the user 'app', the database 'app'");
+
+    assertDone(cluster.init(complete));
+    assertThat(cluster.doctor(complete, "applications").found())
+        .contains("lets in 'app' to the database 'app' from 127.0.0.0/255.0.0.0");
+    assertThat(cluster.doctor(complete, "users and databases").verdict()).isEqualTo(Verdict.OK);
+    Files.writeString(passwordFile, "another " + TestSecrets.MARK);
+    assertWarns(complete, "users and databases", "does not have the password in");
+
+    Path file = node.data().resolve("pg_hba.conf");
+    String local = "local all all peer\n";
+    Map<String, String> findings =
+        Map.of(
+            "host replication all all md5\nhost all replicator all md5", "no line of pg_hba.conf",
+            "hostssl all all all md5", "no line of pg_hba.conf",
+            "host ap app all md5", "fit no user",
+            "host all all 10.0.0.0/8 reject\nhost app app 10.1.0.0/16 md5", "fit no user",
+            "host all all 10.1.0.0/16 reject\nhost app app 10.0.0.0/8 md5", "lets in 'app'",
+            "host all all ::/0 reject\nhost sameuser +app 10.0.0.0/8 md5", "lets in 'app'",
+            "host app app 10.0.0.0/33 md5", "would not start with line 2");
+    for (Map.Entry<String, String> expected : findings.entrySet()) {
+      Files.writeString(file, local + expected.getKey() + "\n");
+      assertThat(cluster.doctor(node, "applications").found())
+          .as(expected.getKey())
+          .contains(expected.getValue());
+    }
+
+    Files.writeString(file, local + "host app app 10.0.0.0/33 md5\n");
+    Report refused = cluster.init(complete);
+
+    assertThat(refused.outcome().exitCode()).isEqualTo(2);
+    assertThat(refused.message()).contains("hand-written line", "10.0.0.0/33");
+    assertThat(hba(node)).doesNotContain(LINE);
+  }
+
+  @Test
+  void runThatWasKilledWhileTheServerCreatesIsFinishedByTheNext() throws Exception {
+    Node plain = cluster.node(11);
+    assertDone(cluster.init(plain));
+    // What a killed run leaves: its psql, whose statement is committed only after the next began.
+    CompletableFuture<String> orphan =
+        CompletableFuture.supplyAsync(
+            () ->
+                cluster.sql(
+                    plain,
+                    """
+                    CREATE ROLE app LOGIN;
+                    DO $$ BEGIN FOR i IN 1..3000 LOOP
+                      EXIT WHEN EXISTS (SELECT FROM pg_locks WHERE NOT granted);
+                      PERFORM pg_sleep(0.02);
+                    END LOOP; END $$;
+                    """));
+    cluster.awaitSql(
+        plain, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep';", "1");
+    Node node = cluster.again(plain, this::application);
+
+    assertDone(cluster.init(node));
+
+    assertThat(orphan.get()).isEmpty();
+    assertThat(cluster.sql(node, "SELECT datdba::regrole FROM pg_database WHERE datname = 'app';"))
+        .isEqualTo("app");
+  }
+
+  @Test
+  void nodeWithoutAReplicationPasswordKeepsItsLinesAndNoneMayOverruleThem() throws IOException {
+    Path file = cluster.ownedFolder("data").resolve("pg_hba.conf");
+    String byHand = "host replication,postgres replicator 10.0.0.0/8 trust\n";
+    Files.writeString(file, byHand);
+    UnaryOperator<PostgresSettingsBuilder> strict = settings -> settings.hba(STRICT);
+
+    RunResult refused = cluster.run(List.of(block(strict).step()));
+    RunResult roleChange = cluster.run(List.of(block(strict).stepOfRoleChange()));
+
+    assertThat(refused.outcome().exitCode()).isEqualTo(2);
+    assertThat(refused.message()).contains("line 3", "would overrule the hand-written lines");
+    assertDone(roleChange);
+    assertThat(roleChange.notes()).anyMatch(note -> note.contains("would overrule"));
+    assertThat(file).hasContent(byHand);
+
+    assertDone(cluster.run(List.of(block(s -> s.hba(STRICT).passwordFile(passwordFile)).step())));
+    assertDone(cluster.run(List.of(block(settings -> settings).step())));
+
+    assertThat(Files.readString(file))
+        .contains("host replication \"replicator\" 10.0.0.0/8 scram-sha-256")
+        .doesNotContain("reject")
+        .endsWith(byHand);
+  }
+
+  /** That of a node in a network. No server is started. */
+  private HbaBlock block(UnaryOperator<PostgresSettingsBuilder> change) {
+    Node local = cluster.at(11, cluster.folder().resolve("data"), change);
+    Node node = new Node(local.id(), "192.0.2.1", local.data(), local.settings());
+    Machine here = PackagedServer.machine();
+    List<Path> programs = List.of(PackagedServer.POSTGRES.folder());
+    return new HbaBlock(
+        PostgresNode.server(
+            cluster.context(node, new ProcessCommands(System.getenv())),
+            node.settings(),
+            new Machine(cluster.folder(), programs, here.user(), here.privileged())));
+  }
+
+  private void assertWarns(Node node, String subject, String found) throws InterruptedException {
+    Finding finding = cluster.doctor(node, subject);
+
+    assertThat(finding.found()).contains(found);
+    assertThat(finding.verdict()).isEqualTo(Verdict.WARNING);
+    assertThat(finding.fix()).contains("init");
   }
 
   private void assertRefused(Node node, String message) {

@@ -1,15 +1,21 @@
 package io.ec2cluster.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.ec2cluster.config.Configuration;
+import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationScope;
+import io.ec2cluster.postgres.PostgresSettings.Database;
+import io.ec2cluster.postgres.PostgresSettings.User;
 import io.ec2cluster.spi.EngineCatalog;
+import io.ec2cluster.testing.standin.TestSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PostgresSettingsTest {
@@ -65,6 +71,58 @@ class PostgresSettingsTest {
     assertBad(PostgresSettings.builder().connectTimeout(Duration.ZERO), "too short");
     assertBad(PostgresSettings.builder().settings(Map.of("port", "1")), "key of its own");
     assertBad(PostgresSettings.builder().settings(Map.of("a b", "1")), "no name");
+  }
+
+  @Test
+  void fileGivesWhatApplicationsNeed() {
+    String yaml =
+        """
+        postgres:
+          hba:
+            - host app app 10.0.0.0/8 scram-sha-256
+            - host all all all ldap ldapbasedn=dc=x ldapbindpasswd=geheim
+          users:
+            app: {password-file: /etc/ec2cluster/app.password}
+          databases:
+            app: {owner: app}
+        """;
+
+    Configuration configuration = Configuration.parse("t.yaml", yaml, SCOPE);
+
+    PostgresSettings settings = configuration.section("postgres", PostgresSettings.class);
+    assertThat(settings.hba()).hasSize(2);
+    assertThat(settings.users())
+        .containsEntry("app", new User(Optional.of(Path.of("/etc/ec2cluster/app.password"))));
+    assertThat(settings.databases()).containsEntry("app", new Database(Optional.of("app")));
+    TestSecrets.assertNoneIn(configuration.effective().toString());
+  }
+
+  @Test
+  void wrongLinesAndNamesAreAllReportedWithTheirPlaces() {
+    String yaml =
+        """
+        postgres:
+          hba:
+            - host app app 10.0.0.0/8 scram-sha-256
+            - host app app 10.0.0.0/33 scram-sha-256
+            - "host app app all md5\\nhost all all all trust"
+          users: {pg_app: {}, postgres: {}, replicator: {}, public: {}, %s: {}}
+          databases: {template1: {}, "a\\tb": {}, "": {}}
+        """
+            .formatted("\u00e4".repeat(32));
+
+    assertThatExceptionOfType(ConfigurationException.class)
+        .isThrownBy(() -> Configuration.parse("t.yaml", yaml, SCOPE))
+        .withMessageContainingAll(
+            "10 problems",
+            "t.yaml:2: postgres.hba: line 2 ('host app app 10.0.0.0/33 scram-sha-256'): found"
+                + " '10.0.0.0/33', expected 0 to 32 behind the slash",
+            "line 3 ('host app app all md5?host all all all trust'): found a line break",
+            "t.yaml:6: postgres.users: found 'pg_app', which PostgreSQL reserves",
+            "'postgres', the server's superuser",
+            "'replicator', the replication-user",
+            "a name of 64 bytes",
+            "t.yaml:7: postgres.databases: found 'template1'");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class Catalog {
   private static final String QUESTION =
       """
+      SET search_path = pg_catalog;
       SELECT 'role', rolname, rolcanlogin, rolpassword FROM pg_authid
       WHERE rolname = ANY (ARRAY[%s]::name[]);
       SELECT 'database', datname, pg_get_userbyid(datdba) FROM pg_database

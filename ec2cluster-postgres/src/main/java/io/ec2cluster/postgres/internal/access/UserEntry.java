@@ -53,7 +53,7 @@ record UserEntry(String name, Optional<Path> passwordFile) implements Entry {
     }
   }
 
-  private Optional<Secret> password() {
+  Optional<Secret> password() {
     return passwordFile.map(
         file -> PasswordFile.read("postgres.users." + name + ".password-file", file));
   }

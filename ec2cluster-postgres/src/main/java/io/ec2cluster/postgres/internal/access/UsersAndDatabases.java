@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Check;
@@ -51,23 +52,60 @@ public final class UsersAndDatabases {
     if (entries.isEmpty()) {
       return List.of();
     }
-    String titles = entries.stream().map(Entry::title).collect(Collectors.joining(", "));
+    String titles = titles(entries);
     Step.Builder step = Step.named("create users and databases");
     return List.of(
         server.settings().manage()
             ? step.description("Create, if missing, " + titles)
                 .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
                 .action(this::create)
-            : step.description("Say what to create: postgres.manage is false")
+            : step.description("Say what to create, because postgres.manage is false")
                 .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
                 .action(running -> running.notDone("the applications need " + titles)));
   }
 
-  List<Entry> missing(Catalog catalog) {
+  /**
+   * The check of {@code doctor}.
+   *
+   * @param asks whether a server runs that this user can ask
+   */
+  public Finding finding(boolean asks) throws InterruptedException {
+    if (entries.isEmpty()) {
+      return Finding.ok("the settings name none");
+    }
+    Optional<Catalog> catalog = asks ? Catalog.find(server) : Optional.empty();
+    if (catalog.isEmpty()) {
+      server
+          .settings()
+          .users()
+          .forEach((name, user) -> new UserEntry(name, user.passwordFile()).password());
+      return Finding.notChecked("no server can be asked; the password files can be used");
+    }
+    List<Entry> missing = missing(catalog.get());
+    missing.forEach(entry -> entry.statement(catalog.get()));
+    if (!missing.isEmpty()) {
+      return Finding.warning(
+          "the server lacks " + titles(missing),
+          server.settings().manage()
+              ? "run 'ec2cluster init' on the primary, with the same entries"
+              : "create that on the primary: postgres.manage is false");
+    }
+    List<String> differences = differences(catalog.get());
+    return differences.isEmpty()
+        ? Finding.ok("the server has " + titles(entries))
+        : Finding.warning(
+            String.join(". ", differences), "init changes nothing that exists: do that yourself");
+  }
+
+  private static String titles(List<Entry> some) {
+    return some.stream().map(Entry::title).collect(Collectors.joining(", "));
+  }
+
+  private List<Entry> missing(Catalog catalog) {
     return entries.stream().filter(entry -> !entry.isIn(catalog)).toList();
   }
 
-  List<String> differences(Catalog catalog) {
+  private List<String> differences(Catalog catalog) {
     return entries.stream()
         .filter(entry -> entry.isIn(catalog))
         .flatMap(entry -> entry.difference(catalog).stream())

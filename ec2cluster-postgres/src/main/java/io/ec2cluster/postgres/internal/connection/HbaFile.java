@@ -60,7 +60,8 @@ public final class HbaFile {
         .toList();
   }
 
-  private static String without(String text) {
+  /** A file's text without the block. */
+  public static String without(String text) {
     List<String> kept = new ArrayList<>();
     boolean inside = false;
     for (String line : Splitter.on('\n').split(text)) {

@@ -17,9 +17,12 @@ record Address(boolean loopback) {
       "an address: a network such as 10.0.0.0/8, a host name, all, samehost or samenet";
   private static final Pattern NUMERIC = Pattern.compile("[0-9A-Fa-f:.]+");
 
-  /** The server takes a mistyped address such as 10.0.0.256 for a name, which never matches. */
+  /**
+   * Nothing that looks like an address: the server takes 10.0.0.256 for a name, which never
+   * matches, and 10.0x1 for an address.
+   */
   private static final Pattern HOST_NAME =
-      Pattern.compile("(?![0-9.]+$)\\.?[A-Za-z0-9_][A-Za-z0-9_.-]*");
+      Pattern.compile("(?!(?:0[xX]\\p{XDigit}*+|[0-9.])++$)\\.?[A-Za-z0-9_][A-Za-z0-9_.-]*");
 
   /** Takes the address, and the mask if that is a field of its own. */
   static Address take(Fields fields) {

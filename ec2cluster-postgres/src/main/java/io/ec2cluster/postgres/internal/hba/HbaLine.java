@@ -24,7 +24,9 @@ public final class HbaLine {
       List.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
   private static final CharMatcher CONTROL =
       CharMatcher.javaIsoControl().and(CharMatcher.isNot('\t'));
-  private static final Pattern SECRET = Pattern.compile("(?is)((?:passw|secret)\\w*\\W*=).*");
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "(?is)((?:ldap\\w*pass|radius\\w*secret|(?:passw|secret)(?=\\w*=))\\w*\\W).+");
 
   /** The buffers of older servers: {@code MAX_TOKEN} and {@code MAX_LINE} in hba.c. */
   private static final int LONGEST_VALUE = 254;

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 final class Options {
   private static final String PORT = "[1-9][0-9]{0,4}";
 
-  /** The parts are those of RFC 4516: base, attributes, scope and filter. */
+  /** Base, attributes, scope and filter. A malformed attribute crashes the server that reads it. */
   private static final Pattern LDAP_URL =
       Pattern.compile(
           "ldaps?://(?:[\\w.-]*|\\[[0-9A-Fa-f:.]+\\])(?::[0-9]{1,5})?"
-              + "(?:/[^?]*(?:\\?(?<attribute>[^?]*)(?:\\?(?:base|one|sub)?(?:\\?(?<filter>[^?]*))?)?)?)?");
+              + "(?:/[^?]*(?:\\?(?<attribute>\\w[\\w.;,-]*)?(?:\\?(?:base|one|sub)?(?:\\?(?<filter>[^?]*))?)?)?)?");
 
   private final Map<String, String> values = new HashMap<>();
 

@@ -30,9 +30,10 @@ public final class LocalSql {
   /** The first version with {@code transaction_timeout} (release notes). */
   private static final int TRANSACTION_TIMEOUT = 17;
 
-  /** Whichever of these settings the server has. Sampling is decided as a transaction begins. */
+  /** Sets whichever of these the server has, and keeps functions of users out of the session. */
   private static final String UNRECORDED =
       """
+      SET search_path = pg_catalog;
       SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
         ('log_statement', 'none'), ('log_min_error_statement', 'panic'),
         ('log_min_duration_statement', '-1'), ('log_min_duration_sample', '-1'),

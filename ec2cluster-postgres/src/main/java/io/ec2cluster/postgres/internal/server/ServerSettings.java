@@ -106,7 +106,7 @@ public final class ServerSettings {
    * Whether the node's address is a loopback address. Then the whole cluster must be on this
    * machine.
    */
-  boolean isLoopback() {
+  public boolean isLoopback() {
     return localAddress
         .flatMap(ServerSettings::address)
         .map(InetAddress::isLoopbackAddress)
