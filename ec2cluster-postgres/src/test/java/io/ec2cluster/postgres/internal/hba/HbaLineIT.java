@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@link HbaLine} accepts, a real server loads. */
 @Tag("ci")
+@InRotation
 class HbaLineIT {
   private static final String SIGNS = " \t,\"#=/:.@+\\?%-019ax";
   private static final String PATTERN_SIGNS = "ab19^$.*+?|()[]{},-\\d:";
