@@ -33,7 +33,7 @@ final class UserObjects {
           6243L);
 
   /** initdb leaves no catalog near this size, and a larger one is not read into memory. */
-  private static final long LARGEST_CATALOG = 16 << 20;
+  private static final long LARGEST_CATALOG = 16L << 20;
 
   /** pg_largeobject_metadata. A user may choose any id for a large object. */
   private static final long LARGE_OBJECTS = 2995;
