@@ -423,6 +423,9 @@ Resources:
                 rm -r "$work"
                 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
                 apt_get install redis-server
+                # The package leaves a folder that is there already, as the volume's is, to root.
+                chown -R redis: /var/lib/redis
+                chmod 750 /var/lib/redis
 
                 password=$(aws ssm get-parameter --name '${PasswordParameter}' --with-decryption --query Parameter.Value --output text)
                 echo "$password" | install -m 600 -o redis /dev/stdin /etc/ec2cluster/redis.password

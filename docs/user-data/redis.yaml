@@ -43,6 +43,9 @@ runcmd:
   fi
   /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
   apt-get -qq install redis-server
+  # The package leaves a folder that is there already, as the volume's is, to root.
+  chown -R redis: /var/lib/redis
+  chmod 750 /var/lib/redis
   password() {
     value=$(aws ssm get-parameter --region REGION --name "$1" --with-decryption --query Parameter.Value --output text)
     echo "$value" | install -m 600 -o redis /dev/stdin "$2"
