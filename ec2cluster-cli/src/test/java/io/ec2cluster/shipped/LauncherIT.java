@@ -234,6 +234,23 @@ class LauncherIT {
         .collect(MoreCollectors.onlyElement());
   }
 
+  /** The shell's trace tells at once what would else show in the background, at some time. */
+  @Test
+  void archiveThatIsBeingMadeBesideTheJarIsNotMadeAgain() throws Exception {
+    Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
+    Path cache = Files.createFile(folder.resolve("no cache can be made here"));
+    Map<String, String> auto =
+        with("EC2CLUSTER_ARCHIVE", "auto", "XDG_CACHE_HOME", cache.toString());
+    List<String> traced = List.of("sh", "-x", checkout.launcher().toString(), "--version");
+    String first = processes.run(auto, traced).err();
+    String beside = first.replaceFirst("(?s).*\\+ beside=(/\\S+).*", "$1");
+
+    Files.createDirectory(Path.of(beside + ".making"));
+
+    assertThat(first).containsPattern("wanted='?/");
+    assertThat(processes.run(auto, traced).err()).doesNotContainPattern("wanted='?/");
+  }
+
   @Test
   @Tag("ci")
   @InRotation
