@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.ParameterType;
@@ -117,6 +118,15 @@ final class Stack {
           host.write("/root/user-data", userData);
         });
     return launched;
+  }
+
+  /** The group ends a host's instance, and starts another one, which has no host yet. */
+  void terminate(Host host) {
+    try (AutoScalingClient groups = vpc.client(AutoScalingClient.builder())) {
+      groups.terminateInstanceInAutoScalingGroup(
+          request -> request.instanceId(host.instanceId()).shouldDecrementDesiredCapacity(false));
+    }
+    host.powerOff();
   }
 
   /** What a host has told the stack and the group, such as {@code maindb-arrival CONTINUE}. */

@@ -1,0 +1,112 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.testing.standin.InRotation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** etcd from its template, whose {@code ProgramUrl} names the jar. */
+@Tag("ci")
+@Tag("hosts")
+@Timeout(600)
+class EtcdTemplateIT {
+  private static final String DATA = "/var/lib/etcd";
+
+  /** Puts Debian's etcd into S3 in the form of a release, and prints the checksum. */
+  private static final String MIRROR =
+      """
+      cd /srv; release=etcd-v3.4.23-linux-amd64; mkdir $release
+      for deb in debs/etcd-*.deb; do dpkg-deb --extract $deb files; done
+      cp files/usr/bin/etcd* $release; cp $release/etcdctl /usr/bin
+      tar -c $release | gzip -1 >$release.tar.gz
+      aws s3 mb s3://etcd >/dev/null; aws s3 cp --quiet $release.tar.gz s3://etcd/v3.4.23/
+      sha256sum $release.tar.gz | cut -c -64
+      """;
+
+  @Test
+  void threeHostsFoundAClusterAndANewOneReplacesAMember() throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc("etcd-template")) {
+      Host client = vpc.launch("client");
+      Stack stack = stack(vpc, client, 3);
+
+      List<Host> founders = stack.launch(DATA);
+      Host ended = founders.get(0);
+      etcdctl(client, ended, "put key before");
+      assertVoters(client, founders);
+
+      stack.terminate(ended);
+      Host replacement = stack.launch(DATA).get(0);
+
+      assertVoters(client, List.of(replacement, founders.get(1), founders.get(2)));
+      // Serializable: from the member's own copy.
+      assertThat(etcdctl(client, replacement, "get key --consistency=s --print-value-only"))
+          .isEqualTo("before");
+      etcdctl(client, replacement, "put key after");
+      for (Host member : List.of(ended, founders.get(1), founders.get(2), replacement)) {
+        assertThat(Stack.signals(vpc, member)).containsExactly("Group SUCCESS");
+      }
+    }
+  }
+
+  /** An archive in S3 stands for the volume that is kept. */
+  @Test
+  @InRotation
+  void newNodeWaitsForTheDataOfTheLastMember() throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc("etcd-kept-volume")) {
+      Host client = vpc.launch("client");
+      Stack stack = stack(vpc, client, 1);
+      Host last = stack.launch(DATA).get(0);
+      etcdctl(client, last, "put key kept");
+      last.run("tar -cC %s main | gzip -1 | aws s3 cp - s3://etcd/volume".formatted(DATA));
+      last.cutPower();
+      stack.terminate(last);
+
+      Host node = stack.boot(DATA).get(0);
+      node.run("PATIENCE=1 bash /root/user-data");
+      Await.until(() -> assertThat(node.log()).contains("is formed and no quorum of it answers"));
+      node.run("aws s3 cp s3://etcd/volume - | tar -xzC /mnt");
+      node.run(Manual.section("etcd.md", "Restore from a kept volume").get(0).text());
+
+      assertThat(etcdctl(client, node, "get key --print-value-only")).isEqualTo("kept");
+    }
+  }
+
+  private static Stack stack(Vpc vpc, Host client, int size)
+      throws IOException, InterruptedException {
+    return new Stack(
+        vpc,
+        "etcd",
+        Program.JAR,
+        Map.of(
+            "InstanceCount",
+            Integer.toString(size),
+            "EtcdSource",
+            "s3://etcd",
+            "EtcdVersion",
+            "3.4.23",
+            "EtcdChecksum",
+            client.run(MIRROR)));
+  }
+
+  private static void assertVoters(Host client, List<Host> members) {
+    String[] voters =
+        members.stream()
+            .map(member -> "started, " + member.instanceId() + ", false")
+            .toArray(String[]::new);
+    String list = "member list | cut -d , -f 2,3,6 | cut -c 2-";
+    Await.until(
+        () ->
+            assertThat(etcdctl(client, members.get(0), list).lines())
+                .containsExactlyInAnyOrder(voters));
+  }
+
+  private static String etcdctl(Host client, Host member, String words) {
+    return client.run(
+        "etcdctl --command-timeout=30s --endpoints=%s:2379 %s".formatted(member.address(), words));
+  }
+}

@@ -1,0 +1,83 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.testing.standin.InRotation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A template's group loses all its instances. The new ones found no cluster, and the manual brings
+ * the data back. An archive in S3 stands for the volume that is kept.
+ */
+@Tag("ci")
+@Tag("hosts")
+@InRotation
+@Timeout(900)
+class KeptVolumeIT {
+  private static final String PASSWORD = "/etc/ec2cluster/app.password";
+  private static final String VOLUME = "s3://programs/volume.tar";
+
+  @ParameterizedTest
+  @CsvSource({"POSTGRES, CREATE TABLE written AS SELECT 7 AS number", "REDIS, SADD written 7"})
+  void newNodesWaitForTheData(Engine engine, String write)
+      throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc(engine.id + "-kept-volume")) {
+      Map<String, String> two =
+          engine == Engine.REDIS
+              ? Map.of("InstanceCount", "2", "ReplicasExpected", "1")
+              : Map.of("InstanceCount", "2");
+      Stack stack = Stack.of(vpc, engine, Program.JAR, two);
+      Cluster old = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
+      Host primary = old.primary();
+      Host replica = old.nodesBut(primary).get(0);
+      replica.run(engine.request(PASSWORD, old.primaryName(), write));
+      depart(vpc, stack, replica);
+      primary.run(
+          "systemctl stop ec2cluster-agent %s; tar -cC %s . | aws s3 cp - %s"
+              .formatted(engine.unit, engine.dataFolder, VOLUME));
+      stack.terminate(primary);
+
+      List<Host> nodes = stack.boot(engine.dataFolder);
+      Await.each(nodes, node -> node.run("PATIENCE=10 bash /root/user-data"));
+
+      assertThat(old.primary()).as("where the name leads").isEqualTo(primary);
+      for (Host node : nodes) {
+        assertThat(Stack.signals(vpc, node))
+            .containsExactly("Group FAILURE", "maindb-arrival CONTINUE");
+      }
+
+      restore(engine, nodes);
+
+      Await.until(
+          () ->
+              assertThat(
+                      nodes
+                          .get(0)
+                          .run(engine.request(PASSWORD, nodes.get(1).address(), engine.reading)))
+                  .isEqualTo("7"));
+      assertThat(old.primary()).isEqualTo(nodes.get(0));
+    }
+  }
+
+  private static void depart(Vpc vpc, Stack stack, Host node) {
+    vpc.metadata(node).put("meta-data/autoscaling/target-lifecycle-state", "Terminated");
+    Await.until(() -> assertThat(Stack.signals(vpc, node)).contains("maindb-departure CONTINUE"));
+    stack.terminate(node);
+  }
+
+  private static void restore(Engine engine, List<Host> nodes) throws IOException {
+    List<Manual.Block> blocks = Manual.section("aws.md", "Get the data back");
+    Host first = nodes.get(0);
+    Await.each(nodes, node -> node.run(blocks.get(0).text()));
+    first.run("aws s3 cp %s - | tar -xC /mnt".formatted(VOLUME));
+    first.run(blocks.get(engine == Engine.POSTGRES ? 1 : 2).text());
+    first.run(blocks.get(3).text());
+    Await.each(nodes, node -> node.run(blocks.get(4).text()));
+  }
+}
