@@ -25,15 +25,29 @@ import java.util.Optional;
  * fails it (systemd.service(5)). Otherwise a note says what to switch off.
  */
 public final class BootGuard {
+  /** What the file of {@link #recording} holds from a start on. */
+  public static final String RUNNING = "running";
+
+  /** What it holds once the server has ended in order. */
+  public static final String STOPPED = "stopped";
+
   private static final Map<String, String> ESCAPES =
       ImmutableMap.of("\\", "\\\\", "\"", "\\\"", "%", "%%", "$", "$$");
 
   /**
    * If the check ends with anything but yes or no (no Java, a broken configuration), the unit
-   * fails, so that {@code Restart=} tries again. It would otherwise be skipped for good.
+   * fails, so that a {@code Restart=} tries again. What the check prints goes to the journal.
    */
   private static final String CONDITION =
-      "\"$@\" >/dev/null; case $? in 0) exit 0;; 10) exit 10;; *) exit 255;; esac";
+      "\"$@\"; case $? in 0) exit 0;; 10) exit 10;; *) exit 255;; esac";
+
+  /** Synced, because the file has to tell of a loss of power too. */
+  private static final String BEGINS =
+      "umask 022; mkdir -p \"${0%/*}\"; echo " + RUNNING + " >\"$0\"; sync \"$0\" \"${0%/*}\"";
+
+  /** Also runs after a start that was refused (systemd.exec(5), $SERVICE_RESULT). */
+  private static final String ENDS =
+      "[ \"$SERVICE_RESULT $EXIT_CODE\" != 'success exited' ] || echo " + STOPPED + " >\"$0\"";
 
   private final OperationContext context;
   private final Machine machine;
@@ -76,8 +90,30 @@ public final class BootGuard {
   /** A copy whose drop-in also removes a file, as root, before each start. */
   public BootGuard removing(Path file) {
     // '-' ignores a missing file, '+' runs the command as root.
-    String line = "ExecStartPre=-+/bin/rm -f " + quoted(file.toString());
-    return new BootGuard(context, machine, engine, unit, advice, List.of(line));
+    return with("ExecStartPre=-+/bin/rm -f " + quoted(file.toString()));
+  }
+
+  /**
+   * A copy whose drop-in also writes {@link #RUNNING} into a file before each start, and {@link
+   * #STOPPED} after an end with exit code 0. So the file tells a crash from a stop, also after a
+   * boot.
+   */
+  public BootGuard recording(Path file) {
+    String name = quoted(file.toString());
+    return with(
+        "ExecStartPre=-+/bin/sh -c " + quoted(BEGINS) + " " + name,
+        "ExecStopPost=-+/bin/sh -c " + quoted(ENDS) + " " + name);
+  }
+
+  /** A copy whose drop-in also keeps systemd from killing a server that loads or saves for long. */
+  public BootGuard withoutTimeLimits() {
+    return with("TimeoutStartSec=infinity", "TimeoutStopSec=infinity");
+  }
+
+  private BootGuard with(String... lines) {
+    List<String> all = new ArrayList<>(further);
+    all.addAll(List.of(lines));
+    return new BootGuard(context, machine, engine, unit, advice, all);
   }
 
   /** The step that installs the guard. */
@@ -160,6 +196,12 @@ public final class BootGuard {
     command.addAll(List.of(engine, "lease", "check", "--start"));
     List<String> lines = new ArrayList<>();
     lines.add("# Written by ec2cluster: this server starts only if the role record allows it.");
+    lines.add("[Unit]");
+    lines.add("Wants=network-online.target");
+    lines.add("After=network-online.target");
+    // A start by init would else join the boot's job, and share its refusal. Only init waits: this
+    // unit does not, so init can start and stop it.
+    lines.add("Before=ec2cluster-init.service");
     lines.add("[Service]");
     // '+' runs the check as root, whatever the unit's User= says, because it reads ec2cluster's
     // configuration.

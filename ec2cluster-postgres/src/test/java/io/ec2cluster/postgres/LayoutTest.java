@@ -233,9 +233,9 @@ class LayoutTest {
     assertThat(
             Files.readString(
                 root.resolve("etc/systemd/system/postgresql@15-main.service.d/ec2cluster.conf")))
-        .contains("[Service]")
+        .contains("Before=ec2cluster-init.service\n[Service]")
         .contains(
-            "ExecCondition=+\"/bin/sh\" \"-c\" \"\\\"$$@\\\" >/dev/null; case $$? in 0) exit 0;;"
+            "ExecCondition=+\"/bin/sh\" \"-c\" \"\\\"$$@\\\"; case $$? in 0) exit 0;;"
                 + " 10) exit 10;; *) exit 255;; esac\" \"lease-check\" \"/opt/ec2 cluster\""
                 + " \"--config\" \"50%%.yaml\" \"postgres\" \"lease\" \"check\" \"--start\"\n");
     assertThat(commands.runs()).containsOnlyOnce(List.of("systemctl", "daemon-reload"));
