@@ -12,7 +12,17 @@ public record InitOptions(
             value =
                 "start a published primary that has lost its data without any, if its engine can; its replicas lose theirs too",
             defaultValue = "false")
-        boolean acceptEmpty) {
+        boolean acceptEmpty,
+    @Setting(
+            value =
+                "start a published primary whose data may be older than its replicas'; they lose what it lacks",
+            defaultValue = "false")
+        boolean acceptDataLoss) {
+  /** Options that accept no outdated data. */
+  public InitOptions(Optional<Duration> deadline, boolean acceptEmpty) {
+    this(deadline, acceptEmpty, false);
+  }
+
   /** The defaults. */
   public static InitOptions defaults() {
     return new InitOptions(Optional.empty(), false);

@@ -164,6 +164,16 @@ public interface EngineNode {
   }
 
   /**
+   * Why this node, the published primary, must not start with the data that it has, and what to do
+   * instead. An engine whose replicas would copy older data, and so lose their own, checks them.
+   * Asked before the role record is written, so that a replica can still take over. Empty by
+   * default.
+   */
+  default Optional<String> outdatedReturn() {
+    return Optional.empty();
+  }
+
+  /**
    * Makes this node's engine, the primary, wait for some of these replicas at each commit. The
    * setting {@code synchronous.replicas} says for how many; the method is called only if that is
    * more than 0. No steps by default.

@@ -51,7 +51,7 @@ final class InitPlan {
   private final RoleSteps steps;
   private Candidate candidate;
   private RoleElection election;
-  private boolean startsEmpty;
+  private boolean replacesData;
   private boolean inUse;
   private Optional<Decision> decision = Optional.empty();
 
@@ -79,6 +79,8 @@ final class InitPlan {
     RoleView view = election.observe();
     if (comesBackEmpty(view)) {
       judgeEmptyReturn();
+    } else if (comesBack(view)) {
+      node.outdatedReturn().ifPresent(this::acceptLoss);
     }
     Verdict verdict = election.judge(view);
     if (verdict instanceof Verdict.Refuse refuse) {
@@ -103,8 +105,20 @@ final class InitPlan {
   }
 
   private boolean comesBackEmpty(RoleView view) {
-    return candidate.data().kind() == NodeData.Kind.EMPTY
-        && view.record().filter(own -> own.isReturnOf(candidate.self().instanceId())).isPresent();
+    return candidate.data().kind() == NodeData.Kind.EMPTY && comesBack(view);
+  }
+
+  private boolean comesBack(RoleView view) {
+    return view.record().filter(own -> own.isReturnOf(candidate.self().instanceId())).isPresent();
+  }
+
+  private void acceptLoss(String outdated) {
+    if (!options.acceptDataLoss()) {
+      throw new RefusedException(
+          outdated
+              + ". 'ec2cluster init --accept-data-loss' starts it all the same, and its replicas lose what it lacks");
+    }
+    replacesData = true;
   }
 
   /**
@@ -122,7 +136,7 @@ final class InitPlan {
               + ". --accept-empty starts it all the same, and its replicas lose what they have");
     }
     NodeData empty = candidate.data();
-    startsEmpty = true;
+    replacesData = true;
     candidate =
         candidate.withData(
             new NodeData(
@@ -280,7 +294,7 @@ final class InitPlan {
       return new Assignment(
           Role.PRIMARY,
           record.epoch(),
-          startsEmpty || won.grounds().founds(record),
+          replacesData || won.grounds().founds(record),
           context.names(),
           RoleSteps.location(Leader.of(record)));
     }

@@ -78,6 +78,11 @@ public final class LeaseQueries {
     if (unprepared.isPresent()) {
       return new LeaseCheckReport(false, unprepared.get() + ": run 'ec2cluster init'");
     }
+    Optional<String> outdated = node.outdatedReturn();
+    if (outdated.isPresent()) {
+      LeaseCheckReport owner = owner(lease().view());
+      return owner.entitled() ? new LeaseCheckReport(false, outdated.get()) : owner;
+    }
     context.cloud().presence(context.cluster()).startingEngine();
     RoleView view = lease().view();
     LeaseCheckReport check = owner(view);
