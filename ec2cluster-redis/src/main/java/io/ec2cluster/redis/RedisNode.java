@@ -5,6 +5,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.redis.internal.replication.DataOnDisk;
 import io.ec2cluster.redis.internal.replication.EmptyPrimary;
 import io.ec2cluster.redis.internal.replication.Followers;
+import io.ec2cluster.redis.internal.replication.OutdatedPrimary;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.replication.Standings;
 import io.ec2cluster.redis.internal.server.ClientCommand;
@@ -30,7 +31,6 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +100,11 @@ final class RedisNode implements EngineNode {
   @Override
   public Optional<EmptyReturn> emptyReturn(List<Member> others) {
     return Optional.of(new EmptyPrimary(server.get()).judge(others));
+  }
+
+  @Override
+  public Optional<String> outdatedReturn() {
+    return new OutdatedPrimary(server.get()).judge();
   }
 
   @Override
@@ -174,10 +179,9 @@ final class RedisNode implements EngineNode {
     return server.get().processes().killCommand();
   }
 
-  /** A server removes its pid file when it is shut down (Redis, {@code finishShutdown}). */
   @Override
   public boolean hasCrashed() {
-    return !server.get().isRunning() && server.get().pidFile().filter(Files::exists).isPresent();
+    return server.get().lastRun().hasCrashed();
   }
 
   @Override

@@ -89,8 +89,7 @@ abstract class OtherVersionContract {
   @Test
   void rdbFileIsLoadedWhereAppendOnlyWasSwitchedOnInTheFileAlone() throws IOException {
     cluster.ask(first, "SET", "a", "1");
-    cluster.await(first, "OK", "SAVE");
-    cluster.kill(first);
+    cluster.stop(first);
     Files.writeString(first.conf(), "appendonly yes\n" + Files.readString(first.conf()));
 
     expect(cluster.init(first), 0);

@@ -137,8 +137,7 @@ class RedisInitIT {
     cluster.start(primary, replica);
     cluster.ask(primary, "SET", "kept", "7");
     cluster.await(replica, "7", "GET", "kept");
-    cluster.await(primary, "OK", "SAVE");
-    cluster.kill(primary);
+    cluster.stop(primary);
 
     Report report = expect(cluster.init(primary), 0);
 
@@ -155,7 +154,7 @@ class RedisInitIT {
     cluster.start(primary, replica);
     cluster.ask(primary, "SET", "kept", "7");
     cluster.await(replica, "7", "GET", "kept");
-    cluster.kill(primary);
+    cluster.stop(primary);
 
     expect(cluster.init(primary), 0);
 
@@ -177,8 +176,7 @@ class RedisInitIT {
 
     assertThat(RedisConf.read(conf).isReplica()).isFalse();
     cluster.ask(replica, "SET", "a", "1");
-    cluster.await(replica, "OK", "SAVE");
-    cluster.kill(replica);
+    cluster.stop(replica);
     expect(cluster.init(replica), 0);
     assertThat(cluster.info(replica).role()).isEqualTo(Role.PRIMARY);
   }

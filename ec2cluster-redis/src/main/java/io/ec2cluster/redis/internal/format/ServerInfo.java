@@ -87,6 +87,15 @@ public record ServerInfo(Map<String, String> fields) {
   }
 
   /**
+   * Whether the offset says anything. A replica that has started empty or from append-only files,
+   * or has begun a full copy, reports 1, where no command ends (server.c, {@code
+   * genRedisInfoString}).
+   */
+  public boolean knowsPosition() {
+    return role() == Role.PRIMARY || offset() != 1;
+  }
+
+  /**
    * How many bytes of another server's data are missing here; empty if the two have no common
    * history.
    */

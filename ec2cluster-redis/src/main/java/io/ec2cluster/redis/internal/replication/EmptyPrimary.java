@@ -4,6 +4,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.StartPermit;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.Member;
 import java.util.ArrayList;
@@ -26,14 +27,15 @@ public final class EmptyPrimary {
 
   /** Judges by the current members of the pool. */
   public EmptyReturn judge() {
-    String self = server.context().cloud().metadata().instanceId();
-    return judge(
-        server.pool().stream().filter(member -> !member.instanceId().equals(self)).toList());
+    return judge(server.pool());
   }
 
   /** Judges by these members, and by unread data on the disk. */
   public EmptyReturn judge(List<Member> others) {
-    EmptyReturn judged = judgeBy(others);
+    if (new StartPermit(server).isGiven()) {
+      return new EmptyReturn(true, "the command that starts the server has allowed it");
+    }
+    EmptyReturn judged = judgeBy(new KnownReplicas(server).beside(others));
     return server
         .unreadData()
         .map(
@@ -72,7 +74,9 @@ public final class EmptyPrimary {
         full.add(new Holder(member, info.keys(), info.offset()));
       }
     } catch (ServerException notNow) {
-      silent.add(member + " did not answer (" + notNow.text() + ")");
+      if (!new KnownReplicas(server).isTerminated(member)) {
+        silent.add(member + " did not answer (" + notNow.text() + ")");
+      }
     }
   }
 

@@ -129,7 +129,10 @@ public final class Followers {
         true,
         replica.state(),
         false,
-        OptionalLong.of(Math.max(0, offset - replica.offset())),
+        // One that waits for its copy lacks all data, however little was written since the start.
+        replica.isOnline()
+            ? OptionalLong.of(Math.max(0, offset - replica.offset()))
+            : OptionalLong.empty(),
         Optional.empty());
   }
 }

@@ -3,6 +3,7 @@ package io.ec2cluster.redis.internal.replication;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.Version;
 import io.ec2cluster.redis.internal.server.Aside;
+import io.ec2cluster.redis.internal.server.Saving;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Probe;
@@ -26,6 +27,10 @@ public final class ServerProbe {
     List<Long> processes = server.processes().all();
     if (processes.isEmpty()) {
       return Probe.of(Running.NO, "no server runs in " + server.layout().directory());
+    }
+    if (new Saving(server).makesProgress()) {
+      return Probe.of(
+          Running.UNKNOWN, "the server of " + server.layout().directory() + " saves its data");
     }
     Reply<ServerInfo> reply = server.reply();
     if (reply.answer().filter(ServerInfo::isLoading).isPresent()) {

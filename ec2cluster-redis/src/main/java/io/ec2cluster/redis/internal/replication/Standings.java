@@ -6,6 +6,7 @@ import io.ec2cluster.redis.internal.format.History;
 import io.ec2cluster.redis.internal.format.History.Relation;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.StopRecord;
+import io.ec2cluster.redis.internal.server.Saving;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
@@ -19,6 +20,9 @@ import java.util.Optional;
  * compared with it.
  */
 public final class Standings {
+  /** Behind every position, so that it reaches no heartbeat's and no other replica's. */
+  private static final Position NOWHERE = new Position(-1, 0, "no position");
+
   private final Server server;
 
   public Standings(Server server) {
@@ -31,14 +35,18 @@ public final class Standings {
       return stopped();
     }
     String who = "the server of " + server.layout().directory();
+    // A server that saves or loads is alive: silence would have it killed as one that hangs.
+    if (new Saving(server).makesProgress()) {
+      return Standing.denied(who + " saves its data");
+    }
     return Standing.of(
         server
             .reply()
             .map(
                 now ->
                     now.isLoading()
-                        ? Standing.silent(who + " loads its data")
-                        : answered(now, Optional.of(History.of(now).position()), unfit(now), who)));
+                        ? Standing.denied(who + " loads its data")
+                        : answered(now, position(now), unfit(now), who)));
   }
 
   /** Another member's server, compared with this node's own. */
@@ -50,7 +58,15 @@ public final class Standings {
     }
   }
 
+  private static Optional<Position> position(ServerInfo info) {
+    return Optional.of(info.knowsPosition() ? History.of(info).position() : NOWHERE);
+  }
+
   private Standing beside(ServerInfo info, String who) {
+    if (!info.knowsPosition()) {
+      // With keys it may have more than anybody.
+      return answered(info, position(info).filter(any -> info.keys() == 0), unfit(info), who);
+    }
     Optional<History> own = history();
     History theirs = History.of(info);
     Position position = own.map(mine -> mine.positionOf(theirs)).orElse(theirs.position());
@@ -72,7 +88,9 @@ public final class Standings {
 
   /** The history of this node's data, if it is known. */
   Optional<History> history() {
-    return server.isRunning() ? server.ask().map(History::of) : server.stopped().map(History::of);
+    return server.isRunning()
+        ? server.ask().filter(ServerInfo::knowsPosition).map(History::of)
+        : server.stopped().map(History::of);
   }
 
   private Standing stopped() {

@@ -108,7 +108,21 @@ public final class Persistence {
 
   /** The header of the RDB file, if the server would load that file. */
   public Optional<RdbHeader> snapshot() {
-    return isAppendOnly() ? Optional.empty() : RdbHeader.read(rdbFile());
+    return loadsSnapshot() ? RdbHeader.read(rdbFile()) : Optional.empty();
+  }
+
+  /**
+   * Whether a server with this configuration leaves every write in its files. One that is shut down
+   * does, if it has append-only files or save points. One that crashes does only if it syncs each
+   * write before anybody hears of it (Redis documentation, persistence).
+   */
+  public boolean keepsAllWrites(boolean crashed) {
+    if (!crashed) {
+      return isAppendOnly() || !conf.has("save") || conf.value("save").isPresent();
+    }
+    return !loadsSnapshot()
+        && conf.value("appendfsync").filter("always"::equals).isPresent()
+        && !conf.isYes("no-appendfsync-on-rewrite");
   }
 
   /** Whether a server that we start now would have no keys. */

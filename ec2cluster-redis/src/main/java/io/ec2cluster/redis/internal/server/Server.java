@@ -21,6 +21,7 @@ import io.ec2cluster.redis.internal.format.StopRecord;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Reply;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
@@ -127,6 +128,11 @@ public final class Server {
     return persistence(layout.directory());
   }
 
+  /** The same by the settings that are written now, with which the server has last run. */
+  public Persistence lastPersistence() {
+    return new Persistence(layout.directory(), conf());
+  }
+
   private Persistence persistence(Path directory) {
     Path own = layout.includeFile();
     return new Persistence(directory, conf().without(own).with(own, settings.settings()));
@@ -170,7 +176,10 @@ public final class Server {
     try {
       return openOwn(host);
     } catch (ServerException failure) {
-      if (failure.kind() != Kind.SILENT || host.equals(LOOPBACK) || !packaged()) {
+      if (failure.kind() != Kind.SILENT
+          || host.equals(LOOPBACK)
+          || !packaged()
+          || new Saving(this).process().isPresent()) {
         throw failure;
       }
       return openOwn(LOOPBACK);
@@ -239,16 +248,41 @@ public final class Server {
 
   /** Where the {@link StopRecord} is. */
   public Path stopRecord() {
+    return stateFile("stopped");
+  }
+
+  Path stateFile(String kind) {
     String node = context.cluster() + "-" + context.cloud().metadata().instanceId();
     return context
         .stateDirectory()
         .resolve("redis")
-        .resolve(AWKWARD.matcher(node).replaceAll("_") + ".stopped");
+        .resolve(AWKWARD.matcher(node).replaceAll("_") + "." + kind);
   }
 
-  /** How far the server's data goes, if the server has stopped cleanly. */
+  void writeState(Path file, String text) {
+    try {
+      Files.createDirectories(file.resolveSibling(""));
+    } catch (IOException failure) {
+      throw OwnedFiles.failed("making the folder of", file, failure);
+    }
+    files.write(file, text);
+  }
+
+  void deleteState(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException failure) {
+      throw OwnedFiles.failed("removing", file, failure);
+    }
+  }
+
+  public LastRun lastRun() {
+    return new LastRun(this);
+  }
+
+  /** How far the server's data goes, if ec2cluster has stopped the server cleanly. */
   public Optional<StopRecord> stopped() {
-    return isRunning() ? Optional.empty() : StopRecord.read(stopRecord(), pidFile());
+    return isRunning() || lastRun().hasCrashed() ? Optional.empty() : StopRecord.read(stopRecord());
   }
 
   /** The server's pid file, if its configuration names one. */

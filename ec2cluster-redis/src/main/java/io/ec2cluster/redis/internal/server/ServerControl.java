@@ -3,7 +3,6 @@ package io.ec2cluster.redis.internal.server;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.LogTail;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
@@ -15,8 +14,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +48,7 @@ public final class ServerControl {
     long log = LogTail.size(layout.logFile());
     Command command = startCommand();
     step.progress("starting with " + String.join(" ", command.arguments()));
-    CommandResult result = server.context().commands().run(command);
+    CommandResult result = runPermitted(command);
     if (!result.succeeded()) {
       throw new EnvironmentException(
           "starting the server of "
@@ -65,6 +62,19 @@ public final class ServerControl {
               + words(log));
     }
     awaitAnswer(log, step);
+  }
+
+  private CommandResult runPermitted(Command start) throws InterruptedException {
+    if (layout.isOwn()) {
+      return server.context().commands().run(start);
+    }
+    StartPermit permit = new StartPermit(server);
+    permit.give();
+    try {
+      return server.context().commands().run(start);
+    } finally {
+      permit.withdraw();
+    }
   }
 
   private void awaitAnswer(long log, StepContext step) throws InterruptedException {
@@ -142,7 +152,7 @@ public final class ServerControl {
     return bounded(Command.of(vector).as(Optional.of(layout.user())).in(Path.of("/")));
   }
 
-  private boolean usesUnit() {
+  boolean usesUnit() {
     return layout.unit().isPresent()
         && server.machine().systemdRuns()
         && server.machine().privileged();
@@ -177,7 +187,8 @@ public final class ServerControl {
       signal(step);
     }
     awaitGone(step);
-    if (save.isPresent() && !server.isRunning()) {
+    // After a crash the saved file is an old one, which must not replace the append-only files.
+    if (save.isPresent() && server.stopped().isPresent()) {
       save.get().settle(step.time().now());
     }
   }
@@ -200,7 +211,8 @@ public final class ServerControl {
         new Drain(server, connection).await(step);
       }
       ServerInfo last = connection.info();
-      new StopRecord(last.replicationId(), last.offset()).write(server.files(), openStopRecord());
+      server.writeState(
+          server.stopRecord(), new StopRecord(last.replicationId(), last.offset()).text());
       LastSave save = LastSave.of(server, connection, last);
       shutDown(connection, last, save.isNeeded(), step);
       ended = true;
@@ -291,25 +303,13 @@ public final class ServerControl {
 
   private void awaitGone(StepContext step) throws InterruptedException {
     long end = step.time().nanos() + server.settings().drainTimeout().plusSeconds(5).toNanos();
-    while (server.isRunning() && step.time().nanos() - end < 0) {
+    while (server.isRunning()
+        && (step.time().nanos() - end < 0 || new Saving(server).makesProgress())) {
       step.time().sleep(PAUSE);
     }
   }
 
-  private Path openStopRecord() {
-    try {
-      Files.createDirectories(server.stopRecord().resolveSibling(""));
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("making the folder of", server.stopRecord(), failure);
-    }
-    return server.stopRecord();
-  }
-
   private void removeStopRecord() {
-    try {
-      Files.deleteIfExists(server.stopRecord());
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("removing", server.stopRecord(), failure);
-    }
+    server.deleteState(server.stopRecord());
   }
 }

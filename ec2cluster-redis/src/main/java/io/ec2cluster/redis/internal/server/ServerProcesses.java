@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,7 @@ public final class ServerProcesses {
     return pidFile
         .flatMap(ServerProcesses::read)
         .filter(this::isServer)
+        .filter(pid -> ProcessStat.of(pid).filter(stat -> !stat.hasEnded()).isPresent())
         .filter(pid -> began(pid).isBefore(written(pidFile.orElseThrow()).plus(CLOCK)));
   }
 
@@ -134,6 +136,16 @@ public final class ServerProcesses {
    */
   private boolean isServer(String name) {
     return name.equals(ownName) || NAMES.stream().anyMatch(name::startsWith);
+  }
+
+  /** Whether a process is a server's child, by its title: it may have outlived the server. */
+  static boolean isForked(long pid) {
+    try {
+      return Files.readString(PROC.resolve(pid + "/cmdline"), StandardCharsets.ISO_8859_1)
+          .matches("(?s)(redis|valkey)-(rdb|aof)-.*");
+    } catch (IOException ended) {
+      return false;
+    }
   }
 
   private static boolean isChildOf(long pid, List<Long> servers) {

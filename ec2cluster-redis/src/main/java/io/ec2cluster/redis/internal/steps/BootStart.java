@@ -14,7 +14,12 @@ public final class BootStart {
   }
 
   public Step step() {
-    return guard().step();
+    Step guard = guard().step();
+    return guard.withAction(
+        step -> {
+          server.lastRun().adopt();
+          guard.action().run(step);
+        });
   }
 
   /** The check of {@code doctor}. */
@@ -31,6 +36,8 @@ public final class BootStart {
             "nothing but 'ec2cluster init' should start the server of "
                 + server.layout().directory()
                 + "; switch off what starts it at boot")
-        .removing(server.stopRecord());
+        .removing(server.stopRecord())
+        .recording(server.lastRun().record())
+        .withoutTimeLimits();
   }
 }

@@ -6,11 +6,15 @@ import io.ec2cluster.redis.internal.replication.Ancestry;
 import io.ec2cluster.redis.internal.replication.DataOnDisk;
 import io.ec2cluster.redis.internal.replication.PrimaryLink;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.ServerSettings;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,6 +24,9 @@ import java.util.function.Supplier;
  * itself.
  */
 public final class Preparation {
+  /** How long a returning replica waits for a primary that boots at the same time. */
+  private static final Duration RETURN = Duration.ofSeconds(10);
+
   private final Server server;
   private final Supplier<Assignment> assignment;
 
@@ -61,6 +68,7 @@ public final class Preparation {
 
   /** The data here is compared first, because the first synchronisation replaces it. */
   private void compare(StepContext step) throws InterruptedException {
+    returnWithoutPrimary(step);
     History primary = History.of(new PrimaryLink(server, assignment.get().primary()).require(step));
     DataOnDisk data = new DataOnDisk(server);
     Optional<Role> madeFor = data.madeFor();
@@ -81,6 +89,34 @@ public final class Preparation {
                     + "its primary, %s: empty the server, or move its files away, and run init again; "
                     + "nothing overrides this")
                 .formatted(data.look().description(), assignment.get().primary().address()));
+  }
+
+  /**
+   * A replica whose primary is silent runs as it did before, and does not wait here. After a crash
+   * the primary starts only when it has heard this node, and a promotion needs this node's lock.
+   */
+  private void returnWithoutPrimary(StepContext step) throws InterruptedException {
+    PrimaryLocation primary = assignment.get().primary();
+    boolean returns =
+        server.config().isManaged()
+            && server.conf().value(ServerSettings.REPLICAOF).equals(Optional.of(primary.address()));
+    if (!returns || isAlive(primary)) {
+      return;
+    }
+    if (!server.isRunning()) {
+      server.control().start(step);
+    }
+    step.await(
+        "the primary at %s:%s to answer, while this node runs as its replica"
+            .formatted(primary.address(), primary.port()),
+        RETURN,
+        () -> isAlive(primary));
+  }
+
+  private boolean isAlive(PrimaryLocation primary) {
+    return server
+        .reply(new Member(primary.instanceId(), primary.address(), primary.port()))
+        .isAlive();
   }
 
   private boolean holdsKeys() {

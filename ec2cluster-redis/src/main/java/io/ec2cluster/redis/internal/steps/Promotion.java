@@ -47,7 +47,7 @@ public final class Promotion {
 
   private void promote(StepContext step) throws InterruptedException {
     if (!server.isRunning()) {
-      new StartSteps(server, Role.PRIMARY, assignment).startStopped(step);
+      new StartSteps(server, Role.PRIMARY, assignment).startPromoted(step);
     }
     step.await(
         "the server to answer",

@@ -7,6 +7,7 @@ import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.Version;
 import io.ec2cluster.redis.internal.replication.EmptyPrimary;
+import io.ec2cluster.redis.internal.replication.OutdatedPrimary;
 import io.ec2cluster.redis.internal.server.RunningServer;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -83,23 +84,38 @@ public final class StartSteps {
 
   /** Starts a stopped server. */
   void startStopped(StepContext step) throws InterruptedException {
+    startWith(step, new OutdatedPrimary(server)::judge);
+  }
+
+  private void startWith(StepContext step, Supplier<Optional<String>> outdated)
+      throws InterruptedException {
     if (role == Role.PRIMARY) {
-      requireData();
+      requireData(outdated);
       server.persistence().makeFirstAppendOnlyFile();
     }
     server.control().start(step);
     server.ask().ifPresent(info -> Version.of(info).require());
   }
 
-  /** Checked before every start: a primary without its data would wipe its replicas. */
-  private void requireData() {
-    if (assignment.get().founding() || !server.persistence().isEmpty()) {
+  /** Checked before every start: replicas give up their data for whatever their primary has. */
+  private void requireData(Supplier<Optional<String>> outdated) {
+    if (assignment.get().founding()) {
       return;
     }
-    EmptyReturn judged = new EmptyPrimary(server).judge();
-    if (!judged.harmless()) {
-      throw new RefusedException(judged.reason());
+    Optional<String> refusal =
+        server.persistence().isEmpty()
+            ? Optional.of(new EmptyPrimary(server).judge())
+                .filter(judged -> !judged.harmless())
+                .map(EmptyReturn::reason)
+            : outdated.get();
+    if (refusal.isPresent()) {
+      throw new RefusedException(refusal.get());
     }
+  }
+
+  /** Starts a server that has ended during its promotion. */
+  void startPromoted(StepContext step) throws InterruptedException {
+    startWith(step, () -> new OutdatedPrimary(server).judgeBy(assignment.get().members()));
   }
 
   /** Makes a running server apply its settings and follow its primary. */

@@ -2,13 +2,10 @@ package io.ec2cluster.redis.internal.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.format.History.Relation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,17 +48,13 @@ class HistoryTest {
   }
 
   @Test
-  void orderlyEndCountsUntilTheServerHasRunAgain() throws IOException {
+  void orderlyEndCountsUntilTheNextBoot() throws IOException {
     Path file = folder.resolve("x.stopped");
-    Path pid = folder.resolve("server.pid");
-    new StopRecord("abc", 42).write(new OwnedFiles(Optional.empty(), new Random(1)), file);
+    Files.writeString(file, new StopRecord("abc", 42).text());
 
-    assertThat(StopRecord.read(file, Optional.of(pid))).contains(new StopRecord("abc", 42));
-    Files.createFile(pid);
-    assertThat(StopRecord.read(file, Optional.of(pid))).isEmpty();
-    Files.delete(pid);
+    assertThat(StopRecord.read(file)).contains(new StopRecord("abc", 42));
     Files.writeString(file, Files.readString(file).replaceFirst("boot=.", "boot=x"));
-    assertThat(StopRecord.read(file, Optional.of(pid))).isEmpty();
-    assertThat(StopRecord.read(folder.resolve("absent"), Optional.empty())).isEmpty();
+    assertThat(StopRecord.read(file)).isEmpty();
+    assertThat(StopRecord.read(folder.resolve("absent"))).isEmpty();
   }
 }

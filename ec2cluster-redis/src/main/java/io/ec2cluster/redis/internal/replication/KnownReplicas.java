@@ -1,0 +1,60 @@
+package io.ec2cluster.redis.internal.replication;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The nodes that would copy this one if it started as the primary. The pool alone is not enough:
+ * once the primary is gone, all replicas but one leave it.
+ */
+final class KnownReplicas {
+  private final Server server;
+  private final OperationContext context;
+
+  KnownReplicas(Server server) {
+    this.server = server;
+    this.context = server.context();
+  }
+
+  /**
+   * The members of the pool and those that the back end knows.
+   *
+   * @throws EnvironmentException if the back end cannot be asked
+   */
+  List<Member> beside(List<Member> pool) {
+    Map<String, Member> members = new TreeMap<>();
+    context
+        .cloud()
+        .members(context.cluster())
+        .forEach((id, host) -> members.put(id, new Member(id, host, server.layout().port())));
+    pool.forEach(member -> members.put(member.instanceId(), member));
+    members.remove(context.cloud().metadata().instanceId());
+    return List.copyOf(members.values());
+  }
+
+  /** Whether a member that does not answer is gone for good. If that is not known, it is not. */
+  boolean isTerminated(Member member) {
+    // In the local back end a node whose server has ended counts as dead, but can come back.
+    if (context.settings().cloud() == CloudKind.LOCAL) {
+      return false;
+    }
+    try {
+      return context
+          .cloud()
+          .instances(context.cluster(), Set.of(member.instanceId()))
+          .values()
+          .stream()
+          .anyMatch(instance -> instance.life() == OwnerLife.DEAD);
+    } catch (EnvironmentException notAsked) {
+      return false;
+    }
+  }
+}

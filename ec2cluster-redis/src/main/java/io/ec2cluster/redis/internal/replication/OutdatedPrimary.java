@@ -1,0 +1,128 @@
+package io.ec2cluster.redis.internal.replication;
+
+import io.ec2cluster.redis.internal.format.History;
+import io.ec2cluster.redis.internal.format.ServerInfo;
+import io.ec2cluster.redis.internal.format.StopRecord;
+import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.StartPermit;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes sure that a primary does not start from files that are older than its replicas' data, which
+ * they would give up for them. Files that may lack writes are started only if every known replica
+ * has answered and is proven to have no more.
+ */
+public final class OutdatedPrimary {
+  private final Server server;
+
+  public OutdatedPrimary(Server server) {
+    this.server = server;
+  }
+
+  private record Holder(Member member, ServerInfo info) {}
+
+  /** Why the stopped server must not start as the primary, and what to do; empty if it may. */
+  public Optional<String> judge() {
+    if (needsNoReplicas()) {
+      return Optional.empty();
+    }
+    List<Member> replicas = new KnownReplicas(server).beside(server.pool());
+    return replicas.isEmpty() ? unknownReplicas() : compare(replicas);
+  }
+
+  /** The same during a promotion, whose former primary is not asked: it is known to be gone. */
+  public Optional<String> judgeBy(List<Member> replicas) {
+    return needsNoReplicas() ? Optional.empty() : compare(replicas);
+  }
+
+  /** A server without keys is the matter of {@link EmptyPrimary}. */
+  private boolean needsNoReplicas() {
+    return server.isRunning()
+        || server.persistence().isEmpty()
+        || server.stopped().isPresent()
+        || new StartPermit(server).isGiven();
+  }
+
+  private boolean mayLackWrites() {
+    return !server.lastPersistence().keepsAllWrites(server.lastRun().hasCrashed());
+  }
+
+  /** A primary notes its position in its file only while it has replicas, and an hour longer. */
+  private Optional<String> unknownReplicas() {
+    boolean hadSome =
+        server.settings().replicasExpected().orElse(0) > 0
+            || new Ancestry(server).known().isPresent();
+    return hadSome && server.context().names().replica().isEmpty() && mayLackWrites()
+        ? Optional.of(
+            found()
+                + "; which replicas there are is not known, because dns.replica-name is not set. "
+                + promotion("the one with the most data"))
+        : Optional.empty();
+  }
+
+  private Optional<String> compare(List<Member> replicas) {
+    Optional<StopRecord> own = new Ancestry(server).known();
+    boolean doubtful = mayLackWrites();
+    List<Holder> ahead = new ArrayList<>();
+    List<String> findings = new ArrayList<>();
+    for (Member member : replicas) {
+      Reply<ServerInfo> reply = server.reply(member);
+      Optional<ServerInfo> info = reply.answer().filter(answer -> !answer.isLoading());
+      if (info.isPresent() && hasMore(info.get(), own).orElse(doubtful)) {
+        ahead.add(new Holder(member, info.get()));
+        findings.add(described(member, info.get()));
+      } else if (info.isEmpty() && doubtful && !new KnownReplicas(server).isTerminated(member)) {
+        findings.add(member + " has not said what it has");
+      }
+    }
+    return findings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice(ahead));
+  }
+
+  /** Whether a replica has more than the files here; empty if that cannot be told. */
+  private static Optional<Boolean> hasMore(ServerInfo replica, Optional<StopRecord> own) {
+    History theirs = History.of(replica);
+    return own.filter(any -> replica.knowsPosition())
+        .filter(at -> List.of(theirs.id(), theirs.before()).contains(at.replicationId()))
+        .map(at -> theirs.offset() > at.offset())
+        .or(() -> Optional.of(false).filter(any -> replica.keys() == 0));
+  }
+
+  private String found() {
+    return "this primary would start from data that may be older than its replicas' (%s%s), and they would give up theirs"
+        .formatted(
+            server.persistence().description(),
+            new Ancestry(server)
+                .known()
+                .map(at -> ", at " + History.of(at).position().text())
+                .orElse(""));
+  }
+
+  private static String described(Member member, ServerInfo info) {
+    return "%s has %s keys%s"
+        .formatted(
+            member,
+            info.keys(),
+            info.knowsPosition() ? ", at " + History.of(info).position().text() : "");
+  }
+
+  private static String advice(List<Holder> ahead) {
+    return ahead.stream()
+        .max(
+            Comparator.<Holder>comparingLong(holder -> holder.info().offset())
+                .thenComparingLong(holder -> holder.info().keys()))
+        .map(best -> promotion(best.member().instanceId()))
+        .orElse("Bring the replicas back, then run 'ec2cluster init' here");
+  }
+
+  private static String promotion(String replica) {
+    return "Unless a replica takes over automatically, run 'ec2cluster lease release' here, 'ec2cluster promote' on %s, and 'ec2cluster rejoin' here"
+        .formatted(replica);
+  }
+}

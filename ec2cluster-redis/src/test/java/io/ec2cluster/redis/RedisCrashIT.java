@@ -1,0 +1,218 @@
+package io.ec2cluster.redis;
+
+import static io.ec2cluster.redis.RedisTestCluster.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.Report;
+import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.replication.Standings;
+import io.ec2cluster.role.InitOptions;
+import io.ec2cluster.role.LeaseReleaseOptions;
+import io.ec2cluster.role.PoolLeaveOptions;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.testing.standin.InRotation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A primary never starts from data that is older than its replicas'. */
+@Tag("ci")
+@Timeout(120)
+class RedisCrashIT {
+  private static final int REFUSED = 3;
+  private static final int TOO_LATE = 4;
+  private static final int NO = 10;
+
+  private final RedisTestCluster cluster = new RedisTestCluster();
+
+  @AfterEach
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void crashedPrimaryIsNotStartedFromItsOldSnapshotAndTheAdviceKeepsAllKeys() {
+    Node primary = node(11);
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    cluster.kill(primary);
+    String zone = cluster.zone();
+
+    Report refused = expect(cluster.init(primary), REFUSED);
+
+    assertThat(refused.message()).contains("has 2 keys", "'ec2cluster promote' on i-12");
+    assertThat(cluster.mayStart(primary).exitCode()).isEqualTo(NO);
+    assertThat(cluster.zone()).as("the record, which a takeover needs").isEqualTo(zone);
+    expect(cluster.run(primary, "lease release", new LeaseReleaseOptions(false)), 0);
+    expect(cluster.init(primary), REFUSED);
+    expect(cluster.promote(replica), 0);
+    expect(cluster.rejoin(primary, false), 0);
+    assertThat(cluster.ask(primary, "DBSIZE")).isEqualTo("2");
+  }
+
+  @Test
+  @InRotation
+  void shutdownThatDoesNotSaveIsNoBetterUnlessTheLossIsAccepted() {
+    Node primary = node(11, "save", "");
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    cluster.stop(primary);
+    expect(cluster.init(primary), REFUSED);
+
+    expect(cluster.run(primary, "init", new InitOptions(Optional.empty(), false, true)), 0);
+
+    cluster.await(replica, "1", "DBSIZE");
+  }
+
+  @Test
+  @InRotation
+  void appendOnlyFileMayLackWritesUnlessEachIsSynced() {
+    Node primary = node(11, "appendonly", "yes");
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    cluster.kill(primary);
+    expect(cluster.init(primary), REFUSED);
+    Node syncing = node(11, "appendonly", "yes", "appendfsync", "always");
+    expect(cluster.init(syncing), REFUSED);
+    expect(cluster.run(syncing, "init", new InitOptions(Optional.empty(), false, true)), 0);
+
+    cluster.kill(syncing);
+
+    expect(cluster.init(syncing), 0);
+    assertThat(cluster.ask(syncing, "DBSIZE")).isEqualTo("2");
+  }
+
+  @Test
+  @InRotation
+  void lonePrimaryComesBackFromItsLastSnapshot() {
+    Node primary = node(11);
+    writeBeyondTheSnapshot(primary);
+    cluster.kill(primary);
+
+    assertThat(cluster.mayStart(primary).exitCode()).isZero();
+    expect(cluster.init(primary), 0);
+
+    assertThat(cluster.ask(primary, "DBSIZE")).isEqualTo("1");
+  }
+
+  @Test
+  @InRotation
+  void silentReplicaHoldsUpACrashedPrimaryEvenOutsideOfThePoolButNotAStoppedOne() {
+    Node primary = node(11);
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    expect(cluster.run(replica, "pool leave", new PoolLeaveOptions(true)), 0);
+    cluster.freeze(replica);
+    cluster.stop(primary);
+    expect(cluster.init(primary), 0);
+
+    cluster.kill(primary);
+
+    assertThat(expect(cluster.init(primary), REFUSED).message())
+        .contains("i-12", "has not said what it has");
+  }
+
+  @Test
+  @InRotation
+  void afterAllHaveCrashedThePrimaryStartsOnceItHasHeardThatItHasTheMost() {
+    Node primary = node(11);
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    cluster.kill(replica);
+    cluster.await(primary, "OK", "SAVE");
+    cluster.kill(primary);
+    expect(cluster.init(primary), REFUSED);
+
+    expect(cluster.init(replica), TOO_LATE);
+    expect(cluster.init(primary), 0);
+
+    cluster.await(replica, "2", "DBSIZE");
+  }
+
+  @Test
+  @InRotation
+  void handoverWhoseLastSaveIsKilledIsNotTakenBackToTheOldFile() {
+    Node primary = node(11);
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    cluster.ask(primary, "CONFIG", "SET", "rdb-key-save-delay", "20000000");
+    ProcessHandle server = cluster.server(primary);
+    CompletableFuture<Report> candidate = cluster.awaitOffer(replica);
+    CompletableFuture<Report> handover =
+        CompletableFuture.supplyAsync(() -> cluster.offer(primary, replica));
+    while (!Files.exists(primary.data().resolve("temp-" + server.pid() + ".rdb"))) {
+      assertThat(handover).isNotDone();
+      RedisTestCluster.pause();
+    }
+
+    cluster.kill(primary);
+
+    assertThat(handover.join().toString()).contains("older than its replicas'");
+    assertThat(candidate.join().exitCode()).isNotZero();
+    assertThat(cluster.isRunning(primary)).isFalse();
+    assertThat(cluster.ask(replica, "DBSIZE")).isEqualTo("2");
+  }
+
+  @Test
+  @InRotation
+  void replicaThatRestartedEmptyReachesNoPositionAndHoldsNobodyUp() throws IOException {
+    Node primary = node(11);
+    Node replica = node(12);
+    Node other = node(13);
+    writeBeyondTheSnapshot(primary, replica, other);
+    cluster.kill(primary);
+    cluster.kill(replica);
+    Files.delete(replica.data().resolve("dump.rdb"));
+    RedisServerProgram.start(replica.conf());
+    cluster.await(replica, "0", "DBSIZE");
+
+    assertThat(standing(replica).position().orElseThrow().reaches(new Position(0, 0, "")))
+        .isFalse();
+    expect(cluster.promote(replica), REFUSED);
+    expect(cluster.promote(other), 0);
+  }
+
+  @Test
+  @InRotation
+  void serverThatSavesIsAliveAndOneThatIsFrozenMeanwhileIsNot() {
+    Node primary = node(11, "rdb-key-save-delay", "50000");
+    cluster.start(primary);
+    for (int key = 0; key < 1000; key++) {
+      cluster.ask(primary, "SET", "k" + key, "v");
+    }
+
+    assertThat(cluster.refusal(primary, "SAVE")).contains("timed out");
+    assertThat(standing(primary).answer()).isEqualTo(Standing.Answer.DENIED);
+    cluster.freeze(primary);
+    assertThat(standing(primary).answer()).isEqualTo(Standing.Answer.NO);
+  }
+
+  private Standing standing(Node node) {
+    return new Standings(cluster.server(node, Files::isWritable)).own();
+  }
+
+  /** A node with further settings: a name, its value, and so on. */
+  private Node node(int number, String... more) {
+    Map<String, String> settings = new HashMap<>(Map.of("repl-diskless-sync-delay", "0"));
+    for (int i = 0; i < more.length; i += 2) {
+      settings.put(more[i], more[i + 1]);
+    }
+    return cluster.node(number, builder -> builder.settings(settings));
+  }
+
+  /** All have two keys, and the primary's snapshot has one. */
+  private void writeBeyondTheSnapshot(Node primary, Node... replicas) {
+    cluster.start(primary, replicas);
+    cluster.ask(primary, "SET", "saved", "1");
+    cluster.await(primary, "OK", "SAVE");
+    cluster.assertReplicates(primary, replicas);
+  }
+}
