@@ -30,6 +30,7 @@ class ArrivalIT {
           init, start failed,        11, unknown,    5,  has failed
           init, auto-restart,        10, terminated, 11, has no primary
           init, start,               11, unknown,    11, has no primary
+          init, start,               12, terminated, 11, has no primary
           etcd, start,               11, unknown,    0,  is still at work
           """)
   void verdictFollowsTheUnitAndTheCluster(
