@@ -1,0 +1,134 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.testing.standin.InRotation;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What only systemd and Debian's unit can show: Redis through stops, crashes and boots. */
+@Tag("ci")
+@Tag("hosts")
+@Timeout(900)
+@InRotation
+class RedisHostsIT {
+  private static final String CONFIGURATION =
+      """
+      cluster: maindb
+      engine: redis
+      cloud: aws
+      failover: automatic
+      agent: {listen: "0.0.0.0:8008", open-to-network: true}
+      dns:
+        zone-id: %s
+        primary-name: primary.maindb.%2$s
+        replica-name: replica.maindb.%2$s
+        target: local-ipv4
+      """
+          .formatted(Vpc.ZONE_ID, Vpc.ZONE);
+
+  private final Vpc vpc = new Vpc("redis-hosts");
+
+  @AfterEach
+  void endHosts() throws IOException {
+    vpc.close();
+  }
+
+  @Test
+  void keysOutlastARestartACrashAndALossOfPowerEverywhere() {
+    Cluster cluster = found();
+    Host first = cluster.awaitAll();
+    Host second = cluster.nodesBut(first).get(0);
+
+    stopIsNoCrash(cluster, first);
+    crashEndsInATakeover(cluster, first, second);
+    replicaWithTheNewerSnapshotIsNamed(cluster, second, first);
+    acceptedLossPassesTheGuard(first, second);
+  }
+
+  private Cluster found() {
+    List<Host> nodes = List.of(vpc.launch("node1"), vpc.launch("node2"));
+    Await.each(
+        nodes,
+        node -> {
+          // A hardened unit gets a /proc of its own, with the kernel's boot id and not the host's.
+          node.write(
+              "/etc/systemd/system/ec2cluster-.service.d/boot-id.conf",
+              "[Service]\nBindReadOnlyPaths=/proc/sys/kernel/random/boot_id\n");
+          node.upload(Program.deb(), "/srv/ec2cluster.deb");
+          node.run("apt-get -qq update; apt-get -qq install /srv/ec2cluster.deb redis-server");
+          node.write(Manual.CONFIGURATION, CONFIGURATION);
+          node.writeSecret("/etc/ec2cluster/redis.password", "secret");
+        });
+    Await.until(() -> nodes.get(0).run("ec2cluster coordination create"));
+    Await.each(nodes, node -> node.run("systemctl enable --now ec2cluster-init ec2cluster-agent"));
+    return new Cluster(vpc, Engine.REDIS, "maindb", nodes);
+  }
+
+  private static void stopIsNoCrash(Cluster cluster, Host primary) {
+    redis(primary, "SET stopped 1");
+    primary.run("systemctl stop redis-server");
+    Await.until(
+        () -> assertThat(primary.attempt("ec2cluster failover show").exitCode()).isEqualTo(10));
+    primary.run("sleep 5; systemctl start redis-server");
+
+    assertThat(cluster.awaitAll()).isEqualTo(primary);
+    assertThat(redis(primary, "DBSIZE")).isEqualTo("1");
+  }
+
+  private static void crashEndsInATakeover(Cluster cluster, Host primary, Host replica) {
+    redis(primary, "SET crashed 1");
+    awaitKeys(replica, 2);
+    cluster.killServer(primary);
+
+    assertThat(cluster.awaitSuccessorOf(primary)).isEqualTo(replica);
+    cluster.awaitAll();
+    awaitKeys(primary, 2);
+  }
+
+  private static void replicaWithTheNewerSnapshotIsNamed(
+      Cluster cluster, Host primary, Host replica) {
+    primary.run("ec2cluster failover pause");
+    redis(primary, "SAVE");
+    redis(primary, "SET unpowered 1");
+    awaitKeys(replica, 3);
+    redis(replica, "SAVE");
+    Await.each(cluster.nodes(), Host::cutPower);
+    Await.each(cluster.nodes(), Host::boot);
+
+    Await.until(
+        () ->
+            assertThat(primary.run("journalctl -b -u ec2cluster-init"))
+                .contains("'ec2cluster promote' on " + replica.instanceId()));
+    assertThat(primary.run("journalctl -b -u redis-server")).contains("older than its replicas'");
+    Await.until(() -> primary.run("ec2cluster lease release"));
+    Await.until(() -> replica.run("ec2cluster promote"));
+    awaitKeys(primary, 3);
+    assertThat(cluster.primary()).isEqualTo(replica);
+  }
+
+  private static void acceptedLossPassesTheGuard(Host primary, Host replica) {
+    primary.run("systemctl stop ec2cluster-agent ec2cluster-init");
+    redis(primary, "SAVE");
+    redis(primary, "SET lost 1");
+    awaitKeys(replica, 4);
+    primary.run("systemctl kill --signal=KILL redis-server");
+    assertThat(primary.attempt("ec2cluster init").exitCode()).isEqualTo(3);
+
+    primary.run("ec2cluster init --accept-data-loss");
+
+    awaitKeys(replica, 3);
+  }
+
+  private static void awaitKeys(Host node, int keys) {
+    Await.until(() -> assertThat(redis(node, "DBSIZE")).isEqualTo(String.valueOf(keys)));
+  }
+
+  private static String redis(Host node, String request) {
+    return node.run("REDISCLI_AUTH=secret redis-cli -e " + request);
+  }
+}
