@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 class RedisFailoverIT {
   private static final int OK = 200;
+  private static final int KILLED = 128 + 9;
 
   private final int agentPort = LoopbackPorts.free();
 
@@ -47,6 +49,54 @@ class RedisFailoverIT {
       talk(first).await("/primary", OK);
       nodes.assertReplicates(first, List.of(second));
       nodes.awaitSuccess(second, "failover");
+    }
+  }
+
+  @Test
+  void aServerWithoutAWriteLeaseIsKeptDown() throws Exception {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodes.failingOver(nodes.node(11), agentPort);
+      nodes.run(first, "init").expect(0);
+      ToolRun agent = nodes.start(first, "agent");
+      Node second = nodeWithAgent(nodes, 12);
+      nodes.awaitSuccess(second, "failover");
+
+      agent.process().destroyForcibly().waitFor();
+      talk(second).await("/primary", OK);
+
+      assertThat(nodes.isRunning(first)).isFalse();
+      assertThat(nodes.run(first, "lease", "check", "--start").exitCode()).isEqualTo(10);
+      Process restarted = nodes.startPastEc2cluster(first);
+      assertThat(restarted.waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(restarted.exitValue()).as("ended by SIGKILL").isEqualTo(KILLED);
+    }
+  }
+
+  /** The last save takes twice as long as a server may hang. */
+  @InRotation
+  @Test
+  void aSlowSaveIsNoHangNeitherInAHandoverNorInAStop() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodeWithAgent(nodes, 11);
+      Node second = nodeWithAgent(nodes, 12);
+      nodes.awaitSuccess(second, "failover");
+      for (int key = 0; key < 120; key++) {
+        assertThat(nodes.ask(first, "SET", "k" + key, "v")).isEqualTo("OK");
+      }
+      for (Node node : List.of(first, second)) {
+        nodes.await(node, "120", "DBSIZE");
+        nodes.await(node, "OK", "CONFIG", "SET", "rdb-key-save-delay", "100000");
+      }
+
+      nodes.run(first, "handover").expect(0);
+      nodes.awaitSuccess(first, "failover");
+      nodes.stop(second);
+
+      assertThat(second.folder().resolve("data.log")).content().endsWith("bye bye...\n");
+      assertThat(nodes.isPrimary(first)).isFalse();
+      nodes.run(second, "init").expect(0);
+      assertThat(nodes.isPrimary(second)).isTrue();
+      assertThat(nodes.ask(second, "DBSIZE")).isEqualTo("120");
     }
   }
 

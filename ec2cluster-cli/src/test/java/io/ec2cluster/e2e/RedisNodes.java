@@ -199,6 +199,15 @@ final class RedisNodes implements LifeNodes<RedisNodes.Node> {
     replicas.forEach(replica -> await(replica, value, "GET", "replicated"));
   }
 
+  /** Starts a node's server as an init system without a guard would. */
+  Process startPastEc2cluster(Node node) throws IOException {
+    Path program = PackagedServer.REDIS.folder().resolve("redis-server");
+    return new ProcessBuilder(program.toString(), node.folder().resolve("data.conf").toString())
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
   /** The process of a node's server, while it runs. */
   Optional<ProcessHandle> server(Node node) {
     return ProcessHandle.allProcesses()
