@@ -1,12 +1,10 @@
 package io.ec2cluster.cli;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.cli.Core.Configured;
 import io.ec2cluster.cli.internal.parser.Branch;
 import io.ec2cluster.cli.internal.parser.Call;
 import io.ec2cluster.cli.internal.parser.Call.Action;
 import io.ec2cluster.cli.internal.parser.Commands;
-import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -35,9 +33,12 @@ record AgentCommand(Core core) implements Action {
       throw new UsageException(
           "--dry-run: 'agent' is a service, which decides what to do while it runs; there is no plan to show");
     }
-    Configured configured = core.configure(call.options());
-    List<String> engines = ChosenEngines.of(core, configured, call);
-    configured.agent(engines, call.progress());
+    new ReloadingAgent(
+            () -> core.configure(call.options()),
+            configured ->
+                configured.agent(ChosenEngines.of(core, configured, call), call.progress()),
+            words -> call.progress().progress(NAME, words))
+        .run();
     return call.presentation().served(call.subject());
   }
 }

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +111,33 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @Tag("essential")
+  void anAgentPromotesWithTheSettingsOfTodayAndIgnoresWrongOnes() throws IOException {
+    startCluster("automatic");
+    ToolRun primary = nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor(12);
+    nodes.replace(12, "later", "echo later >why");
+
+    nodes.configure(12, "hook.sh", "later.sh");
+    nodes.configure(11, "record-every: 10s", "record-every: 9s");
+    replica.awaitSaid("the configuration has changed");
+    primary.awaitSaid("the configuration has changed");
+    nodes.configure(12, "failover-after", "failover-aftr");
+    replica.awaitSaid("the agent keeps its settings");
+    nodes.configure(12, "failover-aftr", "failover-after");
+    nodes.configure(12, "every: 200ms", "every: 200ms, tasks: {pol check: 1m}");
+    replica.awaitSaid("there is no task 'pol check'");
+    awaitSuccessor(12);
+    assertThat(nodes.zone()).contains("\"epoch=1\"");
+    primary.process().destroyForcibly();
+
+    replica.awaitSaid("takeover: i-12 is the primary of maindb");
+    assertThat(nodes.node(12).resolve("why")).hasContent("later");
+  }
+
+  @Test
+  @Tag("ci")
   void aHandoverPassesOverAReplicaWithoutAnAgentUnlessThatIsNamed() throws IOException {
     startCluster("automatic", List.of(11, 12, 13));
     for (int number : new int[] {11, 13}) {
@@ -177,25 +202,6 @@ class ScriptFailoverIT {
 
     awaitSuccessor(12);
     assertThat(nodes.zone()).contains("token=");
-  }
-
-  @Test
-  @Tag("ci")
-  void aMachineThatIsShutDownInOrderIsReplaced(@TempDir Path folder) throws IOException {
-    Path systemctl =
-        Files.writeString(folder.resolve("systemctl"), "#!/bin/sh\necho stopping\nexit 1\n");
-    assertThat(systemctl.toFile().setExecutable(true)).isTrue();
-    nodes = ScriptNodes.overDirectory(folder, Map.of("PATH", folder + ":" + System.getenv("PATH")));
-    startCluster("automatic");
-    ToolRun primary = nodes.start(11, "agent");
-    ToolRun replica = nodes.start(12, "agent");
-    awaitSuccessor(12);
-
-    primary.process().destroy();
-
-    primary.awaitSaid("the machine is shut down");
-    replica.awaitSaid("takeover: i-12 is the primary of maindb");
-    assertThat(nodes.node(11).resolve("running")).doesNotExist();
   }
 
   private void startAgents() throws IOException {

@@ -75,8 +75,19 @@ public final class ServiceNotice {
    * @param longest how long stopping may take from now, in case {@code TimeoutStopSec} is shorter
    */
   public void stopping(Duration longest) {
-    long micros = longest.toNanos() / 1000;
-    send(List.of("STOPPING=1", "EXTEND_TIMEOUT_USEC=" + micros));
+    send(List.of("STOPPING=1", extension(longest)));
+  }
+
+  /**
+   * Asks systemd to wait, if it is stopping the service. Unlike after {@link #stopping}, the
+   * process may also go on.
+   */
+  public void extendTimeout(Duration longest) {
+    send(List.of(extension(longest)));
+  }
+
+  private static String extension(Duration longest) {
+    return "EXTEND_TIMEOUT_USEC=" + longest.toNanos() / 1000;
   }
 
   private void send(List<String> assignments) {

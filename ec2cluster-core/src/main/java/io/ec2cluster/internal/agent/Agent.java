@@ -369,7 +369,8 @@ public final class Agent {
    */
   private void end() {
     boolean interrupted = Thread.interrupted();
-    notice.stopping(LONGEST_END);
+    // Another agent may follow in this process.
+    notice.extendTimeout(LONGEST_END);
     workers.forEach(Worker::end);
     workers.forEach(Worker::join);
     // Last, or the write lease would run out while a change is taken back.

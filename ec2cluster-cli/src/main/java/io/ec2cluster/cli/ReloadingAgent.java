@@ -1,0 +1,137 @@
+package io.ec2cluster.cli;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.cli.Core.Configured;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs the agent, and starts it anew when its configuration file has changed. Else its promotions
+ * and tasks would write back the settings that a later {@code init} has replaced.
+ */
+final class ReloadingAgent {
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  private final Supplier<Configured> load;
+  private final Consumer<Configured> agent;
+  private final Consumer<String> say;
+
+  /** The file's text when it was last loaded. */
+  private Optional<String> loaded = Optional.empty();
+
+  /**
+   * Creates it.
+   *
+   * @param load reads the configuration, and throws a {@link UsageException} if it is wrong
+   * @param agent runs an agent until its thread is interrupted
+   */
+  ReloadingAgent(Supplier<Configured> load, Consumer<Configured> agent, Consumer<String> say) {
+    this.load = load;
+    this.agent = agent;
+    this.say = say;
+  }
+
+  /** Runs until the thread is interrupted, or an agent ends by itself. */
+  void run() {
+    Configured working = load.get();
+    Optional<Configured> next = runUntilChanged(working);
+    while (next.isPresent()) {
+      Configured changed = next.get();
+      say.accept("the configuration has changed: the agent starts again with it");
+      try {
+        next = runUntilChanged(changed);
+        working = changed;
+      } catch (UsageException wrong) {
+        refuse(wrong);
+        next = runUntilChanged(working);
+      }
+    }
+  }
+
+  /** Returns the next configuration; empty if the agent has ended by itself. */
+  private Optional<Configured> runUntilChanged(Configured configured) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    Thread thread = new Thread(() -> ended.completeAsync(() -> serve(configured), Runnable::run));
+    thread.setName("agent");
+    thread.start();
+    boolean interrupted = false;
+    try {
+      return awaitChange(configured, ended);
+    } catch (ExecutionException failed) {
+      Throwables.throwIfUnchecked(failed.getCause() == null ? failed : failed.getCause());
+      throw new IllegalStateException(failed);
+    } catch (InterruptedException signal) {
+      interrupted = true;
+      throw new InterruptedOperationException("'agent' was interrupted", signal);
+    } finally {
+      thread.interrupt();
+      Uninterruptibles.joinUninterruptibly(thread);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private boolean serve(Configured configured) {
+    agent.accept(configured);
+    return true;
+  }
+
+  private Optional<Configured> awaitChange(Configured configured, CompletableFuture<Boolean> ended)
+      throws ExecutionException, InterruptedException {
+    Optional<String> before = configured.file().flatMap(ReloadingAgent::read);
+    loaded = loaded.isPresent() ? loaded : before;
+    while (!hasEnded(ended)) {
+      Optional<String> now = configured.file().flatMap(ReloadingAgent::read);
+      // A file that is still being written differs from one reading to the next.
+      if (now.isPresent() && now.equals(before) && !now.equals(loaded)) {
+        loaded = now;
+        try {
+          return Optional.of(load.get());
+        } catch (UsageException wrong) {
+          refuse(wrong);
+        }
+      }
+      before = now;
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasEnded(CompletableFuture<Boolean> ended)
+      throws ExecutionException, InterruptedException {
+    try {
+      return ended.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException runs) {
+      return false;
+    }
+  }
+
+  private void refuse(UsageException wrong) {
+    say.accept(
+        "the agent keeps its settings, because the changed ones are wrong: " + wrong.getMessage());
+  }
+
+  /** Empty while it cannot be read, and for a pipe, which can be read only once. */
+  private static Optional<String> read(String file) {
+    try {
+      return Files.isRegularFile(Path.of(file))
+          ? Optional.of(Files.readString(Path.of(file), StandardCharsets.ISO_8859_1))
+          : Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+}
