@@ -182,7 +182,8 @@ public final class ServerControl {
       return bounded(Command.of(settings.start()));
     }
     if (usesUnit()) {
-      return bounded(Command.of(List.of("systemctl", "start", unit())));
+      // A 'start' would join one that systemd has begun, whose guard has judged the former role.
+      return bounded(Command.of(List.of("systemctl", "restart", unit())));
     }
     if (usesPgCtlCluster()) {
       return pgCtlCluster(List.of("start"));

@@ -145,7 +145,8 @@ public final class ServerControl {
       return bounded(Command.of(server.settings().start()));
     }
     if (usesUnit()) {
-      return bounded(Command.of(List.of("systemctl", "start", layout.unit().orElseThrow())));
+      // A 'start' would join one that systemd has begun, whose guard has judged the former role.
+      return bounded(Command.of(List.of("systemctl", "restart", layout.unit().orElseThrow())));
     }
     List<String> vector =
         List.of(layout.program().toString(), layout.configFile().toString(), "--daemonize", "yes");
