@@ -168,8 +168,10 @@ public interface EngineNode {
    * instead. An engine whose replicas would copy older data, and so lose their own, checks them.
    * Asked before the role record is written, so that a replica can still take over. Empty by
    * default.
+   *
+   * @param replicas those that were in the pool when this node last ran as the primary
    */
-  default Optional<String> outdatedReturn() {
+  default Optional<String> outdatedReturn(List<Member> replicas) {
     return Optional.empty();
   }
 

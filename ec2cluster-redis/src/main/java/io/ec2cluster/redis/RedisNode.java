@@ -103,8 +103,8 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
-  public Optional<String> outdatedReturn() {
-    return new OutdatedPrimary(server.get()).judge();
+  public Optional<String> outdatedReturn(List<Member> replicas) {
+    return new OutdatedPrimary(server.get()).judge(replicas);
   }
 
   @Override

@@ -381,6 +381,7 @@ final class AutomaticFailover {
         nonce.flatMap(record::written),
         nonce.flatMap(any -> others.pool()),
         followers,
+        others.own().filter(any -> hasSuccessor),
         promotion.isRequested(),
         this::promoting,
         this::promoted);

@@ -70,6 +70,7 @@ final class OtherCandidates implements Peers {
 
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
+  private volatile Optional<Position> position = Optional.empty();
 
   /**
    * Members that do not answer hold their threads for some seconds more than they are waited for.
@@ -106,6 +107,11 @@ final class OtherCandidates implements Peers {
   /** The pool when this node first compared itself under this lease; empty if it was not read. */
   Optional<PoolMembers> pool() {
     return pool;
+  }
+
+  /** How far this node's data went when it last compared itself with the others. */
+  Optional<Position> own() {
+    return position;
   }
 
   /** The candidates of the lease when this node last compared itself with them. */
@@ -242,6 +248,7 @@ final class OtherCandidates implements Peers {
               .formatted(own.description()));
       return Precedence.NEVER;
     }
+    position = own.position();
     try {
       Member old = PoolMembers.of(record.owner());
       Map<String, Standing> answers = ask(node, others(free, old.instanceId()), old);

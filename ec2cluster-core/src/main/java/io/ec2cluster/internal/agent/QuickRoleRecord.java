@@ -5,6 +5,7 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.failover.RoleRecords;
 import io.ec2cluster.internal.role.steps.Candidates;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
@@ -164,13 +165,7 @@ final class QuickRoleRecord implements RoleRecords {
   }
 
   private RoleLease lease() {
-    OperationContext context = context();
-    return new RoleLease(
-        context.cloud().zone().answeringWithin(LIMIT),
-        context.names(),
-        context.cloud().liveness(),
-        context.time(),
-        context.random());
+    return RoleSteps.lease(context(), LIMIT);
   }
 
   private OperationContext context() {

@@ -6,6 +6,7 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.EngineState.Read;
@@ -168,7 +169,10 @@ final class RoleWatch {
       if (state.isPublished(record) || (replica && !record.isOwnedBy(state.self()))) {
         epoch = OptionalLong.of(Math.max(record.epoch(), epoch.orElse(0)));
         memory.lives(record.epoch());
-        memory.isBack();
+        // An unfit replica may be one that is being stopped, because it cannot follow.
+        if (look.flatMap(NodeLook::unfit).isEmpty()) {
+          memory.isBack();
+        }
       }
       epoch = epoch.isPresent() ? epoch : memory.epoch();
       news.isWell("memory");
@@ -228,8 +232,13 @@ final class RoleWatch {
     if (!rejoins.isDue()) {
       return;
     }
+    // A rejoin retires the write lease before it starts the engine, and may fail after that.
+    if (!memory.isDemoted()) {
+      memory.demotes("its write lease is over");
+    }
     // Automatic failover needs this node again. What only it has is kept aside.
-    boolean reclone = refused && fenced.getAsBoolean();
+    boolean reclone =
+        refused && part.run(REJOIN).context().settings().failover() == FailoverPolicy.AUTOMATIC;
     Report report =
         Changes.run(part.run(REJOIN), part.operations(), REJOIN, new RejoinOptions(reclone, false));
     refused = report.outcome() == Outcome.REFUSED;

@@ -5,6 +5,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.Change;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.Pool;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -80,7 +81,7 @@ final class InitPlan {
     if (comesBackEmpty(view)) {
       judgeEmptyReturn();
     } else if (comesBack(view)) {
-      node.outdatedReturn().ifPresent(this::acceptLoss);
+      node.outdatedReturn(lastReplicas().with(List.of())).ifPresent(this::acceptLoss);
     }
     Verdict verdict = election.judge(view);
     if (verdict instanceof Verdict.Refuse refuse) {
@@ -126,7 +127,8 @@ final class InitPlan {
    * nothing changes here, and the rules of the role record refuse later.
    */
   private void judgeEmptyReturn() {
-    Optional<EmptyReturn> judged = node.emptyReturn(PoolMembers.read(context, candidate).others());
+    Optional<EmptyReturn> judged =
+        node.emptyReturn(lastReplicas().with(PoolMembers.read(context, candidate).others()));
     if (judged.isEmpty()) {
       return;
     }
@@ -142,6 +144,10 @@ final class InitPlan {
             new NodeData(
                 NodeData.Kind.UNKNOWN, empty.identity(), empty.madeFor(), empty.description()));
     election = elections.apply(candidate);
+  }
+
+  private LastReplicas lastReplicas() {
+    return new LastReplicas(context, node.port());
   }
 
   private static Plan branch(Consumer<Plan.Builder> steps) {

@@ -1,10 +1,13 @@
 package io.ec2cluster.internal.role;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.role.steps.EnginePresence;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.Pool;
 import io.ec2cluster.internal.role.steps.PoolAbsence;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Leader;
@@ -13,12 +16,16 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.DivergedException;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.util.List;
 import java.util.Optional;
 
 /** The operations {@code pool join}, {@code pool leave} and {@code pool check}. */
@@ -108,6 +115,7 @@ final class PoolChanges {
     evict(plan, view, changes, allowEmpty);
     follow(plan, record, unfit.isPresent());
     synchronise(plan, record);
+    remember(plan, record, view);
     return plan.build();
   }
 
@@ -116,6 +124,25 @@ final class PoolChanges {
     boolean primary = record.state() == RoleState.PUBLISHED && record.isOwnedBy(self);
     if (primary && RoleSteps.isSynchronisedHere(context, node)) {
       plan.steps(node.synchronise(() -> pool.ids(pool.members())));
+    }
+  }
+
+  /** On the primary, while its engine runs: notes who has to be asked before it starts again. */
+  private void remember(Plan.Builder plan, RoleRecord record, Pool.View view) {
+    if (!record.isOwnedBy(self)) {
+      return;
+    }
+    List<Member> replicas =
+        view.members().stream()
+            .flatMap(set -> PoolMembers.member(set, node.port()).stream())
+            .filter(member -> !member.instanceId().equals(self))
+            .toList();
+    LastReplicas last = new LastReplicas(context, node.port());
+    if (!last.are(replicas) && node.probe().running() == Probe.Running.YES) {
+      plan.step(
+          Step.named("note the replicas")
+              .description("Remember the members of " + pool.name() + " for the next start")
+              .action(step -> last.note(replicas)));
     }
   }
 
@@ -139,11 +166,32 @@ final class PoolChanges {
       return;
     }
     EnginePresence presence = new EnginePresence(context, node);
-    plan.steps(presence.announced(node.follow(() -> assignment)));
+    List<Step> following = presence.announced(RoleSteps.follow(context, node, () -> assignment));
+    boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
+    plan.steps(automatic ? following.stream().map(this::stoppingIfAhead).toList() : following);
     if (unfit && !absence.isByHand()) {
       plan.step(comingBack(record));
     }
     presence.toldBy(plan);
+  }
+
+  /** A replica that had more than the new primary is brought back like the old one. */
+  private Step stoppingIfAhead(Step following) {
+    return following.withAction(
+        step -> {
+          try {
+            following.action().run(step);
+          } catch (DivergedException ahead) {
+            new RoleMemory(context).demotes(String.valueOf(ahead.getMessage()));
+            for (Step stop : node.stop()) {
+              stop.action().run(step);
+            }
+            throw new RefusedException(
+                "this replica has data that the new primary lacks: it was stopped, and the agent"
+                    + " lets it rejoin",
+                ahead);
+          }
+        });
   }
 
   /**

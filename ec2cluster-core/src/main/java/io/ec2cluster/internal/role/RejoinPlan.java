@@ -78,8 +78,8 @@ final class RejoinPlan {
             context, engine, "rejoin", node, candidate, () -> Optional.of(assignment.get()));
     Plan.Builder plan = Plan.builder();
     if (isReplica() && !how.reclone()) {
-      plan.steps(node.follow(assignment));
-      steps.joinPool(plan, deadline);
+      plan.steps(RoleSteps.follow(context, node, assignment));
+      steps.joinPool(plan, assignment, deadline);
       steps.become(plan, Role.REPLICA);
     } else {
       Pool.find(context, node).ifPresent(pool -> outOfPool(plan, pool));

@@ -20,6 +20,7 @@ import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.Query;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +98,53 @@ class PromoteTest {
         .asString()
         .startsWith("waits up to 10 s: ")
         .contains("'pool check' in process");
+  }
+
+  @Test
+  void aReplicaThatLosesDataAfterItWasComparedIsNotPromoted() {
+    cluster.engine(2).offset = 100;
+    cluster.terminate(1);
+    cluster.beforeBatch = batch -> cluster.engine(2).offset = 40;
+
+    Report report = promote(2);
+
+    assertThat(report.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(report.message()).contains("no longer shows that it has that much");
+    assertThat(cluster.engine(2).running).contains(Role.REPLICA);
+  }
+
+  @Test
+  void aPrimaryThatReturnsEmptyAlsoAsksTheReplicasThatHaveLeftThePoolSinceItsEnd() {
+    PoolCheckOptions check = new PoolCheckOptions(false);
+    cluster.run(1, "pool check", check);
+    cluster.engine(1).running = Optional.empty();
+    cluster.engine(3).unfit = Optional.of("it has no primary");
+    cluster.run(3, "pool check", check);
+    cluster.run(1, "pool check", check);
+    cluster.engine(1).data = NodeData.empty("nothing");
+    cluster.engine(1).emptyReturn = Optional.of(new EmptyReturn(false, "it is empty"));
+
+    assertThat(cluster.targets(MemoryCluster.REPLICA)).containsExactly("10.0.0.2");
+    assertThat(cluster.mayStart(1).text()).contains("i-2", "i-3");
+    assertThat(cluster.run(1, "init", InitOptions.defaults()).message()).contains("i-2", "i-3");
+  }
+
+  /** Its wait would hold the lock that following the new primary needs. */
+  @Test
+  void aReplicaStopsWaitingWhenItsPrimaryIsReplaced() {
+    cluster.engine(3).unfit = Optional.of("it does not stream");
+    cluster.time.after(
+        Duration.ofSeconds(20),
+        () -> {
+          cluster.terminate(1);
+          assertThat(promote(2).outcome()).isEqualTo(Outcome.DONE);
+        });
+
+    Report report = cluster.run(3, "rejoin", new RejoinOptions(false, false));
+
+    assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
+    assertThat(report.message()).contains("i-1 was replaced meanwhile by i-2");
+    assertThat(cluster.engine(3).running).contains(Role.REPLICA);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.Candidates;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseCheckReport;
@@ -18,6 +19,7 @@ import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
+import java.util.List;
 import java.util.Optional;
 
 /** The queries {@code lease show} and {@code lease check}. */
@@ -78,7 +80,7 @@ public final class LeaseQueries {
     if (unprepared.isPresent()) {
       return new LeaseCheckReport(false, unprepared.get() + ": run 'ec2cluster init'");
     }
-    Optional<String> outdated = node.outdatedReturn();
+    Optional<String> outdated = node.outdatedReturn(lastReplicas().with(List.of()));
     if (outdated.isPresent()) {
       LeaseCheckReport owner = owner(lease().view());
       return owner.entitled() ? new LeaseCheckReport(false, outdated.get()) : owner;
@@ -111,7 +113,10 @@ public final class LeaseQueries {
             .flatMap(
                 record ->
                     node.emptyReturn(
-                        PoolMembers.read(context, new Candidates(context).of(node)).others()));
+                        lastReplicas()
+                            .with(
+                                PoolMembers.read(context, new Candidates(context).of(node))
+                                    .others())));
     if (judged.map(EmptyReturn::harmless).orElse(false)) {
       return Optional.empty();
     }
@@ -158,6 +163,10 @@ public final class LeaseQueries {
 
   private static Answer answer(LeaseCheckReport check) {
     return new Answer(check, check.why(), check.entitled() ? HOLDS : HOLDS_NOT);
+  }
+
+  private LastReplicas lastReplicas() {
+    return new LastReplicas(context, node.port());
   }
 
   private RoleLease lease() {

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.role.steps;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.WriteFence;
@@ -83,12 +84,17 @@ public final class RoleSteps {
 
   /** The role lease of the configured cluster. It reads nothing yet. */
   public static RoleLease lease(OperationContext context) {
+    return lease(context, context.cloud().zone());
+  }
+
+  /** The same, whose requests to the zone fail after a timeout instead of being repeated. */
+  public static RoleLease lease(OperationContext context, Duration timeout) {
+    return lease(context, context.cloud().zone().answeringWithin(timeout));
+  }
+
+  private static RoleLease lease(OperationContext context, HostedZone zone) {
     return new RoleLease(
-        context.cloud().zone(),
-        context.names(),
-        context.cloud().liveness(),
-        context.time(),
-        context.random());
+        zone, context.names(), context.cloud().liveness(), context.time(), context.random());
   }
 
   /** Prepares the engine for a role. */
@@ -143,12 +149,18 @@ public final class RoleSteps {
   }
 
   /** Joins the replica pool, if there is one, once the replica is fit for readers. */
-  public void joinPool(Plan.Builder plan, Duration deadline) {
+  public void joinPool(Plan.Builder plan, Supplier<Assignment> assignment, Duration deadline) {
     context
         .names()
         .replica()
-        .ifPresent(
-            name -> plan.steps(hooks.around(Phase.JOIN_POOL, List.of(joining(name, deadline)))));
+        .map(name -> FollowerStep.around(List.of(joining(name, deadline)), context, assignment))
+        .ifPresent(joining -> plan.steps(hooks.around(Phase.JOIN_POOL, joining)));
+  }
+
+  /** Makes a running replica follow a primary. */
+  public static List<Step> follow(
+      OperationContext context, EngineNode node, Supplier<Assignment> assignment) {
+    return FollowerStep.around(node.follow(assignment), context, assignment);
   }
 
   private Step joining(DnsName name, Duration deadline) {
@@ -227,8 +239,9 @@ public final class RoleSteps {
 
   /** Starts and verifies a replica, and adds it to the pool. */
   public void startReplica(Plan.Builder plan, Supplier<Assignment> assignment, Duration deadline) {
-    plan.steps(start(Role.REPLICA, assignment)).steps(node.verify(Role.REPLICA, assignment));
-    joinPool(plan, deadline);
+    plan.steps(start(Role.REPLICA, assignment))
+        .steps(FollowerStep.around(node.verify(Role.REPLICA, assignment), context, assignment));
+    joinPool(plan, assignment, deadline);
     become(plan, Role.REPLICA);
   }
 

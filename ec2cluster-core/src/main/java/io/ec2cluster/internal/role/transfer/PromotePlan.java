@@ -29,8 +29,10 @@ import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -59,6 +61,10 @@ public final class PromotePlan {
   private Optional<Ground> ground = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
   private boolean promotionBegun;
+
+  /** How far this node's data went when it was chosen. */
+  private Optional<Position> compared = Optional.empty();
+
   private Consumer<RoleRecord> published = record -> {};
 
   /** What this node was already. */
@@ -223,6 +229,7 @@ public final class PromotePlan {
       requireRunning(allowed);
     }
     promotionBegun = taken.map(role -> role.requested() || isPromoted()).orElse(allowed.resumed());
+    compared = taken.isPresent() ? taken.get().compared() : node.standing().position();
     // If the engine was already promoted, the old primary was proven gone before that. Its return
     // changes nothing about it.
     boolean promoted = taken.isPresent() || (allowed.resumed() && isPromoted());
@@ -402,9 +409,20 @@ public final class PromotePlan {
     return RoleSteps.before(
         promotion,
         () -> {
+          compared.filter(any -> !promotionBegun).ifPresent(this::requireData);
           taken.ifPresent(role -> role.promoting().run());
           promotionBegun = true;
         });
+  }
+
+  /** The init system may have started a crashed engine again since, from older files. */
+  private void requireData(Position had) {
+    Standing now = node.standing();
+    if (now.position().filter(at -> at.reaches(had)).isEmpty()) {
+      throw new RefusedException(
+          "this node was chosen at %s, and no longer shows that it has that much: %s"
+              .formatted(had.text(), now.description()));
+    }
   }
 
   private Step publish() {

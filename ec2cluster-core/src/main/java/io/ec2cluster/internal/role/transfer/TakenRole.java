@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.Position;
 import java.util.Optional;
 import java.util.Set;
 
@@ -12,6 +13,8 @@ import java.util.Set;
  * @param written the record as this node has just written it; empty if it has to be read
  * @param members the pool as this node has read it a moment ago; empty if it has to be read
  * @param awaited the replicas that commits wait for from the first one; empty if for none
+ * @param compared how far this node's data went when it was compared with the other candidates;
+ *     empty if none of them could take its place
  * @param requested whether an earlier attempt may have asked the engine to promote itself, which
  *     cannot be taken back
  * @param promoting called before each step that promotes the engine; throws to forbid it
@@ -21,6 +24,7 @@ public record TakenRole(
     Optional<RoleView> written,
     Optional<PoolMembers> members,
     Optional<Set<String>> awaited,
+    Optional<Position> compared,
     boolean requested,
     Runnable promoting,
     Runnable promoted) {}

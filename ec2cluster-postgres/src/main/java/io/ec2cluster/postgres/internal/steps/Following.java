@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.primitives.Ints;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
@@ -14,6 +13,7 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.DivergedException;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
@@ -120,7 +120,7 @@ public final class Following {
                       .orElse(true))
           .ifPresent(
               at -> {
-                throw new RefusedException(
+                throw new DivergedException(
                     ("this replica is at %s, which the primary (timeline %s, %s) never was: "
                             + "stop it and bring it back with 'ec2cluster rejoin'")
                         .formatted(at.text(), primary.timeline(), primary.position()));

@@ -1,9 +1,9 @@
 package io.ec2cluster.redis.internal.replication;
 
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.redis.internal.format.History;
 import io.ec2cluster.redis.internal.format.StopRecord;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.spi.DivergedException;
 import java.util.Optional;
 
 /**
@@ -32,8 +32,8 @@ public final class Ancestry {
   }
 
   /** The error for a replica that has more than the primary and so must not follow it. */
-  public RefusedException tooMuch(History primary) {
-    return new RefusedException(
+  public DivergedException tooMuch(History primary) {
+    return new DivergedException(
         "this replica is at "
             + known().map(at -> History.of(at).position().text()).orElse("?")
             + ", which the primary ("

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes sure that a primary does not start from files that are older than its replicas' data, which
@@ -26,12 +27,18 @@ public final class OutdatedPrimary {
 
   private record Holder(Member member, ServerInfo info) {}
 
-  /** Why the stopped server must not start as the primary, and what to do; empty if it may. */
-  public Optional<String> judge() {
+  /**
+   * Why the stopped server must not start as the primary, and what to do; empty if it may.
+   *
+   * @param former replicas that may have left the pool since
+   */
+  public Optional<String> judge(List<Member> former) {
     if (needsNoReplicas()) {
       return Optional.empty();
     }
-    List<Member> replicas = new KnownReplicas(server).beside(server.pool());
+    List<Member> replicas =
+        new KnownReplicas(server)
+            .beside(Stream.concat(former.stream(), server.pool().stream()).toList());
     return replicas.isEmpty() ? unknownReplicas() : compare(replicas);
   }
 

@@ -84,7 +84,7 @@ public final class StartSteps {
 
   /** Starts a stopped server. */
   void startStopped(StepContext step) throws InterruptedException {
-    startWith(step, new OutdatedPrimary(server)::judge);
+    startWith(step, () -> new OutdatedPrimary(server).judge(List.of()));
   }
 
   private void startWith(StepContext step, Supplier<Optional<String>> outdated)
