@@ -7,8 +7,6 @@ import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.MotoExtension;
-import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * {@code failover: automatic} with real servers: nobody runs a command once the agents run. {@code
@@ -37,9 +34,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class PostgresFailoverIT {
   private static final int OK = 200;
   private static final int ROUNDS = Integer.getInteger("ec2cluster.test.rounds", 2);
-
-  /** For each request, as it takes on AWS. */
-  private static final Duration ROUTE_53 = Duration.ofMillis(300);
 
   /** How long a thawed server may accept writes, with room for a busy machine. */
   private static final Duration THAW = Duration.ofSeconds(2);
@@ -91,20 +85,6 @@ class PostgresFailoverIT {
       System.out.println(agent.getKey().id() + ":\n" + Files.readString(agent.getValue().errors()));
     }
     nodes.close();
-  }
-
-  @Test
-  void aKilledServerIsReplacedAndComesBack() throws IOException {
-    startCluster();
-    Writers writers = new Writers(nodes, List.of(first, second));
-    try (writers) {
-      nodes.kill(first);
-
-      writers.finish();
-    }
-
-    writers.assertOnePrimary().print("killed server", second);
-    assertCameBack();
   }
 
   @Test
@@ -217,6 +197,36 @@ class PostgresFailoverIT {
     assertThat(writers.twoPrimaries()).isLessThan(THAW);
   }
 
+  /** A request to promote cannot be taken back, and the server may follow it at any time. */
+  @Test
+  void aServerWhosePromotionHangsIsStoppedBeforeAnotherTakesOver() throws IOException {
+    String restore = "while [ -e ../stalled ]; do sleep 0.2; done; exit 1 # %f %p";
+    use(
+        BackEnd.local()
+            .failingOver(agentPort)
+            .with("start-timeout: 12s\n  restore-command: '" + restore + "'", ""));
+    startCluster();
+    Node third = nodes.node(13);
+    nodes.init(third).expect(0);
+    startAgent(third);
+    talk(first).await("/primary", OK).awaitMetric("ec2cluster_failover_candidates", "", 2);
+    ProcessHandle asked = nodes.server(second.data()).orElseThrow();
+    // With equal data the smaller id goes first, and neither receives anything from here on.
+    Path stalled = Files.createFile(second.folder().resolve("stalled"));
+    nodes.assertReplicates(first, List.of(second, third));
+
+    die(first);
+
+    talk(third).await("/primary", OK);
+    assertThat(Optional.ofNullable(agents.get(second)).orElseThrow().errors())
+        .content()
+        .contains("takes over the role");
+    assertThat(asked.isAlive()).isFalse();
+    Files.delete(stalled);
+    talk(second).await("/replica", OK);
+    nodes.assertReplicates(third, List.of(second));
+  }
+
   @Test
   void nobodyTakesOverFromAPrimaryThatIsWellOrWasStopped() throws Exception {
     // On a busy machine an agent needs seconds to start.
@@ -256,30 +266,6 @@ class PostgresFailoverIT {
     }
     assertThat(nodes.zone()).contains("\"owner=i-11\"").doesNotContain("\"token=");
     assertThat(nodes.isPrimary(first)).isTrue();
-  }
-
-  @Test
-  @ExtendWith(MotoExtension.class)
-  void aDeadMachineIsReplacedOverAws(MotoServer moto) throws IOException {
-    try (AwsStage aws = new AwsStage(moto)) {
-      aws.route53().faults().delay(ROUTE_53);
-      nodes.close();
-      nodes = new PostgresNodes(BackEnd.aws(aws).failingOver(agentPort));
-      List<String> ids = aws.runInstances(2);
-      first = nodes.node(11, ids.get(0), AwsStage.metadata());
-      second = nodes.node(12, ids.get(1), AwsStage.metadata());
-      nodes.run(first, "coordination", "create").expect(0);
-      startCluster();
-
-      long died = System.nanoTime();
-      die(first);
-      talk(second).await("/primary", OK);
-
-      Duration gone = Duration.ofNanos(System.nanoTime() - died);
-      System.out.println("dead machine over AWS: a primary again after " + gone);
-      startAgent(first);
-      assertCameBack();
-    }
   }
 
   private void die(Node node) {

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.spi.Position;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +51,19 @@ class HeartbeatTest {
     assertThat(named.stored(KEY).value())
         .endsWith(" candidate=i-3 place=i-2/10.0.0.2:5432 place=i-3/[fd00::3]:5432 answers=2");
     assertThat(Heartbeat.of(named.stored(KEY))).isEqualTo(named);
+  }
+
+  @Test
+  void aCandidateMustReachTheFloorAlsoAfterItsRivalHasTakenTheLease() {
+    Heartbeat stored = Heartbeat.of(GRANTED.withFloor(new Position(2, 500, "")).stored(KEY));
+
+    assertThat(stored.stored(KEY).value()).endsWith(" floor=2:500");
+    for (Heartbeat lease : List.of(stored, stored.takenOver("i-2", Instant.EPOCH, "a3"))) {
+      assertThat(lease.isBelowFloor(Position.parse("2:500"))).isFalse();
+      assertThat(lease.isBelowFloor(Position.parse("2:499"))).isTrue();
+      assertThat(lease.isBelowFloor(Optional.empty())).isTrue();
+    }
+    assertThat(GRANTED.isBelowFloor(Optional.empty())).isFalse();
   }
 
   @Test

@@ -1,7 +1,10 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
@@ -148,6 +151,23 @@ class StandingsIT {
     assertThat(full.standing().isPrimary()).isTrue();
     assertThat(fullReplica.probe().role()).contains(Role.REPLICA);
     assertThat(fullReplica.unfitForReaders()).isEmpty();
+    assertThatThrownBy(full::followers).isInstanceOf(EnvironmentException.class);
+  }
+
+  @Test
+  void probeOfAReplicaDoesNotWaitForItsSilentPrimary() {
+    Duration forever = Duration.ofDays(1);
+    EngineNode patient = cluster.engine(cluster.again(replica, s -> s.connectTimeout(forever)));
+    long frozen = new ServerProcesses(primary.data()).postmaster().orElseThrow().pid();
+    cluster.signal(frozen, "STOP");
+    try {
+      Probe probe = assertTimeoutPreemptively(Duration.ofMinutes(1), patient::probe);
+
+      assertThat(probe.role()).contains(Role.REPLICA);
+      assertThat(probe.lagBytes()).isEmpty();
+    } finally {
+      cluster.signal(frozen, "CONT");
+    }
   }
 
   @Test
