@@ -16,6 +16,8 @@
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
     <invoker.skip>${skipTests}</invoker.skip>
+    <!-- The package is built under -Ppackages, and under -Pci for the test hosts. -->
+    <deb.phase>none</deb.phase>
     <!-- Who builds a package for others names themselves. -->
     <deb.maintainer>ec2cluster &lt;root@localhost&gt;</deb.maintainer>
     <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
@@ -156,6 +158,141 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>package-files</id>
+            <phase>${deb.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <java classname="io.ec2cluster.cli.PackageFiles" fork="true" failonerror="true"
+                      classpath="${project.build.directory}/ec2cluster.jar">
+                  <arg value="${project.build.directory}/packaging"/>
+                  <arg value="${project.version}"/>
+                  <arg value="${project.build.outputTimestamp}"/>
+                  <arg value="${project.basedir}/../CHANGELOG.md"/>
+                  <arg value="${deb.maintainer}"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- What the runnable jar is made of, for scanners. -->
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bill-of-materials</id>
+            <phase>${deb.phase}</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <outputName>ec2cluster.cdx</outputName>
+              <!-- Another one in each build. -->
+              <includeBomSerialNumber>false</includeBomSerialNumber>
+              <includeTestScope>false</includeTestScope>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeSystemScope>false</includeSystemScope>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <executions>
+          <execution>
+            <id>deb</id>
+            <phase>${deb.phase}</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <deb>${project.build.directory}/ec2cluster_[[version]]_all.deb</deb>
+              <controlDir>${project.basedir}/src/packaging/deb/control</controlDir>
+              <!-- The jar is compressed already, and every dpkg reads gzip. -->
+              <compression>gzip</compression>
+              <attach>false</attach>
+              <changesEnabled>false</changesEnabled>
+              <verbose>false</verbose>
+              <dataSet>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/ec2cluster.jar</src>
+                  <mapper><type>perm</type><prefix>/usr/share/ec2cluster</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/bin/ec2cluster</src>
+                  <mapper><type>perm</type><prefix>/usr/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.basedir}/../docs/systemd</src>
+                  <includes>*.service,*.timer</includes>
+                  <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.basedir}/src/packaging/lib</src>
+                  <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/../docs/systemd/ec2cluster-departure</src>
+                  <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/packaging/man1</src>
+                  <mapper><type>perm</type><prefix>/usr/share/man/man1</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/packaging/completion.bash</src>
+                  <dst>/usr/share/bash-completion/completions/ec2cluster</dst>
+                  <mapper><type>perm</type><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/packaging/completion.zsh</src>
+                  <dst>/usr/share/zsh/vendor-completions/_ec2cluster</dst>
+                  <mapper><type>perm</type><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/packaging/completion.fish</src>
+                  <dst>/usr/share/fish/vendor_completions.d/ec2cluster.fish</dst>
+                  <mapper><type>perm</type><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/packaging/deb/config.yaml</src>
+                  <mapper><type>perm</type><prefix>/usr/share/ec2cluster</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>files</type>
+                  <paths>
+                    <path>${project.basedir}/src/packaging/deb/copyright</path>
+                    <path>${project.basedir}/src/packaging/deb/README.Debian</path>
+                    <path>${project.basedir}/../NOTICE</path>
+                    <path>${project.basedir}/src/packaging/THIRD-PARTY.txt</path>
+                    <path>${project.build.directory}/ec2cluster.cdx.json</path>
+                    <path>${project.build.directory}/packaging/changelog.gz</path>
+                    <path>${project.build.directory}/packaging/CHANGELOG.md.gz</path>
+                  </paths>
+                  <dst>/usr/share/doc/ec2cluster</dst>
+                  <mapper><type>perm</type><filemode>644</filemode></mapper>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
@@ -164,6 +301,9 @@
   <profiles>
     <profile>
       <id>ci</id>
+      <properties>
+        <deb.phase>package</deb.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -248,151 +388,9 @@
     <profile>
       <!-- What a distribution installs, and what a release is accompanied by. -->
       <id>packages</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>package-files</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <java classname="io.ec2cluster.cli.PackageFiles" fork="true" failonerror="true"
-                          classpath="${project.build.directory}/ec2cluster.jar">
-                      <arg value="${project.build.directory}/packaging"/>
-                      <arg value="${project.version}"/>
-                      <arg value="${project.build.outputTimestamp}"/>
-                      <arg value="${project.basedir}/../CHANGELOG.md"/>
-                      <arg value="${deb.maintainer}"/>
-                    </java>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <!-- What the runnable jar is made of, for scanners. -->
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>bill-of-materials</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-                <configuration>
-                  <outputFormat>json</outputFormat>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <outputName>ec2cluster.cdx</outputName>
-                  <!-- Another one in each build. -->
-                  <includeBomSerialNumber>false</includeBomSerialNumber>
-                  <includeTestScope>false</includeTestScope>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <includeSystemScope>false</includeSystemScope>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.vafer</groupId>
-            <artifactId>jdeb</artifactId>
-            <executions>
-              <execution>
-                <id>deb</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>jdeb</goal>
-                </goals>
-                <configuration>
-                  <deb>${project.build.directory}/ec2cluster_[[version]]_all.deb</deb>
-                  <controlDir>${project.basedir}/src/packaging/deb/control</controlDir>
-                  <!-- The jar is compressed already, and every dpkg reads gzip. -->
-                  <compression>gzip</compression>
-                  <attach>false</attach>
-                  <changesEnabled>false</changesEnabled>
-                  <verbose>false</verbose>
-                  <dataSet>
-                    <data>
-                      <type>file</type>
-                      <src>${project.build.directory}/ec2cluster.jar</src>
-                      <mapper><type>perm</type><prefix>/usr/share/ec2cluster</prefix><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/bin/ec2cluster</src>
-                      <mapper><type>perm</type><prefix>/usr/bin</prefix><filemode>755</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${project.basedir}/../docs/systemd</src>
-                      <includes>*.service,*.timer</includes>
-                      <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${project.basedir}/src/packaging/lib</src>
-                      <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/../docs/systemd/ec2cluster-departure</src>
-                      <mapper><type>perm</type><prefix>/usr/lib/ec2cluster</prefix><filemode>755</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${project.build.directory}/packaging/man1</src>
-                      <mapper><type>perm</type><prefix>/usr/share/man/man1</prefix><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.build.directory}/packaging/completion.bash</src>
-                      <dst>/usr/share/bash-completion/completions/ec2cluster</dst>
-                      <mapper><type>perm</type><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.build.directory}/packaging/completion.zsh</src>
-                      <dst>/usr/share/zsh/vendor-completions/_ec2cluster</dst>
-                      <mapper><type>perm</type><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.build.directory}/packaging/completion.fish</src>
-                      <dst>/usr/share/fish/vendor_completions.d/ec2cluster.fish</dst>
-                      <mapper><type>perm</type><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/src/packaging/deb/config.yaml</src>
-                      <mapper><type>perm</type><prefix>/usr/share/ec2cluster</prefix><filemode>644</filemode></mapper>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.basedir}/src/packaging/deb/copyright</path>
-                        <path>${project.basedir}/src/packaging/deb/README.Debian</path>
-                        <path>${project.basedir}/../NOTICE</path>
-                        <path>${project.basedir}/src/packaging/THIRD-PARTY.txt</path>
-                        <path>${project.build.directory}/ec2cluster.cdx.json</path>
-                        <path>${project.build.directory}/packaging/changelog.gz</path>
-                        <path>${project.build.directory}/packaging/CHANGELOG.md.gz</path>
-                      </paths>
-                      <dst>/usr/share/doc/ec2cluster</dst>
-                      <mapper><type>perm</type><filemode>644</filemode></mapper>
-                    </data>
-                  </dataSet>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <deb.phase>package</deb.phase>
+      </properties>
     </profile>
     <profile>
       <!-- Beside -Ppackages, over a base that .ci/base-image has made (docs/contributing.md). -->

@@ -28,31 +28,7 @@ class RedisFailoverIT {
   private final int agentPort = LoopbackPorts.free();
 
   @Test
-  void aReplicaTakesOverAndTheOldPrimaryFollowsIt() throws IOException {
-    try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodeWithAgent(nodes, 11);
-      Node second = nodeWithAgent(nodes, 12);
-      nodes.assertReplicates(first, List.of(second));
-      nodes.awaitSuccess(second, "failover");
-
-      nodes.kill(first);
-
-      talk(second).await("/primary", OK);
-      talk(first).await("/replica", OK);
-      nodes.assertReplicates(second, List.of(first));
-      assertThat(nodes.awaitSuccess(first, "failover").toString())
-          .contains("\"from\" : \"i-11\"", "\"to\" : \"i-12\"", "\"epoch\" : 2");
-      assertThat(nodes.run(first, "status").expect(0).toString()).contains("i-12");
-
-      nodes.run(second, "handover").expect(0);
-
-      talk(first).await("/primary", OK);
-      nodes.assertReplicates(first, List.of(second));
-      nodes.awaitSuccess(second, "failover");
-    }
-  }
-
-  @Test
+  @Tag("essential")
   void aServerWithoutAWriteLeaseIsKeptDown() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.failingOver(nodes.node(11), agentPort);

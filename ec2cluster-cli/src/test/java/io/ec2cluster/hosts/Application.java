@@ -112,12 +112,6 @@ final class Application implements AutoCloseable {
                 .isTrue());
   }
 
-  /** The acknowledged writes that a node lacks. */
-  List<Row> missingOn(Host node) {
-    List<Row> acknowledged = rows();
-    return missingOn(node, acknowledged);
-  }
-
   /** Those of these writes that a node lacks. */
   List<Row> missingOn(Host node, List<Row> written) {
     Set<String> there = request(node.address(), cluster.engine().reading).lines().collect(toSet());

@@ -60,6 +60,15 @@ final class AwsGateway implements AutoCloseable {
     server.setExecutor(threads);
     server.createContext("/", this::answer);
     server.start();
+    // The first requests load much code, here and in moto, and take longer than a node would wait.
+    network.run(
+        """
+        ask() { curl --silent --noproxy '*' --output /dev/null "$@"; }
+        ask "$1/2013-04-01/hostedzonesbyname"
+        ask --aws-sigv4 aws:amz:us-east-1:dynamodb --user testing:testing --data '{}' \\
+          --header 'X-Amz-Target: DynamoDB_20120810.ListTables' "$1"
+        """,
+        URL);
   }
 
   /** Lets this stand-in answer the requests for metadata that come from an address. */

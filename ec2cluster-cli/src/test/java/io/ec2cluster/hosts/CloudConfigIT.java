@@ -8,7 +8,6 @@ import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,8 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A host from {@code docs/user-data} and the jar. The test does the little that cloud-init does.
  */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @InRotation
 @Timeout(600)
 class CloudConfigIT {

@@ -54,6 +54,16 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
     return node.run("curl -sS --fail-with-body --max-time 5 http://127.0.0.1:8008/" + path);
   }
 
+  /** Adds lines to the configuration of all nodes. Their agents start again with it. */
+  void configure(String lines) {
+    Await.each(
+        nodes,
+        node -> {
+          node.write("/root/more.yaml", lines);
+          node.run("cat /root/more.yaml >>" + Manual.CONFIGURATION);
+        });
+  }
+
   /** Kills a node's server, as the kernel does when memory is short. */
   void killServer(Host node) {
     node.run("kill -9 $(systemctl show --property=MainPID --value %s)".formatted(engine.unit));

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** etcd from its template, whose {@code ProgramUrl} names the jar. */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @Timeout(600)
 class EtcdTemplateIT {
   private static final String DATA = "/var/lib/etcd";
@@ -29,6 +28,7 @@ class EtcdTemplateIT {
       """;
 
   @Test
+  @Tag("essential")
   void threeHostsFoundAClusterAndANewOneReplacesAMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-template")) {
       Host client = vpc.launch("client");

@@ -2,6 +2,7 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,17 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a template whose set-up fails tells its stack and its group. */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @Timeout(300)
 class FailedLaunchIT {
   @Test
+  @InRotation
   void jarWithoutUnitsIsNamed(@TempDir Path folder) throws IOException, InterruptedException {
     Path jar = folder.resolve("ec2cluster.jar");
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {

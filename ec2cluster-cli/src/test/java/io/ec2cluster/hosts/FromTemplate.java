@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three hosts boot from a template's user data, with nothing set that the template does not set. An
  * application on a fourth writes while one primary after the other fails.
  */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @Timeout(900)
 abstract class FromTemplate {
   /** Rows this old have long reached a replica that is connected. */
@@ -34,6 +33,7 @@ abstract class FromTemplate {
   }
 
   @Test
+  @Tag("essential")
   void anApplicationKeepsItsDataThroughUpgradesAndThreeFailures(@TempDir Path folder)
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc(engine.id + "-template")) {

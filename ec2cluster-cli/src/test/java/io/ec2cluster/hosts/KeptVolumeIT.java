@@ -6,7 +6,6 @@ import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,8 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A template's group loses all its instances. The new ones found no cluster, and the manual brings
  * the data back. An archive in S3 stands for the volume that is kept.
  */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @InRotation
 @Timeout(900)
 class KeptVolumeIT {

@@ -28,6 +28,7 @@ final class Network implements AutoCloseable {
     }
     run(
         """
+        ip link set lo up
         ip link add vpc address 02:00:00:00:00:01 type bridge
         ip address add "$1/16" dev vpc
         ip link set vpc up
@@ -95,7 +96,8 @@ final class Network implements AutoCloseable {
     }
   }
 
-  private void run(String script, Object... arguments) {
+  /** Runs a script in the namespace. */
+  void run(String script, Object... arguments) {
     String unused = inside(() -> Shell.run(script, arguments));
   }
 

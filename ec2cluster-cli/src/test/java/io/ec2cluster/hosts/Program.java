@@ -19,7 +19,7 @@ final class Program {
   static Path deb() {
     try (Stream<Path> built = Files.list(Path.of("target"))) {
       List<Path> packages = built.filter(file -> file.toString().endsWith("_all.deb")).toList();
-      assertThat(packages).as("the package, which -Ppackages builds").hasSize(1);
+      assertThat(packages).as("the package, which -Pci and -Ppackages build").hasSize(1);
       return packages.get(0);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

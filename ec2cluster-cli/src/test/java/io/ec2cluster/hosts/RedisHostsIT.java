@@ -6,13 +6,11 @@ import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What only systemd and Debian's unit can show: Redis through stops, crashes and boots. */
-@Tag("ci")
-@Tag("hosts")
+@OnHosts
 @Timeout(900)
 @InRotation
 class RedisHostsIT {
@@ -55,10 +53,6 @@ class RedisHostsIT {
     Await.each(
         nodes,
         node -> {
-          // A hardened unit gets a /proc of its own, with the kernel's boot id and not the host's.
-          node.write(
-              "/etc/systemd/system/ec2cluster-.service.d/boot-id.conf",
-              "[Service]\nBindReadOnlyPaths=/proc/sys/kernel/random/boot_id\n");
           node.upload(Program.deb(), "/srv/ec2cluster.deb");
           node.run("apt-get -qq update; apt-get -qq install /srv/ec2cluster.deb redis-server");
           node.write(Manual.CONFIGURATION, CONFIGURATION);

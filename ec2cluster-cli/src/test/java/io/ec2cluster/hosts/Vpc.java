@@ -95,13 +95,17 @@ final class Vpc implements AutoCloseable {
     return gateway;
   }
 
+  /** The id of one of its subnets. */
+  String subnet() {
+    return ec2.describeSubnets().subnets().get(0).subnetId();
+  }
+
   /** Runs an instance, and boots its host. */
   Host launch(String name) {
-    String subnet = ec2.describeSubnets().subnets().get(0).subnetId();
     Instance instance =
         ec2.runInstances(
                 request ->
-                    request.imageId(MotoServer.IMAGE).subnetId(subnet).minCount(1).maxCount(1))
+                    request.imageId(MotoServer.IMAGE).subnetId(subnet()).minCount(1).maxCount(1))
             .instances()
             .get(0);
     Host host = host(name, instance.instanceId());

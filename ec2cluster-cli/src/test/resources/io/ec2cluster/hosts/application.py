@@ -3,7 +3,7 @@
 Writes ten numbered rows a second to each target, and prints a line for each that is acknowledged:
 target, server, its history, the row's number, and when it was sent and acknowledged.
 """
-import itertools, socket, sys, threading, time
+import itertools, re, socket, sys, threading, time
 
 engine, user, password_file, first, *targets = sys.argv[1:]
 password = open(password_file).read().strip()
@@ -39,9 +39,14 @@ def run(target):
             write = {"postgres": postgres, "redis": redis}[engine](address)
             while True:
                 number, sent = next(numbers), time.monotonic_ns()
-                history = write(number)
-                with output:
-                    print(target, address, history, number, sent, time.monotonic_ns(), flush=True)
+                try:
+                    history = write(number)
+                    with output:
+                        print(target, address, history, number, sent, time.monotonic_ns(), flush=True)
+                except Exception as failure:
+                    # A replica may be promoted at any moment, and a name may lead elsewhere by now.
+                    if target != address or not re.search("read.only", str(failure)):
+                        raise
                 time.sleep(0.1)
         except BrokenPipeError:
             return

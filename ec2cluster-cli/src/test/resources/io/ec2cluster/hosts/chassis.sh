@@ -14,6 +14,10 @@ tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
 printf '127.0.0.1 localhost\n%s %s\n' "$address" "$name" >etc/hosts
 echo "nameserver $resolver" >etc/resolv.conf
 
+# A hardened unit gets a /proc of its own, with the kernel's boot id instead of the host's.
+mkdir -p etc/systemd/system/ec2cluster-.service.d
+printf '[Service]\nBindReadOnlyPaths=/proc/sys/kernel/random/boot_id\n' >etc/systemd/system/ec2cluster-.service.d/boot-id.conf
+
 # Units, logins and sudo all find the stand-ins of AWS.
 mkdir -p etc/systemd/system.conf.d
 printf '[Manager]\nDefaultEnvironment=%s\n' "$*" >etc/systemd/system.conf.d/aws.conf

@@ -39,6 +39,7 @@ class RedisCrashIT {
   }
 
   @Test
+  @Tag("essential")
   void crashedPrimaryIsNotStartedFromItsOldSnapshotAndTheAdviceKeepsAllKeys() {
     Node primary = node(11);
     Node replica = node(12);

@@ -98,6 +98,7 @@ class RedisUsersIT {
         "user exporter on >other +info +ping",
         "requirepass \"\""
       })
+  @Tag("essential")
   void noLineLeavesTheServerOpen(String line) throws IOException {
     Node node = cluster.node(11);
     configure(node, line);

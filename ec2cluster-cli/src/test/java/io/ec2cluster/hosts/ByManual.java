@@ -1,0 +1,221 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.ec2cluster.hosts.Application.Row;
+import io.ec2cluster.hosts.Manual.Block;
+import io.ec2cluster.testing.standin.InRotation;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Three hosts are set up as "Getting started" and the page of failover say, and then meet faults.
+ * The tests share the cluster, and each leaves it whole.
+ */
+@OnHosts
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ByManual {
+  /** The only setting beside the manual's: it lets a test hold a promotion up. */
+  private static final String HOOK =
+      """
+      hooks:
+        before-promote: [sh, -c, 'touch /run/promoting; while [ -e /run/hold ]; do sleep 0.1; done']
+      """;
+
+  private final Engine engine;
+  private final String name;
+  private Vpc vpc;
+  private Host home;
+  private Block connection;
+  Cluster cluster;
+  Application application;
+
+  ByManual(Engine engine, String name) {
+    this.engine = engine;
+    this.name = name;
+  }
+
+  /** What happens while the reader writes the configuration. */
+  void afterInstallation(Host node) {}
+
+  /** What a node needs before a test can show that it would accept writes alone. */
+  void allowLoneWrites(Host node) {}
+
+  @BeforeAll
+  void followTheManual() throws IOException {
+    vpc = new Vpc(engine.id + "-manual");
+    List<Host> nodes = List.of(vpc.launch("node1"), vpc.launch("node2"), vpc.launch("node3"));
+    cluster = new Cluster(vpc, engine, name, nodes);
+    home = vpc.launch("application");
+    Manual manual = new Manual(nodes);
+    List<Block> blocks = Manual.section("getting-started.md", engine.title);
+    manual.prepareNodes();
+    manual.follow(blocks.subList(0, 1));
+    Await.each(nodes, this::afterInstallation);
+    manual.follow(blocks.subList(1, blocks.size() - 1));
+    connection = Iterables.getLast(blocks);
+    application =
+        new Application(cluster, home, nodes.get(0).run("cat /etc/ec2cluster/app.password"));
+
+    nodes.get(0).run("ec2cluster coordination create");
+    cluster.configure(Manual.section("failover.md", "Automatic failover").get(0).text() + HOOK);
+  }
+
+  @AfterAll
+  void end() throws IOException {
+    vpc.close();
+  }
+
+  @Test
+  @Tag("essential")
+  void theApplicationConnectsAsTheManualSays() {
+    cluster.awaitAll();
+
+    assertThat(home.run("cd /root; " + connection.text())).containsPattern("(?m)^( app|OK)$");
+    assertThat(cluster.primary().run("ec2cluster doctor"))
+        .doesNotContainPattern(engine.id + " .* warning ");
+  }
+
+  @Test
+  @Tag("essential")
+  void aSuccessorWhoseAgentStallsDuringItsPromotionNeverWrites() throws InterruptedException {
+    String signal = "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service";
+    overtake(
+        node -> node.run(signal.formatted("STOP")), node -> node.run(signal.formatted("CONT")));
+  }
+
+  @Test
+  @InRotation
+  void aSuccessorThatIsCutOffDuringItsPromotionNeverWrites() throws InterruptedException {
+    overtake(Host::isolate, node -> {});
+  }
+
+  @Test
+  @InRotation
+  void aSuccessorThatFreezesDuringItsPromotionNeverWrites() throws InterruptedException {
+    overtake(Host::freeze, Host::thaw);
+  }
+
+  @Test
+  @InRotation
+  void aPrimaryThatIsCutOffStopsBeforeItIsReplaced() {
+    Host first = cluster.awaitAll();
+    application.writeBeside(first);
+
+    first.isolate();
+
+    application.awaitWriteTo(cluster.awaitSuccessorOf(first));
+    first.reconnect();
+    cluster.awaitAll();
+    application.assertNeverTwoWriters();
+  }
+
+  @Test
+  @InRotation
+  void aReplicaThatHasMoreThanTheSuccessorComesBack() {
+    Host first = cluster.awaitAll();
+    Host ahead = cluster.nodesBut(first).get(0);
+    Host behind = cluster.nodesBut(first).get(1);
+    vpc.network().cut(first.address(), behind.address());
+    application.awaitWriteTo(first);
+    application.awaitWriteTo(first);
+
+    first.cutPower();
+    ahead.isolate();
+    assertThat(cluster.awaitSuccessorOf(first)).isEqualTo(behind);
+    vpc.network().mend(first.address(), behind.address());
+    ahead.reconnect();
+    first.boot();
+
+    assertThat(cluster.awaitAll()).isEqualTo(behind);
+    application.awaitWriteTo(behind);
+    List<Row> all = application.rows();
+    List<Row> lost = application.missingOn(behind, all);
+    assertThat(lost).anyMatch(row -> row.server().equals(first.address()));
+    Await.until(() -> assertThat(application.missingOn(ahead, all)).isEqualTo(lost));
+  }
+
+  /** Nor does the resolver answer meanwhile. */
+  @Test
+  @InRotation
+  void anOutageOfAwsStopsNobody() throws InterruptedException {
+    Host primary = cluster.awaitAll();
+    String server = "systemctl show --property=MainPID " + engine.unit;
+    String before = primary.run(server);
+
+    cluster.nodes().forEach(node -> vpc.network().cut(node.address(), Network.GATEWAY));
+    // Three times as long as a silent primary is waited for.
+    TimeUnit.SECONDS.sleep(30);
+    cluster.nodes().forEach(node -> vpc.network().mend(node.address(), Network.GATEWAY));
+
+    assertThat(cluster.awaitAll()).isEqualTo(primary);
+    assertThat(primary.run(server)).isEqualTo(before);
+  }
+
+  @Test
+  @InRotation
+  void aFormerPrimaryThatBootsWithoutAwsStaysDownUntilItCanAsk() {
+    Host first = cluster.awaitAll();
+    first.cutPower();
+    Host second = cluster.awaitSuccessorOf(first);
+    vpc.network().cut(first.address(), Network.GATEWAY);
+
+    first.boot();
+
+    Await.until(
+        () ->
+            first.run("journalctl -b -u %s | grep 'no instance metadata'".formatted(engine.unit)));
+    assertThat(first.attempt("systemctl is-active " + engine.unit).succeeded()).isFalse();
+    vpc.network().mend(first.address(), Network.GATEWAY);
+    assertThat(cluster.awaitAll()).isEqualTo(second);
+    application.assertNeverTwoWriters();
+  }
+
+  /**
+   * The primary dies, its successor is held up just before its promotion, and the third node takes
+   * over. Then the successor goes on, cut off from all that could tell it.
+   */
+  private void overtake(Consumer<Host> holdUp, Consumer<Host> goOn) throws InterruptedException {
+    Await.each(cluster.nodes(), this::allowLoneWrites);
+    Host first = cluster.awaitAll();
+    List<Host> replicas = cluster.nodesBut(first);
+    replicas.forEach(node -> node.run("rm -f /run/promoting; touch /run/hold"));
+    first.cutPower();
+    Await.until(() -> assertThat(replicas).anyMatch(ByManual::isPromoting));
+    Host second = replicas.stream().filter(ByManual::isPromoting).findFirst().orElseThrow();
+    Host third = replicas.get(1 - replicas.indexOf(second));
+    application.writeBeside(second);
+
+    holdUp.accept(second);
+    third.run("rm /run/hold");
+    assertThat(cluster.awaitSuccessorOf(first)).isEqualTo(third);
+    application.awaitWriteTo(third);
+    second.isolate();
+    long overtaken = System.nanoTime();
+    goOn.accept(second);
+    second.run("rm /run/hold");
+    // Several times as long as a promotion takes.
+    TimeUnit.SECONDS.sleep(8);
+
+    assertThat(application.rows())
+        .noneMatch(row -> row.server().equals(second.address()) && row.told() > overtaken);
+    second.reconnect();
+    first.boot();
+    assertThat(cluster.awaitAll()).isEqualTo(third);
+    application.assertNeverTwoWriters();
+  }
+
+  private static boolean isPromoting(Host node) {
+    return node.attempt("test -e /run/promoting").succeeded();
+  }
+}

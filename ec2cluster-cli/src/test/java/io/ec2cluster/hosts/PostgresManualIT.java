@@ -1,0 +1,103 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.hosts.Application.Row;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Postgres by the manual. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PostgresManualIT extends ByManual {
+  PostgresManualIT() {
+    super(Engine.POSTGRES, "maindb");
+  }
+
+  /** The reader takes so long that autovacuum has visited the package's cluster. */
+  @Override
+  void afterInstallation(Host node) {
+    Await.until(
+        () ->
+            assertThat(sql(node, "SELECT count(last_autoanalyze) FROM pg_stat_all_tables"))
+                .isNotEqualTo("0"));
+  }
+
+  @Test
+  @Tag("essential")
+  void aHandoverKeepsTheSettingsThatCameAfterTheAgentsStart() {
+    Host first = cluster.awaitAll();
+    for (Host node : cluster.nodes()) {
+      node.run("sed -i '/^postgres:/a\\  settings: {work_mem: 7MB}' " + Manual.CONFIGURATION);
+    }
+    init();
+
+    assertThat(cluster.awaitAll()).isEqualTo(first);
+    first.run("ec2cluster handover");
+
+    Host second = cluster.awaitSuccessorOf(first);
+    application.awaitWriteTo(second);
+    cluster.awaitAll();
+    for (Host node : cluster.nodes()) {
+      assertThat(application.request(node.address(), "SHOW work_mem")).isEqualTo("7MB");
+    }
+  }
+
+  /** Last, because commits wait for replicas from here on. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  @Tag("essential")
+  void nobodyTakesOverWithoutTheCommitsThatARebootedReplicaHasYetToReplay()
+      throws InterruptedException {
+    cluster.awaitAll();
+    cluster.configure("synchronous: {replicas: 1}\n");
+    init();
+    Host first = cluster.awaitAll();
+    Await.until(
+        () -> assertThat(first.run("ec2cluster failover")).contains("no confirmed commit would"));
+    Host ahead = cluster.nodesBut(first).get(0);
+    Host behind = cluster.nodesBut(first).get(1);
+    long synchronous = System.nanoTime();
+    delayReplay(ahead, "1h");
+    application.awaitWriteTo(first);
+    cluster.vpc().network().cut(first.address(), behind.address());
+    application.awaitWriteTo(first);
+
+    first.freeze();
+    ahead.cutPower();
+    first.cutPower();
+    cluster.vpc().network().mend(first.address(), behind.address());
+    ahead.boot();
+    Await.until(() -> sql(ahead, "SELECT 1"));
+    // Longer than the lease, and than a candidate pauses between two comparisons.
+    TimeUnit.SECONDS.sleep(15);
+    delayReplay(ahead, "0");
+
+    Host second = cluster.awaitSuccessorOf(first);
+    List<Row> confirmed =
+        application.rows().stream().filter(row -> row.sent() > synchronous).toList();
+    assertThat(application.missingOn(second, confirmed)).isEmpty();
+    application.awaitWriteTo(second);
+    first.boot();
+    cluster.awaitAll();
+    application.assertNeverTwoWriters();
+  }
+
+  /** An agent may hold the node's lock for a moment. */
+  private void init() {
+    Await.each(cluster.nodes(), node -> Await.until(() -> node.run("ec2cluster init")));
+  }
+
+  private static void delayReplay(Host replica, String delay) {
+    sql(replica, "ALTER SYSTEM SET recovery_min_apply_delay = '%s'".formatted(delay));
+    sql(replica, "SELECT pg_reload_conf()");
+  }
+
+  private static String sql(Host node, String text) {
+    return node.run("cd /; runuser -u postgres -- psql -XAtq -c \"%s\"".formatted(text));
+  }
+}

@@ -1,0 +1,15 @@
+package io.ec2cluster.hosts;
+
+/** Redis by the manual. */
+class RedisManualIT extends ByManual {
+  RedisManualIT() {
+    super(Engine.REDIS, "cache");
+  }
+
+  /** Else a second primary would refuse writes only because it has no replica. */
+  @Override
+  void allowLoneWrites(Host node) {
+    node.run("sed -i 's/replicas-expected: 2/replicas-expected: 0/' " + Manual.CONFIGURATION);
+    Await.until(() -> node.run("ec2cluster init"));
+  }
+}
