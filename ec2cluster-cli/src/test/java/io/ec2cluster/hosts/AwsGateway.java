@@ -42,6 +42,11 @@ final class AwsGateway implements AutoCloseable {
   private static final ImmutableSet<String> OWN =
       ImmutableSet.of("connection", "content-length", "expect", "host", "transfer-encoding");
 
+  static {
+    // Else each answer of the JDK's server waits 40 ms for a delayed acknowledgement.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -59,6 +59,11 @@ final class Manual {
   }
 
   private void type(String line) {
+    if (line.contains("ec2cluster doctor")) {
+      // In turn: it has a deadline, and all hosts share this machine's processors.
+      nodes.forEach(node -> node.run(line));
+      return;
+    }
     if (!line.contains("# once")) {
       Await.each(nodes, node -> node.run("cd /srv; " + line));
       return;

@@ -18,13 +18,12 @@ class PostgresManualIT extends ByManual {
     super(Engine.POSTGRES, "maindb");
   }
 
-  /** The reader takes so long that autovacuum has visited the package's cluster. */
+  /** What autovacuum does to the package's cluster after a minute. It uses object ids. */
   @Override
   void afterInstallation(Host node) {
-    Await.until(
-        () ->
-            assertThat(sql(node, "SELECT count(last_autoanalyze) FROM pg_stat_all_tables"))
-                .isNotEqualTo("0"));
+    sql(node, "ANALYZE");
+    sql(node, "CHECKPOINT");
+    assertThat(sql(node, "SELECT next_oid > 16384 FROM pg_control_checkpoint()")).isEqualTo("t");
   }
 
   @Test
