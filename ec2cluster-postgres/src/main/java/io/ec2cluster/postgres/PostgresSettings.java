@@ -244,7 +244,7 @@ public record PostgresSettings(
         .require();
   }
 
-  /** The settings without {@code hba}, {@code users} and {@code databases}. */
+  /** The settings without applications' users, databases and lines of pg_hba.conf. */
   public PostgresSettings(
       Optional<Path> dataDirectory,
       Optional<Path> binDirectory,

@@ -65,7 +65,7 @@ public final class HbaBlock {
       try {
         lines.get(index).requireVersion(server.layout().version());
       } catch (WrongLineException wrong) {
-        throw new UsageException(refusal(index, wrong.getMessage()), wrong);
+        throw new UsageException(refusal(index, String.valueOf(wrong.getMessage())), wrong);
       }
       if (overrulesReplication(lines.get(index))) {
         throw new UsageException(
