@@ -360,10 +360,10 @@ Resources:
                   aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
                     --unique-id "$instance" --status "$1" || true
                 }
-                # The group tries again and again, so a node that never was a member takes its volume with it.
+                # The group tries again and again, so a node whose units never ran takes its empty volume with it.
                 abandon() {
                   echo 'the set-up has failed, see above: the launch is abandoned' >&2
-                  aws ec2 modify-instance-attribute --instance-id "$instance" \
+                  [ -e /var/lib/ec2cluster ] || aws ec2 modify-instance-attribute --instance-id "$instance" \
                     --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
                   signal FAILURE
                   complete_hook arrival ABANDON && complete_hook departure CONTINUE
