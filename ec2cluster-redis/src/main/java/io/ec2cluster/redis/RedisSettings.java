@@ -1,5 +1,7 @@
 package io.ec2cluster.redis;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.config.InvalidSettingException;
@@ -108,7 +110,7 @@ public record RedisSettings(
             "the server's log file; by default that of config-file, else beside the data directory")
         Optional<Path> logFile,
     @Setting("further server settings") Map<String, String> settings,
-    @Setting("the ACL users of applications, by name") Map<String, RedisUser> users) {
+    @Setting("the ACL users of applications, by name") Map<String, User> users) {
   private static final Pattern SETTING_NAME = Pattern.compile("[a-z][a-z0-9-]*");
   private static final Pattern USER_NAME = Pattern.compile("[A-Za-z0-9_.@-]+");
   private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9_.:*-]+");
@@ -288,6 +290,60 @@ public record RedisSettings(
   private static void require(boolean holds, String problem) {
     if (!holds) {
       throw new IllegalArgumentException(problem);
+    }
+  }
+
+  /**
+   * An application's ACL user: an entry of {@code redis.users}. The constructor throws an {@link
+   * IllegalArgumentException} for a rule that is none, or that concerns passwords.
+   */
+  public record User(
+      @Setting("file with the user's password, the same on every node") Path passwordFile,
+      @Setting(
+              value =
+                  "its ACL rules, such as '~cache:* +@read'; by default all keys and channels, and"
+                      + " all commands but the administrative ones",
+              single = true)
+          List<String> rules) {
+    /** Redis documentation, ACL, "ACL rules". Parentheses enclose a selector. */
+    private static final Pattern RULE =
+        Pattern.compile(
+            "\\(?((~|%(R|W|RW|WR)~|&)[\\p{Graph}&&[^\"'\\\\]]+|[+-]@?[\\w.|-]+"
+                + "|(all|reset)(keys|channels)|(all|no)commands|clearselectors)\\)?",
+            Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern LOGIN =
+        Pattern.compile("\\(?([<>#!].*|nopass|resetpass|reset|on|off)", Pattern.CASE_INSENSITIVE);
+
+    /** Splits the rules into words, and validates them. */
+    public User {
+      rules =
+          Splitter.on(CharMatcher.whitespace())
+              .omitEmptyStrings()
+              .splitToList(String.join(" ", rules));
+      rules.forEach(User::requireRule);
+    }
+
+    /** A user with the default rules. */
+    public User(Path passwordFile) {
+      this(passwordFile, List.of());
+    }
+
+    private static void requireRule(String rule) {
+      if (LOGIN.matcher(rule).matches()) {
+        // The rule is not shown: it may hold a password.
+        throw new InvalidSettingException(
+            "rules",
+            "a rule concerns the login (on, off, reset, nopass, a password): expected keys, channels"
+                + " and commands only; the password comes from password-file");
+      }
+      if (!RULE.matcher(rule).matches()) {
+        throw new InvalidSettingException(
+            "rules",
+            "'"
+                + rule
+                + "' is no ACL rule: expected one like ~key:*, &channel, +get or -@dangerous");
+      }
     }
   }
 }

@@ -38,7 +38,7 @@ public final class RedisSettingsBuilder {
   private List<String> listenAddresses = List.of();
   private Optional<Path> logFile = Optional.empty();
   private Map<String, String> settings = Map.of();
-  private Map<String, RedisUser> users = Map.of();
+  private Map<String, RedisSettings.User> users = Map.of();
 
   RedisSettingsBuilder() {}
 
@@ -217,7 +217,7 @@ public final class RedisSettingsBuilder {
   }
 
   /** Sets {@code users}. */
-  public RedisSettingsBuilder users(Map<String, RedisUser> value) {
+  public RedisSettingsBuilder users(Map<String, RedisSettings.User> value) {
     users = ImmutableMap.copyOf(value);
     return this;
   }

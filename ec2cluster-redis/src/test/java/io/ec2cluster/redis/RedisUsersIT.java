@@ -138,7 +138,9 @@ class RedisUsersIT {
 
   private Node withApp(int number, String... rules) {
     return cluster.node(
-        number, settings -> settings.users(Map.of("app", new RedisUser(password, List.of(rules)))));
+        number,
+        settings ->
+            settings.users(Map.of("app", new RedisSettings.User(password, List.of(rules)))));
   }
 
   private void configure(Node node, String line) throws IOException {

@@ -3,7 +3,7 @@ package io.ec2cluster.redis.internal.server;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.PasswordFile;
-import io.ec2cluster.redis.RedisUser;
+import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.AclUser;
@@ -36,7 +36,7 @@ public final class ApplicationUsers {
         .toList();
   }
 
-  private static AclUser user(String name, RedisUser user) {
+  private static AclUser user(String name, RedisSettings.User user) {
     return AclUser.of(
         name,
         PasswordFile.read("redis.users." + name + ".password-file", user.passwordFile()),
