@@ -23,7 +23,7 @@ class KeptVolumeIT {
 
   @ParameterizedTest
   @CsvSource({"POSTGRES, CREATE TABLE written AS SELECT 7 AS number", "REDIS, SADD written 7"})
-  void newNodesWaitForTheData(Engine engine, String write)
+  void newNodesWaitUntilTheDataIsBack(Engine engine, String write)
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc(engine.id + "-kept-volume")) {
       Map<String, String> two =
