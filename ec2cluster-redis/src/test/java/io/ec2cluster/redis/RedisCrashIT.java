@@ -4,17 +4,22 @@ import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.replication.OutdatedPrimary;
 import io.ec2cluster.redis.internal.replication.Standings;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
+import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +107,25 @@ class RedisCrashIT {
     expect(cluster.init(primary), 0);
 
     assertThat(cluster.ask(primary, "DBSIZE")).isEqualTo("1");
+  }
+
+  @Test
+  void withNeitherPoolNorTagsOnlyTheSettingSaysThatThereIsNoReplica() {
+    Node primary = node(11);
+    writeBeyondTheSnapshot(primary);
+    cluster.kill(primary);
+
+    assertThat(whyNotToStart(primary)).get().asString().contains("'redis.replicas-expected: 0'");
+    assertThat(whyNotToStart(cluster.node(11, settings -> settings.replicasExpected(0)))).isEmpty();
+  }
+
+  private Optional<String> whyNotToStart(Node node) {
+    ClusterSettings.Dns noPool =
+        ClusterSettings.Dns.of("Z1", "primary.maindb.example.com", Optional.empty());
+    FakeOperationContext.Builder onAws =
+        FakeOperationContext.builder()
+            .settings(ClusterSettings.of("maindb", CloudKind.AWS, Optional.empty(), noPool));
+    return new OutdatedPrimary(cluster.server(node, Files::isWritable, onAws)).judge(List.of());
   }
 
   @Test

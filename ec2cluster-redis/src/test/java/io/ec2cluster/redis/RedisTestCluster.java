@@ -404,9 +404,13 @@ public final class RedisTestCluster implements AutoCloseable {
 
   /** The parts that work on a node's server, of which some files can be written. */
   Server server(Node node, Predicate<Path> writable) {
+    return server(node, writable, FakeOperationContext.builder());
+  }
+
+  Server server(Node node, Predicate<Path> writable, FakeOperationContext.Builder surroundings) {
     Machine machine = PackagedServer.machine();
     FakeOperationContext context =
-        FakeOperationContext.builder()
+        surroundings
             .time(Time.system())
             .realCommands()
             .metadata(Map.of("instance-id", node.id(), "local-ipv4", node.address()))

@@ -40,6 +40,11 @@ final class KnownReplicas {
     return List.copyOf(members.values());
   }
 
+  /** Whether the back end knows every node, so that a node that it does not name is none. */
+  boolean areListedByTheBackEnd() {
+    return context.settings().cloud() == CloudKind.LOCAL || context.settings().aws().tagRole();
+  }
+
   /** Whether a member that does not answer is gone for good. If that is not known, it is not. */
   boolean isTerminated(Member member) {
     // In the local back end a node whose server has ended counts as dead, but can come back.

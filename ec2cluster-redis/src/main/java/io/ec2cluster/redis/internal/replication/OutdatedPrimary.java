@@ -59,16 +59,27 @@ public final class OutdatedPrimary {
     return !server.lastPersistence().keepsAllWrites(server.lastRun().hasCrashed());
   }
 
-  /** A primary notes its position in its file only while it has replicas, and an hour longer. */
+  /**
+   * Without a pool there may be replicas that nobody has listed. A primary notes its position in
+   * its file only while it has replicas, and an hour longer, so a file without one proves nothing.
+   */
   private Optional<String> unknownReplicas() {
-    boolean hadSome =
-        server.settings().replicasExpected().orElse(0) > 0
-            || new Ancestry(server).known().isPresent();
-    return hadSome && server.context().names().replica().isEmpty() && mayLackWrites()
+    if (server.context().settings().dns().replicaName().isPresent() || !mayLackWrites()) {
+      return Optional.empty();
+    }
+    boolean mayHaveSome =
+        server
+            .settings()
+            .replicasExpected()
+            .map(count -> count > 0)
+            .orElse(!new KnownReplicas(server).areListedByTheBackEnd());
+    return mayHaveSome || new Ancestry(server).known().isPresent()
         ? Optional.of(
             found()
                 + "; which replicas there are is not known, because dns.replica-name is not set. "
-                + promotion("the one with the most data"))
+                + promotion("the one with the most data")
+                + ". If there are none, run 'ec2cluster init --accept-data-loss', and set"
+                + " 'redis.replicas-expected: 0'")
         : Optional.empty();
   }
 

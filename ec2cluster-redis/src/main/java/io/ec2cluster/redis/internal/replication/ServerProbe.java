@@ -89,10 +89,10 @@ public final class ServerProbe {
       return Optional.of("it is being synchronised");
     }
     if (!info.isLinked()) {
+      // -1 if the link has never been up (genRedisInfoString in server.c).
+      long down = info.number("master_link_down_since_seconds");
       return Optional.of(
-          "it receives nothing from its primary, since "
-              + info.number("master_link_down_since_seconds")
-              + " s");
+          "it receives nothing from its primary" + (down < 0 ? "" : ", since " + down + " s"));
     }
     long silent = info.number("master_last_io_seconds_ago");
     return silent > server.settings().maxLag().toSeconds()
