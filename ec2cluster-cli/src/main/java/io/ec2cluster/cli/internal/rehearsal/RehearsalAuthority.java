@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.ProviderException;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,8 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A certificate authority that this process trusts, and a certificate for 127.0.0.1 that it has
- * signed. Verifying that certificate loads the same classes as verifying AWS's certificates. Java's
- * own keytool creates both in a file that is deleted with the rehearsal.
+ * signed. Verifying that certificate loads nearly the same classes as verifying AWS's certificates.
+ * Java's own keytool creates both in a file that is deleted with the rehearsal.
  */
 public final class RehearsalAuthority {
   private static final String PASSWORD = "rehearsal";
@@ -61,6 +62,9 @@ public final class RehearsalAuthority {
       throws IOException, GeneralSecurityException, InterruptedException {
     // Read the certificates that Java trusts, as every start does.
     context().init(null, null, null);
+    for (String ofAws : List.of("SHA256withRSA", "RSASSA-PSS")) {
+      var unused = Signature.getInstance(ofAws).getProvider();
+    }
     Path file = directory.resolve("keys");
     if (!keytool(file, AUTHORITY, "-ext", "bc:critical")
         || !keytool(file, "server", "-signer", AUTHORITY, "-ext", "san=ip:127.0.0.1")) {
@@ -82,15 +86,16 @@ public final class RehearsalAuthority {
   }
 
   /**
-   * Creates a key and its certificate, of the same kind as AWS's. Returns whether that succeeded.
+   * Creates a key and its certificate. Returns whether that succeeded. AWS's keys are RSA, but such
+   * a key takes seconds to find.
    */
   private boolean keytool(Path file, String alias, String... more)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of(javaHome.resolve("bin").resolve("keytool").toString()));
+    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
     command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", "CN=" + alias));
-    command.addAll(List.of("-keyalg", "RSA", "-keysize", "2048"));
-    command.addAll(List.of("-sigalg", "SHA256withRSA", "-validity", "2"));
+    command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "2"));
     command.addAll(List.of("-storetype", "PKCS12", "-keystore", file.toString()));
     command.addAll(List.of("-storepass", PASSWORD));
     command.addAll(List.of(more));
