@@ -9,7 +9,13 @@ import java.util.function.BooleanSupplier;
  * The context of a step that runs as a part of another one. What it leaves undone is noted, and
  * does not make the other step count as not done.
  */
-public record InnerStep(StepContext outer) implements StepContext {
+public class InnerStep implements StepContext {
+  protected final StepContext outer;
+
+  public InnerStep(StepContext outer) {
+    this.outer = outer;
+  }
+
   @Override
   public Time time() {
     return outer.time();

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.role.steps;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.Time;
+import io.ec2cluster.internal.run.InnerStep;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.OperationContext;
@@ -17,20 +17,19 @@ import java.util.function.Supplier;
  * The context of a replica's step, whose waits end when its primary is replaced. They would be in
  * vain, and hold the node's lock, which following the new primary and becoming it both need.
  */
-final class FollowerStep implements StepContext {
+final class FollowerStep extends InnerStep {
   /** Waiting nodes share the request limit of Route 53. */
   private static final Duration READ_EVERY = Duration.ofSeconds(5);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final StepContext outer;
   private final OperationContext context;
   private final Supplier<Assignment> assignment;
   private long read;
 
   private FollowerStep(
       StepContext outer, OperationContext context, Supplier<Assignment> assignment) {
-    this.outer = outer;
+    super(outer);
     this.context = context;
     this.assignment = assignment;
     this.read = outer.time().nanos();
@@ -85,27 +84,7 @@ final class FollowerStep implements StepContext {
   }
 
   @Override
-  public Time time() {
-    return outer.time();
-  }
-
-  @Override
-  public void progress(String message) {
-    outer.progress(message);
-  }
-
-  @Override
-  public void note(String message) {
-    outer.note(message);
-  }
-
-  @Override
   public void notDone(String why) {
     outer.notDone(why);
-  }
-
-  @Override
-  public void ending(boolean underWay) {
-    outer.ending(underWay);
   }
 }
