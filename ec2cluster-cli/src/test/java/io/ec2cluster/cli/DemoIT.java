@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void demosAtTheSameTimeShowAPrimaryAndTwoReplicasEach() throws Exception {
     Process one = demo("demo", "--directory", folder.toString());
     Process kept = demo("demo", "postgres", "--keep", "--directory", folder.toString());
@@ -101,6 +103,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void demoOfEtcdReplacesAKilledMemberAndIsStoppedLater() throws Exception {
     Process demo = demo("demo", "etcd", "--keep", "--directory", folder.toString());
     List<String> lines = linesOf(demo);
@@ -120,6 +123,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void interruptedDemoOfEtcdLeavesNothing() throws Exception {
     Process demo = demo("demo", "etcd", "--directory", folder.toString());
     BufferedReader reader = reader(demo);
@@ -138,6 +142,7 @@ class DemoIT {
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143"})
   @Tag("ci")
+  @InRotation
   void interruptedDemoLeavesNothing(String signal, int exitCode) throws Exception {
     Process demo = demo("demo", "--directory", folder.toString());
     BufferedReader reader = reader(demo);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The agent's page in a real browser, beside three real Postgres servers. */
 @Tag("ci")
 @Timeout(300)
+@InRotation
 class AgentOverviewIT {
   @Test
   void openPageShowsThatTheRoleMoves(@TempDir Path folder) throws IOException {

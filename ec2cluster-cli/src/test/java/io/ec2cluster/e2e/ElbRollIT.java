@@ -2,6 +2,7 @@ package io.ec2cluster.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ class ElbRollIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void soDoSix(@TempDir Path folder) throws IOException {
     restartAtOnce(folder, SIZE, FLOOR, PER_SECOND);
   }
@@ -68,6 +70,7 @@ class ElbRollIT {
   /** What people do without it; shows that the load would see a failure. */
   @Test
   @Tag("ci")
+  @InRotation
   void theSameBySupervisorAloneFailsRequests(@TempDir Path folder)
       throws IOException, InterruptedException {
     try (WebFleet fleet = WebFleet.start(folder, SIZE);

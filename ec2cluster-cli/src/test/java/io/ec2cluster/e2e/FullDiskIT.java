@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ec2cluster.e2e.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.PostgresNodes.Node;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** {@code failover: automatic} when there is no room left for the primary's log. */
 @Tag("ci")
 @Timeout(300)
+@InRotation
 class FullDiskIT {
   private static final int OK = 200;
 

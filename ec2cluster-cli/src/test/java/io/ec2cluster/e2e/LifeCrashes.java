@@ -63,7 +63,7 @@ abstract class LifeCrashes<N extends LifeNodes.Member> {
                 test("leave", this::leave),
                 test("leave --last", this::leaveLast)),
             ownOperations());
-    return Share.of(all.toList(), 5).stream();
+    return Share.of(all.toList(), 12).stream();
   }
 
   @AfterAll

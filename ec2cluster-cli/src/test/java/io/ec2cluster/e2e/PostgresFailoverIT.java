@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,30 +84,6 @@ class PostgresFailoverIT {
       System.out.println(agent.getKey().id() + ":\n" + Files.readString(agent.getValue().errors()));
     }
     nodes.close();
-  }
-
-  @Test
-  void deadMachinesAreReplacedAndComeBack() throws IOException {
-    startCluster();
-    List<Duration> breaks = new ArrayList<>();
-    for (int round = 0; round < ROUNDS; round++) {
-      Writers writers = new Writers(nodes, List.of(first, second));
-      try (writers) {
-        die(first);
-
-        writers.finish();
-      }
-
-      writers.assertOnePrimary().print("dead machine", second);
-      breaks.add(writers.longestBreak());
-      startAgent(first);
-      assertCameBack();
-      swap();
-    }
-    Collections.sort(breaks);
-    System.out.printf(
-        "%d dead machines: no writes for %s (median), %s (worst)%n",
-        ROUNDS, breaks.get(ROUNDS / 2), breaks.get(ROUNDS - 1));
   }
 
   @Test

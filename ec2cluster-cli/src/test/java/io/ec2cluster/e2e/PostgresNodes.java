@@ -280,11 +280,6 @@ final class PostgresNodes implements LifeNodes<PostgresNodes.Node> {
     return start(node, "status").await();
   }
 
-  /** Runs init in a process that is killed at a step. */
-  ToolResult killedInit(Node node, Moment moment, int step) {
-    return killed(node, moment, step, "init");
-  }
-
   /** Runs a command in a process that is killed at a step. */
   @Override
   public ToolResult killed(Node node, Moment moment, int step, String... command) {

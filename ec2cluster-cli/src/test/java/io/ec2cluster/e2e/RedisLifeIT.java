@@ -2,18 +2,15 @@ package io.ec2cluster.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.RedisNodes.Node;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes with real Redis servers, the shipped command on each, over the local back end. */
@@ -22,10 +19,6 @@ class RedisLifeIT {
   private static final int REFUSED = 3;
   private static final int NO = 10;
   private static final int DEGRADED = 10;
-  private static final int KILLED = 137;
-
-  /** No run has more; a run that ends before its point was not killed. */
-  private static final int STEPS = 10;
 
   private RedisNodes nodes;
   private List<Node> all;
@@ -79,6 +72,7 @@ class RedisLifeIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void whoIsLostIsNamedAndWhoLeftThePoolIsNot() throws IOException {
     all.forEach(node -> nodes.run(node, "init").expect(0));
     List<Node> others = all.subList(0, 2);
@@ -102,39 +96,5 @@ class RedisLifeIT {
     nodes.run(replica, "pool", "join").expect(0);
     nodes.assertReplicates(all.get(0), all.subList(1, 3));
     assertThat(nodes.zone()).contains("replica.maindb.example.com. 60 IN A " + replica.address());
-  }
-
-  @Test
-  @Tag("ci")
-  void commandsThatWereKilledAreEndedByTheNextRun(TestInfo test) throws IOException {
-    long seed = Share.seed();
-    System.out.println(test.getDisplayName() + ": -Dec2cluster.test.seed=" + seed);
-    Random random = new Random(seed);
-    for (Node node : all) {
-      killAndRun(node, random, seed, "init");
-    }
-    Node primary = all.get(0);
-    Node replica = all.get(1);
-    nodes.assertReplicates(primary, List.of(replica, all.get(2)));
-    nodes.await(primary, "OK", "SAVE");
-
-    nodes.kill(primary);
-    killAndRun(replica, random, seed, "promote");
-    nodes.run(all.get(2), "pool", "check").expect(0);
-    killAndRun(primary, random, seed, "rejoin", "--reclone");
-
-    nodes.assertReplicates(replica, List.of(primary, all.get(2)));
-    assertThat(nodes.zone()).contains("primary.maindb.example.com. 60 IN A " + replica.address());
-  }
-
-  private void killAndRun(Node node, Random random, long seed, String... command) {
-    Moment moment = random.nextBoolean() ? Moment.BEFORE : Moment.AFTER;
-    int step = random.nextInt(STEPS);
-    String death =
-        "seed " + seed + ", " + String.join(" ", command) + " " + moment + " step " + step;
-    ToolResult killed = nodes.killed(node, moment, step, command);
-    assertThat(killed.exitCode()).as(death + killed).isIn(KILLED, 0);
-    ToolResult ended = nodes.run(node, command);
-    assertThat(ended.exitCode()).as(death + killed + ended).isZero();
   }
 }

@@ -154,7 +154,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Share.of(tests, 6).stream();
+    return Share.of(tests, 12).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

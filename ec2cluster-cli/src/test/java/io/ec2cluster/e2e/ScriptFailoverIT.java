@@ -3,6 +3,7 @@ package io.ec2cluster.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +82,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void theReplicaSaysThatItWouldTakeOverAndDoesNot() throws IOException {
     startCluster("observe");
     String before = nodes.zone();
@@ -99,6 +101,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void aHandoverNeedsNoCommandOnTheCandidate() throws IOException {
     startAgents();
 
@@ -138,6 +141,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void aHandoverPassesOverAReplicaWithoutAnAgentUnlessThatIsNamed() throws IOException {
     startCluster("automatic", List.of(11, 12, 13));
     for (int number : new int[] {11, 13}) {
@@ -154,6 +158,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void aReplicaWithoutAnAgentIsNoReasonToStopThePrimary() throws Exception {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -177,6 +182,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void aCandidateThatFailsSaysWhyAndThePrimaryGoesOn() throws IOException {
     startAgents();
     nodes.replace(12, "hook", "echo no volume; exit 1");
@@ -192,6 +198,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void failoverIsArmedAgainAfterAHandoverWasKilled() throws Exception {
     startAgents();
     ToolRun handover = nodes.start(11, "handover", "--candidate-waits");

@@ -3,6 +3,7 @@ package io.ec2cluster.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ class ScriptLifeIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void roleMovesByHandoverAndPromotionAndTheClusterIsDissolved() throws IOException {
     assertPrimary(11, 1);
 

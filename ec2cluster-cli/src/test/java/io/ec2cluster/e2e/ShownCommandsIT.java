@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.Share;
@@ -73,7 +74,7 @@ class ShownCommandsIT {
   private Terminal terminal;
 
   static boolean isDue() {
-    return Share.isDue("ShownCommandsIT", 2, 3);
+    return Share.isDue("ShownCommandsIT", 2, InRotation.SHARES);
   }
 
   ShownCommandsIT(MotoServer moto) throws IOException {

@@ -1,5 +1,6 @@
 package io.ec2cluster.hosts;
 
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ final class Await {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private static final Duration PAUSE = Duration.ofMillis(300);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
   private Await() {}
 
@@ -29,8 +31,9 @@ final class Await {
           throw notYet;
         }
       }
-      // Asking takes processor time from the hosts, so it gets half of one at most.
-      Uninterruptibles.sleepUninterruptibly(PAUSE.plusNanos(System.nanoTime() - asked));
+      // Asking takes processor time from the hosts, so a long question is followed by a long pause.
+      Uninterruptibles.sleepUninterruptibly(
+          Comparators.min(PAUSE.plusNanos(System.nanoTime() - asked), LONGEST_PAUSE));
     }
   }
 

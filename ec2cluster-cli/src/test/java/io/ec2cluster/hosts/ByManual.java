@@ -95,19 +95,19 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation
+  @InRotation(share = 5)
   void aSuccessorThatIsCutOffDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::isolate, node -> {});
   }
 
   @Test
-  @InRotation
+  @InRotation(share = 0)
   void aSuccessorThatFreezesDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::freeze, Host::thaw);
   }
 
   @Test
-  @InRotation
+  @InRotation(share = 1)
   void aPrimaryThatIsCutOffStopsBeforeItIsReplaced() {
     Host first = cluster.awaitAll();
     application.writeBeside(first);
@@ -121,7 +121,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation
+  @InRotation(share = 3)
   void aReplicaThatHasMoreThanTheSuccessorComesBack() {
     Host first = cluster.awaitAll();
     Host ahead = cluster.nodesBut(first).get(0);
@@ -147,7 +147,7 @@ abstract class ByManual {
 
   /** Nor does the resolver answer meanwhile. */
   @Test
-  @InRotation
+  @InRotation(share = 2)
   void anOutageOfAwsStopsNobody() throws InterruptedException {
     Host primary = cluster.awaitAll();
     String server = "systemctl show --property=MainPID " + engine.unit;
@@ -163,7 +163,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation
+  @InRotation(share = 4)
   void aFormerPrimaryThatBootsWithoutAwsStaysDownUntilItCanAsk() {
     Host first = cluster.awaitAll();
     first.cutPower();
@@ -179,6 +179,20 @@ abstract class ByManual {
     vpc.network().mend(first.address(), Network.GATEWAY);
     assertThat(cluster.awaitAll()).isEqualTo(second);
     application.assertNeverTwoWriters();
+  }
+
+  /** A unit that is skipped would stay down. */
+  @Test
+  @InRotation(share = 2)
+  void aBrokenConfigurationFailsTheServersUnitUntilItIsCorrected() {
+    Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
+    replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);
+
+    Shell.Result start = replica.attempt("systemctl restart " + engine.unit);
+
+    replica.run("sed -i '$d' " + Manual.CONFIGURATION);
+    assertThat(start.succeeded()).as("the start").isFalse();
+    cluster.awaitAll();
   }
 
   /**

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A host from {@code docs/user-data} and the jar. The test does the little that cloud-init does.
  */
 @OnHosts
-@InRotation
 @Timeout(600)
+@InRotation(share = 4)
 class CloudConfigIT {
   private static final String AGENT = "ec2cluster-agent.service";
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node of a template whose set-up fails tells its stack and its group. */
 @OnHosts
 @Timeout(300)
+@InRotation(share = 3)
 class FailedLaunchIT {
   @Test
-  @InRotation
   void jarWithoutUnitsIsNamed(@TempDir Path folder) throws IOException, InterruptedException {
     Path jar = folder.resolve("ec2cluster.jar");
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {

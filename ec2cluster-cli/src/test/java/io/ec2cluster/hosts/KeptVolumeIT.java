@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the data back. An archive in S3 stands for the volume that is kept.
  */
 @OnHosts
-@InRotation
 @Timeout(900)
+@InRotation(share = 5)
 class KeptVolumeIT {
   private static final String PASSWORD = "/etc/ec2cluster/app.password";
   private static final String VOLUME = "s3://programs/volume.tar";

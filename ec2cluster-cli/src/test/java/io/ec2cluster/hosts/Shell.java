@@ -1,6 +1,7 @@
 package io.ec2cluster.hosts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.io.Resources;
@@ -12,10 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs the programs and scripts that hosts are made with. */
 final class Shell {
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private Shell() {}
 
@@ -64,6 +66,10 @@ final class Shell {
 
   /** Runs a command to its end. Its output goes to a file, which a daemon may keep open. */
   static Result attempt(List<String> command) {
+    return attempt(command, TIMEOUT);
+  }
+
+  static Result attempt(List<String> command, Duration timeout) {
     try {
       Path output = Files.createTempFile("hosts", ".out");
       Process process =
@@ -72,9 +78,14 @@ final class Shell {
               .redirectOutput(output.toFile())
               .start();
       try {
-        boolean ended = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        String text = new String(Files.readAllBytes(output), UTF_8).strip();
-        return new Result(ended ? process.exitValue() : -1, text);
+        if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
+          String where = endHanging(process);
+          String report =
+              "A command hangs after %s:%n%s%n%s".formatted(timeout, where, read(output));
+          System.err.println(report);
+          throw new AssertionError(report);
+        }
+        return new Result(process.exitValue(), read(output));
       } finally {
         process.destroyForcibly();
         Files.delete(output);
@@ -85,6 +96,26 @@ final class Shell {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted: " + command, interrupted);
     }
+  }
+
+  private static String read(Path output) throws IOException {
+    return new String(Files.readAllBytes(output), UTF_8).strip();
+  }
+
+  /** Lists what a command consists of, and ends it. SIGQUIT makes Java print its threads first. */
+  private static String endHanging(Process process) {
+    String ids =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants())
+            .map(one -> Long.toString(one.pid()))
+            .collect(joining(","));
+    String script =
+        """
+        ps -o pid,stat,wchan:24,args -p "$1" | cut -c -300
+        ps -o pid=,comm= -p "$1" | awk '$2 == "java" { print $1 }' | xargs -r kill -QUIT
+        sleep 3
+        echo "$1" | tr , ' ' | xargs kill -KILL
+        """;
+    return attempt(script(script, ids)).output();
   }
 
   /** Starts a command whose input and output are pipes. */

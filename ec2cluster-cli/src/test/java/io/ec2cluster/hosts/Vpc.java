@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -69,7 +70,7 @@ final class Vpc implements AutoCloseable {
             System.getenv()
                 .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"));
     Path image = cache.resolve("ec2cluster").resolve("hosts-" + hash);
-    Shell.run(recipe, image);
+    Shell.attempt(Shell.script(recipe, image), Duration.ofMinutes(20)).orFail("image.sh");
     return image;
   }
 
@@ -179,6 +180,8 @@ final class Vpc implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    // A test that has timed out is interrupted, and no script could run.
+    boolean unused = Thread.interrupted();
     try (parts) {
       metadata.values().forEach(standIn -> parts.register(standIn::close));
       hosts.forEach(host -> parts.register(host::close));

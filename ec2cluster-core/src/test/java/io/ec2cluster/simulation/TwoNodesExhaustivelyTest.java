@@ -11,7 +11,7 @@ import org.junit.jupiter.api.TestReporter;
 
 /**
  * Two nodes and one fault: every order of their steps, with every fault at every step. Each
- * beginning is in one of six shares.
+ * beginning is in one of ten shares.
  */
 @Tag("ci")
 class TwoNodesExhaustivelyTest {
@@ -60,7 +60,7 @@ class TwoNodesExhaustivelyTest {
             new Case(Beginning.FRESH, 0, false, 300),
             new Case(Beginning.FOREIGN_NAME, 1, false, 200));
 
-    assertThat(new AllProcessors().map(Share.of(cases, 6), one -> one.explore(reporter)))
+    assertThat(new AllProcessors().map(Share.of(cases, 10), one -> one.explore(reporter)))
         .allSatisfy(failure -> assertThat(failure).isEmpty());
   }
 }

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdRefusal;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real member whose database is full. */
 @Tag("ci")
 @Timeout(120)
+@InRotation
 class AlarmIT {
   private static final String A = "127.80.0.1";
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd;
 
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -7,7 +8,6 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -21,9 +21,14 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
   public static final String V3_5 = "3.5.35";
   public static final String V3_6 = "3.6.16";
 
-  /** The servers that no package has, and that are in this share: a build takes minutes. */
+  /** The share of the tests that need one, because a build takes minutes. */
+  public static final int SHARE = 0;
+
+  /** The servers that no package has, in their share. */
   public static Stream<Path> due() {
-    return Share.of(List.of(V3_5, V3_6), 2).stream().map(version -> version(version).etcd());
+    return Stream.of(V3_5, V3_6)
+        .filter(version -> Share.isDue("etcd " + version, SHARE, InRotation.SHARES))
+        .map(version -> version(version).etcd());
   }
 
   /** The packaged server, and the built ones that are due. */

@@ -15,6 +15,7 @@ import io.ec2cluster.etcd.api.MemberList;
 import io.ec2cluster.etcd.internal.cluster.FoundedIds;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
+import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,7 @@ class EtcdApiIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#due")
+  @InRotation(share = BuiltEtcd.SHARE)
   void newerVersionsDoNotTellTheirMembersWithoutAQuorum(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {

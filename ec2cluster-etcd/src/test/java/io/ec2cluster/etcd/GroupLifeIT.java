@@ -195,6 +195,7 @@ class GroupLifeIT {
 
   /** Each command runs as the agent of its instance would run it. */
   @Test
+  @InRotation(share = BuiltEtcd.SHARE)
   void everyMemberIsUpgradedFromOnePlaceOverSystemsManager(@TempDir Path directory)
       throws IOException, InterruptedException {
     String cloud =

@@ -157,6 +157,7 @@ class RestoreIT {
   }
 
   @Test
+  @InRotation(share = BuiltEtcd.SHARE)
   void newerEtcdIsRestoredByItsOwnTool() throws IOException, InterruptedException {
     Path snapshot = directory.resolve("new.snapshot");
     Path binary = BuiltEtcd.version(BuiltEtcd.V3_6).etcd();

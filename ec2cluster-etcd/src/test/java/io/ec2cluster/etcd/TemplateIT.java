@@ -12,6 +12,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.IamPolicy;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PythonProgram;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** The template of the documentation: linted, and made into a stack by moto. */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
+@InRotation(share = 5)
 class TemplateIT {
   private static final Path TEMPLATE = Path.of("..", "docs", "cloudformation", "etcd.yaml");
   private static final String REGION = "eu-west-1";

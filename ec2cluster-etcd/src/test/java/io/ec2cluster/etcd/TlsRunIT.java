@@ -128,6 +128,7 @@ class TlsRunIT {
   }
 
   @Test
+  @InRotation(share = BuiltEtcd.SHARE)
   void newerEtcdAsksForUsersAlike() throws IOException, InterruptedException {
     tryUsers(BuiltEtcd.version(BuiltEtcd.V3_6).etcd());
   }

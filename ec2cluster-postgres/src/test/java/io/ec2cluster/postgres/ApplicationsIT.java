@@ -18,6 +18,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Rejoining;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code postgres.hba}, {@code users} and {@code databases} with real servers. */
 @Tag("ci")
+@InRotation
 class ApplicationsIT {
   private static final String PASSWORD = "p a's:s\\word" + TestSecrets.MARK;
   private static final String LINE = "host app app 127.0.0.0/8 scram-sha-256";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation
+@InRotation(share = 1)
 class PostgresPolicyIT extends RolePolicyContract {
   private TestCluster cluster = new TestCluster();
 

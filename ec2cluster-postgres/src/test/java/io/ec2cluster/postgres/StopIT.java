@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.internal.run.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A server that is told to stop, and whose archive or replica does not answer. */
 @Tag("ci")
+@InRotation
 class StopIT {
   private static final Duration LIMIT = Duration.ofSeconds(15);
 

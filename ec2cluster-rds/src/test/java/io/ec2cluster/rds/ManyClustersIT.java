@@ -3,6 +3,7 @@ package io.ec2cluster.rds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.rds.ManyClusters.Result;
+import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many clusters at the same moment share what RDS admits of requests. */
 @Tag("ci")
+@InRotation
 class ManyClustersIT {
   @Test
   void allReachTheirGoalInsideTheLimit() {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation
+@InRotation(share = 2)
 class RedisPolicyIT extends RolePolicyContract {
   private RedisTestCluster cluster = new RedisTestCluster();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.turn.SmallWorld.TurnTerms;
+import io.ec2cluster.testing.standin.InRotation;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ class TwoInstancesTest {
 
   @Test
   @Tag("ci")
+  @InRotation
   void aFleetOfTwoInEveryOrder(TestReporter report) {
     report.publishEntry("two, one crash: " + explore(1, 2, List.of("a", "b"), 1, 0));
     report.publishEntry("two, one failure: " + explore(1, 2, List.of("a", "b"), 0, 1));

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of real etcd 3.4 that becomes one of 3.5 while it is written to. */
 @Tag("ci")
-@InRotation
 @Timeout(600)
+@InRotation(share = BuiltEtcd.SHARE)
 class UpgradeIT {
   private static final String A = "127.77.0.1";
   private static final String B = "127.77.0.2";
