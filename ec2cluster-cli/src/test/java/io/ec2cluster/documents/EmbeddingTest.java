@@ -56,6 +56,7 @@ class EmbeddingTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
                 "-cp",
                 folder.resolve("src/main/java") + File.pathSeparator + libraries,
                 "com.example.FirstCluster")

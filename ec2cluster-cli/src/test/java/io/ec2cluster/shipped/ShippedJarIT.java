@@ -180,7 +180,8 @@ class ShippedJarIT {
   }
 
   private Ended jar(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(Shipped.java().toString(), "-jar"));
+    List<String> command =
+        new ArrayList<>(List.of(Shipped.java().toString(), "-XX:-UsePerfData", "-jar"));
     command.add(Shipped.jar().toString());
     command.addAll(List.of(arguments));
     return processes.run(ENVIRONMENT, command);
@@ -203,7 +204,8 @@ class ShippedJarIT {
     Path services = Files.createDirectories(folder.resolve("stranger/META-INF/services"));
     Files.writeString(
         services.resolve("io.ec2cluster.spi.EngineModule"), PatientModule.class.getName());
-    List<String> command = new ArrayList<>(List.of(Shipped.java().toString(), "-cp"));
+    List<String> command =
+        new ArrayList<>(List.of(Shipped.java().toString(), "-XX:-UsePerfData", "-cp"));
     command.add(
         String.join(
             File.pathSeparator,

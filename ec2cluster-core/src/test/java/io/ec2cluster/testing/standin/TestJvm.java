@@ -17,6 +17,8 @@ public final class TestJvm {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                // Of many that start at once, one may find its file in /tmp locked, and says so.
+                "-XX:-UsePerfData",
                 "-Xmx96m",
                 "-cp",
                 // What surefire puts into its own manifest-only jar.
