@@ -26,6 +26,7 @@ final class EndPoints {
       ImmutableSet.of("", "primary", "leader", "master", "read-write");
   private static final String REPLICA = "replica";
   private static final String READ_ONLY = "read-only";
+  private static final String READINESS = "readiness";
   private static final String HEALTH = "health";
   private static final String FAILOVER = "failover";
   private static final String PROMISE = "promise";
@@ -169,7 +170,7 @@ final class EndPoints {
     }
     return switch (check) {
       case REPLICA -> Optional.of(answers.replica(lag));
-      case READ_ONLY -> Optional.of(answers.readable(lag));
+      case READ_ONLY, READINESS -> Optional.of(answers.readable(lag));
       case HEALTH -> Optional.of(answers.health());
       case FAILOVER -> peer(engine).map(peer -> peer.attendance().get());
       default -> Optional.empty();

@@ -7,6 +7,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A client's connection with non-blocking I/O. It reads what has arrived, answers complete
@@ -17,8 +19,12 @@ final class HttpConnection {
   static final int ENDED = 0;
 
   private static final int USUAL_HEAD = 1024;
-  private static final int LONGEST_HEAD = 8 * USUAL_HEAD;
-  private static final String END_OF_HEAD = "\r\n\r\n";
+
+  /** A browser sends the cookies of all programs at an address, whatever their ports. */
+  static final int LONGEST_HEAD = 32 * USUAL_HEAD;
+
+  /** A bare line feed may end a line (RFC 9112, 2.2). */
+  private static final Pattern END_OF_HEAD = Pattern.compile("\r?\n\r?\n");
 
   private final SocketChannel channel;
   private final Function<Optional<HttpRequest>, ByteBuffer> answers;
@@ -98,7 +104,7 @@ final class HttpConnection {
   }
 
   private boolean hasHead() {
-    return text().contains(END_OF_HEAD);
+    return END_OF_HEAD.matcher(text()).find();
   }
 
   private String text() {
@@ -107,15 +113,14 @@ final class HttpConnection {
 
   private Optional<String> takeHead(long now) {
     String text = text();
-    int end = text.indexOf(END_OF_HEAD);
-    if (end < 0) {
+    Matcher end = END_OF_HEAD.matcher(text);
+    if (!end.find()) {
       return Optional.empty();
     }
-    int used = end + END_OF_HEAD.length();
-    in.flip().position(used);
+    in.flip().position(end.end());
     in.compact();
     since = now;
-    return Optional.of(text.substring(0, end));
+    return Optional.of(text.substring(0, end.start()));
   }
 
   private int passOver() throws IOException {

@@ -148,7 +148,12 @@ final class HttpListener implements AutoCloseable {
     HttpAnswer answer =
         request
             .map(asked -> answer(asked, endPoints))
-            .orElseGet(() -> HttpAnswer.problem(HttpAnswer.BAD_REQUEST, "this is no request"));
+            .orElseGet(
+                () ->
+                    HttpAnswer.problem(
+                        HttpAnswer.BAD_REQUEST,
+                        "expected a request of HTTP/1 whose header has at most %d bytes"
+                            .formatted(HttpConnection.LONGEST_HEAD)));
     boolean refused = answer.status() == HttpAnswer.METHOD_NOT_ALLOWED;
     boolean told = refused || request.filter(asked -> !TOLD.contains(asked.method())).isEmpty();
     byte[] body = (told ? answer.body() : "").getBytes(StandardCharsets.UTF_8);

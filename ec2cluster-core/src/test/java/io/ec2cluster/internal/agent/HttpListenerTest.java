@@ -75,6 +75,8 @@ class HttpListenerTest {
     "/replica?lag=much, 400",
     "/replica?replication_state=streaming, 200",
     "/read-only, 200",
+    "/readiness, 200",
+    "/readiness?lag=1kB, 503",
     "/health, 200",
     "/liveness, 200",
     "/metrics, 200",
@@ -164,6 +166,20 @@ class HttpListenerTest {
     assertThat(ask(method, "/primary"))
         .startsWith("HTTP/1.1 405 ")
         .contains("Allow: GET, HEAD, OPTIONS");
+  }
+
+  @Test
+  void bareLineFeedsAndTheCookiesOfOtherProgramsAreBorne() {
+    listen(postgres);
+    seeReplica();
+    String cookies = "GET /replica HTTP/1.0\r\nCookie: a=%s\r\n\r\n";
+
+    assertThat(raw("GET /replica HTTP/1.0\n\n")).startsWith("HTTP/1.1 200 ");
+    assertThat(raw("GET /replica HTTP/1.0\nHost: x\r\n\n")).startsWith("HTTP/1.1 200 ");
+    assertThat(raw(cookies.formatted("b".repeat(9000)))).startsWith("HTTP/1.1 200 ");
+    assertThat(raw(cookies.formatted("b".repeat(40_000))))
+        .startsWith("HTTP/1.1 400 ")
+        .contains("at most 32768 bytes");
   }
 
   @Test
