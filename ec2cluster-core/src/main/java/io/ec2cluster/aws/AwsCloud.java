@@ -124,7 +124,7 @@ public final class AwsCloud implements Cloud {
    */
   @Override
   public Map<String, InstanceState> instances(String cluster, Set<String> instanceIds) {
-    return lookup.find(instanceIds).states();
+    return lookup.states(instanceIds);
   }
 
   /**

@@ -51,6 +51,7 @@ public final class Ec2Lookup {
   private final Supplier<Ec2Client> client;
   private final AwsRetry retry;
   private final Ec2Instances alone;
+  private final Set<String> marked = ConcurrentHashMap.newKeySet();
 
   /** Creates it with a client that is created on first use. */
   public Ec2Lookup(Supplier<Ec2Client> client, AwsRetry retry) {
@@ -128,6 +129,26 @@ public final class Ec2Lookup {
                     new TreeSet<>(failed.keySet()),
                     error.getMessage()));
     return new Found(known, failed);
+  }
+
+  /**
+   * The states by id, as {@link Found#states} has them. An error does not remove the mark "never
+   * promote" from an instance on which this object has seen it.
+   */
+  Map<String, InstanceState> states(Collection<String> instanceIds) {
+    Found found = find(instanceIds);
+    Map<String, InstanceState> states = new HashMap<>(found.states());
+    for (Map.Entry<String, InstanceState> entry : states.entrySet()) {
+      String id = entry.getKey();
+      if (found.failed().containsKey(id)) {
+        entry.setValue(new InstanceState(UNKNOWN.word(), UNKNOWN.life(), marked.contains(id)));
+      } else if (entry.getValue().noPromote()) {
+        marked.add(id);
+      } else {
+        marked.remove(id);
+      }
+    }
+    return Map.copyOf(states);
   }
 
   /**

@@ -73,6 +73,22 @@ class Ec2LookupIT {
   }
 
   @Test
+  void anErrorNeitherRemovesAMarkNorBringsOneBack() {
+    Set<String> both = Set.of("i-marked", "i-freed");
+    both.forEach(ec2::run);
+    both.forEach(id -> ec2.tag(id, Map.of("ec2cluster:no-promote", "true")));
+    assertThat(lookup.states(both).values()).allMatch(InstanceState::noPromote);
+    ec2.tag("i-freed", Map.of());
+    assertThat(lookup.states(both).get("i-freed").noPromote()).isFalse();
+
+    ec2.disrupt(both);
+
+    assertThat(lookup.states(both))
+        .containsEntry("i-freed", UNKNOWN)
+        .containsEntry("i-marked", new InstanceState("unknown", OwnerLife.NOT_PROVEN, true));
+  }
+
+  @Test
   void aMissingPermissionIsNamedAfterOneQuestion() {
     ec2.run("i-1");
     ec2.deny("DescribeInstances");

@@ -41,6 +41,7 @@ public final class Ec2StandIn implements AutoCloseable {
   private final Set<String> denied = ConcurrentHashMap.newKeySet();
   private final Set<String> hibernated = ConcurrentHashMap.newKeySet();
   private final Set<String> disrupted = ConcurrentHashMap.newKeySet();
+  private final Map<String, Map<String, String>> tags = new ConcurrentHashMap<>();
   private volatile Duration ahead = Duration.ZERO;
 
   private Ec2StandIn(Consumer<String> powerOff) {
@@ -81,6 +82,11 @@ public final class Ec2StandIn implements AutoCloseable {
    */
   public void disrupt(Set<String> instanceIds) {
     disrupted.addAll(instanceIds);
+  }
+
+  /** Replaces the tags of an instance. */
+  public void tag(String instanceId, Map<String, String> all) {
+    tags.put(instanceId, Map.copyOf(all));
   }
 
   /** Forbids an action, {@code StopInstances}, to everybody. */
@@ -172,8 +178,16 @@ public final class Ec2StandIn implements AutoCloseable {
                         instance ->
                             instance
                                 .element("instanceId", id)
+                                .nested("tagSet", inner -> writeTags(inner, id))
                                 .nested("instanceState", inner -> writeState(inner, state))
                                 .nested("stateReason", why -> writeReason(why, id, state)))));
+  }
+
+  private void writeTags(Xml xml, String id) {
+    tags.getOrDefault(id, Map.of())
+        .forEach(
+            (key, value) ->
+                xml.nested("item", tag -> tag.element("key", key).element("value", value)));
   }
 
   /** The codes are those of the API reference, StateReason. */
