@@ -1,6 +1,6 @@
 package io.ec2cluster.config;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public record DataSize(long bytes) {
   private static final Pattern FORM = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
   private static final Map<String, Long> UNITS =
-      ImmutableMap.<String, Long>builder()
+      ImmutableSortedMap.<String, Long>orderedBy(String.CASE_INSENSITIVE_ORDER)
           .put("", 1L)
           .put("B", 1L)
           .put("KiB", 1L << 10)
@@ -33,7 +33,7 @@ public record DataSize(long bytes) {
     }
   }
 
-  /** Parses a size in one of these forms. */
+  /** Parses a size in one of these forms, in capitals or not. */
   public static DataSize parse(String text) {
     Matcher matcher = FORM.matcher(text.strip());
     Long unit = matcher.matches() ? UNITS.get(matcher.group(2)) : null;
@@ -50,7 +50,7 @@ public record DataSize(long bytes) {
 
   @Override
   public String toString() {
-    for (String unit : new String[] {"TiB", "GiB", "MiB", "KiB"}) {
+    for (String unit : new String[] {"TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB"}) {
       long size = UNITS.getOrDefault(unit, 1L);
       if (bytes >= size && bytes % size == 0) {
         return bytes / size + unit;

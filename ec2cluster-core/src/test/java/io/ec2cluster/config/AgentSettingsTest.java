@@ -60,7 +60,7 @@ class AgentSettingsTest {
         "agent:\n  listen: x\n  every: 2h\n  record-every: 10m",
         "c.yaml:2: agent.listen",
         "c.yaml:3: agent.every",
-        "agent.record-valid: found PT5M, expected at least twice");
+        "agent.record-valid: found 5m, expected at least twice");
   }
 
   @Test

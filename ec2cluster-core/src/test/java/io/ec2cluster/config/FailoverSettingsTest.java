@@ -50,4 +50,19 @@ class FailoverSettingsTest {
     return Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()))
         .cluster();
   }
+
+  @Test
+  void valuesAreReadAndRepeatedAsPeopleAndTheirToolsWriteThem() {
+    assertThat(read("failover: false").failover()).isEqualTo(FailoverPolicy.OFF);
+    assertThat(read("failover-lag: 16mb").failoverLag()).hasToString("16MB");
+    assertThat(read("failover-lag: 16mib").failoverLag()).hasToString("16MiB");
+    assertThatThrownBy(() -> read("failover-after: 3s")).hasMessageContaining("found 3s, expected");
+    assertThatThrownBy(() -> read("failover: true")).hasMessageContaining("observe or automatic");
+  }
+
+  @Test
+  void aPathIsNoTemplate() {
+    assertThatThrownBy(() -> read("state-dir: /var/lib/{{instance-id}}"))
+        .hasMessageContaining("a path, which is no template");
+  }
 }

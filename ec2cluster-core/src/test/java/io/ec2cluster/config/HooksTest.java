@@ -86,7 +86,7 @@ class HooksTest {
             "c.yaml:3: hooks.after-start: found a single value, expected a section")
         .hasMessageContaining("or the list 'command' alone")
         .hasMessageContaining("c.yaml:4: hooks.before-publish.command: found a blank program")
-        .hasMessageContaining("c.yaml:5: hooks.after-publish.timeout: found PT0S")
+        .hasMessageContaining("c.yaml:5: hooks.after-publish.timeout: found 0s")
         .hasMessageContaining("c.yaml:6: hooks.before-promote.policy: found 'ignore'");
     assertThatThrownBy(() -> read("hooks: {on-failure: {command: [x], policy: fail}}"))
         .hasMessageContaining("hooks.on-failure: found policy fail, expected warn");

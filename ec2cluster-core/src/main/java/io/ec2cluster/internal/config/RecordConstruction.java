@@ -8,12 +8,19 @@ import io.ec2cluster.internal.config.text.Problems;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Calls the constructors of records and turns their exceptions into problems. */
 final class RecordConstruction {
+  /** What {@link Duration#toString} writes. */
+  private static final Pattern JAVA_DURATION =
+      Pattern.compile(
+          "(?<![\\w'\"])PT(?=\\d)(\\d{1,12}H)?(\\d\\d?M)?(\\d\\d?(\\.\\d{1,9})?S)?(?!\\w)");
+
   private final Problems problems;
 
   RecordConstruction(Problems problems) {
@@ -34,8 +41,7 @@ final class RecordConstruction {
           .map(InvalidSettingException.class::cast)
           .forEach(each -> problems.add(refusal(type, each, section, path)));
     } catch (IllegalArgumentException refused) {
-      problems.add(
-          ConfigurationProblem.of(section.origin(), path, String.valueOf(refused.getMessage())));
+      problems.add(ConfigurationProblem.of(section.origin(), path, asWritten(refused)));
     }
     return Optional.empty();
   }
@@ -77,7 +83,13 @@ final class RecordConstruction {
             .map(Node.Entry::origin)
             .findFirst()
             .orElse(section.origin());
-    return ConfigurationProblem.of(
-        origin, KeyPath.child(path, invalid.key()), String.valueOf(invalid.getMessage()));
+    return ConfigurationProblem.of(origin, KeyPath.child(path, invalid.key()), asWritten(invalid));
+  }
+
+  /** A constructor's message, with its durations as people write them. */
+  private static String asWritten(IllegalArgumentException refusal) {
+    return JAVA_DURATION
+        .matcher(String.valueOf(refusal.getMessage()))
+        .replaceAll(found -> DurationText.format(Duration.parse(found.group())));
   }
 }

@@ -102,8 +102,10 @@ final class ScalarTypes {
   }
 
   private static Object parseEnum(Object[] constants, String text) {
+    // YAML 1.1 reads off as a boolean, so tools such as Ansible write it back as false.
+    String meant = Ascii.equalsIgnoreCase(text, "false") ? "off" : text;
     return Arrays.stream(constants)
-        .filter(constant -> Ascii.equalsIgnoreCase(word(constant), text))
+        .filter(constant -> Ascii.equalsIgnoreCase(word(constant), meant))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no constant of that name"));
   }

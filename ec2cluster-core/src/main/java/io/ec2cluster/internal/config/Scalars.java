@@ -9,6 +9,7 @@ import io.ec2cluster.internal.config.ScalarTypes.ScalarType;
 import io.ec2cluster.internal.config.text.Node;
 import io.ec2cluster.internal.config.text.Problems;
 import io.ec2cluster.internal.config.text.Quoted;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,14 @@ final class Scalars {
       Path value =
           PathText.parse(
               text, node.style() == Node.Style.VERBATIM ? Optional.empty() : folder, environment);
+      if (text.contains("{{") && !Files.exists(value)) {
+        wrong(
+            node,
+            path,
+            shown(node.text(), path),
+            "a path, which is no template: use ${NAME} for a variable of the environment");
+        return Optional.empty();
+      }
       return Optional.of(new Bound(value, value.toString()));
     } catch (IllegalArgumentException refused) {
       wrong(node, path, shown(node.text(), path), String.valueOf(refused.getMessage()));
