@@ -42,7 +42,7 @@ public final class MetadataText {
   }
 
   /** U+2028 and U+2029 also break lines, but isISOControl does not include them. */
-  private static boolean hasControl(String text) {
+  static boolean hasControl(String text) {
     return text.chars().anyMatch(c -> Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
   }
 }

@@ -43,7 +43,7 @@ public record UserData(Map<String, String> members, List<String> notes) {
    * Parses the instance's user data. A JSON object can be plain, or packed with gzip, base64 or
    * both. Anything else is ignored with a note.
    *
-   * @throws UsageException if a scalar member contains a control character
+   * @throws UsageException if a name, or the cluster's, contains a control character
    */
   public static UserData of(byte[] bytes) {
     UserDataWrapping unwrapped = UserDataWrapping.of(bytes);
@@ -94,9 +94,10 @@ public record UserData(Map<String, String> members, List<String> notes) {
   }
 
   /**
-   * Takes the scalar members of a parsed object. Nested members are ignored with a note.
+   * Takes the scalar members of a parsed object. Nested members and texts of several lines are
+   * ignored with a note.
    *
-   * @throws UsageException if a scalar member contains a control character
+   * @throws UsageException if a name, or the cluster's, contains a control character
    */
   public static UserData of(JsonTree.Members object) {
     ImmutableMap.Builder<String, String> members = ImmutableMap.builder();
@@ -107,7 +108,11 @@ public record UserData(Map<String, String> members, List<String> notes) {
             (name, value) -> {
               String key = MetadataText.key(SOURCE, name);
               Optional<String> scalar = value.scalar();
-              if (scalar.isPresent()) {
+              if (scalar.filter(MetadataText::hasControl).isPresent() && !key.equals("cluster")) {
+                // Such as a certificate that another program reads.
+                notes.add(
+                    "user data: member '" + key + "' is not one line of text, and was ignored");
+              } else if (scalar.isPresent()) {
                 members.put(key, MetadataText.value(SOURCE, key, scalar.get()));
               } else if (!(value instanceof JsonTree.Nothing)) {
                 notes.add(

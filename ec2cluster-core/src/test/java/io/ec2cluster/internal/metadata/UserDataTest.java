@@ -136,4 +136,12 @@ class UserDataTest {
         .hasMessageContaining(named)
         .hasMessageNotContaining("hush");
   }
+
+  @Test
+  void aTextOfSeveralLinesThatOtherProgramsReadIsIgnored() {
+    UserData userData = UserData.of("{\"cluster\": \"a\", \"ca\": \"hush\\nx\"}".getBytes(UTF_8));
+
+    assertThat(userData.members()).containsOnlyKeys("cluster");
+    assertThat(userData.notes()).singleElement().asString().contains("'ca'").doesNotContain("hush");
+  }
 }
