@@ -1,6 +1,10 @@
 package io.ec2cluster.elb.balancer.haproxy;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ListMultimap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +68,25 @@ final class BackendAnswers {
         table.number(row, "qcur"),
         table.number(row, "bck") > 0,
         AnswerTable.shown(table.text(row, "check_status")));
+  }
+
+  /**
+   * The sessions and waiting requests of the servers that track these, directly or through others.
+   * The column "tracked" has BACKEND/SERVER (management guide, "CSV format").
+   */
+  static long connectionsOfTrackers(List<String> paths, String question, String answer) {
+    AnswerTable table = AnswerTable.statistics(question, answer);
+    ListMultimap<String, Map<String, String>> trackers = ArrayListMultimap.create();
+    table.rows().forEach(row -> trackers.put(table.text(row, "tracked"), row));
+    long connections = 0;
+    Deque<String> open = new ArrayDeque<>(paths);
+    while (!open.isEmpty()) {
+      for (Map<String, String> row : trackers.removeAll(open.pop())) {
+        connections += table.number(row, "scur") + table.number(row, "qcur");
+        open.push(table.text(row, "pxname") + "/" + table.text(row, "svname"));
+      }
+    }
+    return connections;
   }
 
   /** The names of all backends, one per line below a header. */

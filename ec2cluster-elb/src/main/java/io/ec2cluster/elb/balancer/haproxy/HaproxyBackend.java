@@ -199,10 +199,18 @@ public final class HaproxyBackend implements LoadBalancer {
     return DRAIN_DELAY;
   }
 
-  /** {@inheritDoc} Counts sessions, and requests that wait for a server of this instance. */
+  /**
+   * {@inheritDoc} Counts sessions, and requests that wait for a server of this instance. Servers of
+   * other backends that track one are drained with it, so theirs count too.
+   */
   @Override
   public OptionalLong connections() throws InterruptedException {
-    return OptionalLong.of(fleet().own().stream().mapToLong(BackendServer::connections).sum());
+    List<BackendServer> servers = fleet().own();
+    String question = "show stat -1 4 -1";
+    return OptionalLong.of(
+        servers.stream().mapToLong(BackendServer::connections).sum()
+            + BackendAnswers.connectionsOfTrackers(
+                servers.stream().map(this::path).toList(), question, socket.ask(question)));
   }
 
   @Override

@@ -74,6 +74,30 @@ class HaproxyBackendIT {
   }
 
   @Test
+  void sessionsOfServersThatTrackThisOneCountToo(@TempDir Path folder) throws Exception {
+    HttpBackEnd first = backEnd("web1");
+    HttpBackEnd second = backEnd("web2");
+    RealHaproxy haproxy =
+        start(
+            folder,
+            web(first.line("track middle/web1"))
+                + "backend middle\n"
+                + first.line("track checked/web1")
+                + "backend checked\n"
+                + first.line("check")
+                + second.line("check"));
+    LoadBalancer balancer = named(haproxy, "checked", "web1");
+
+    CompletableFuture<String> slow = get("/slow");
+
+    await(() -> connections(balancer) == 1);
+    assertThat(connections(named(haproxy, "checked", "web2"))).isZero();
+    first.letGo();
+    assertThat(answer(slow)).isEqualTo("web1");
+    await(() -> connections(balancer) == 0);
+  }
+
+  @Test
   @Tag("ci")
   void aRestartUnderLoadFailsNoRequest(@TempDir Path folder) throws Exception {
     HttpBackEnd first = backEnd("web1");
