@@ -1,10 +1,13 @@
 package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.server.Programs;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the crash recovery in the single-user server, as pg_rewind itself does from 13 on. That
@@ -13,25 +16,46 @@ import java.util.List;
 final class CrashRecovery {
   private CrashRecovery() {}
 
-  static void run(Server server, StepContext step) throws InterruptedException {
+  /**
+   * Recovers the data.
+   *
+   * @return why the server has given up, as with a log that is damaged or missing; empty if it is
+   *     done
+   * @throws EnvironmentException if more time or more room may help
+   */
+  static Optional<String> run(Server server, StepContext step) throws InterruptedException {
     step.progress("recovering " + server.data().path() + ", whose server did not stop in order");
+    String settings = server.layout().configDirectory().toString();
     Command command =
         server
             .programs()
             .command(
                 "postgres",
                 List.of(
-                    "--single", "-D", server.layout().configDirectory().toString(), "template1"));
-    server
-        .programs()
-        .require(
-            command.within(server.settings().cloneTimeout()),
-            "the crash recovery of " + server.data().path());
+                    "--single",
+                    "-D",
+                    settings,
+                    "-c",
+                    "lc_messages=C",
+                    "-c",
+                    "log_destination=stderr",
+                    "template1"))
+            .within(server.settings().cloneTimeout());
+    CommandResult result = server.programs().run(command);
+    if (!result.succeeded()) {
+      EnvironmentException failure =
+          Programs.failed(command, "the crash recovery of " + server.data().path(), result);
+      if (result.timedOut() || result.errors().contains("No space left on device")) {
+        throw failure;
+      }
+      return Optional.of(String.valueOf(failure.getMessage()).replace('\n', ' '));
+    }
     if (!server.data().control().cleanlyStopped()) {
       throw new EnvironmentException(
           ("the crash recovery of %s ended, but its control file says '%s': see what else "
                   + "starts a server there, then run this again")
               .formatted(server.data().path(), server.data().control().state()));
     }
+    return Optional.empty();
   }
 }

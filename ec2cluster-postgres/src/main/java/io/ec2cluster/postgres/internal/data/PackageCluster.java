@@ -11,6 +11,7 @@ import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The cluster {@code main} that Debian's package makes on every machine, each with its own system
@@ -64,7 +65,10 @@ public final class PackageCluster {
               + " does not stop: stop it, then run init again");
     }
     if (!server.data().control().cleanlyStopped()) {
-      CrashRecovery.run(server, step);
+      Optional<String> damage = CrashRecovery.run(server, step);
+      if (damage.isPresent()) {
+        throw new EnvironmentException(damage.get());
+      }
     }
     if (!isThere()) {
       throw touched(

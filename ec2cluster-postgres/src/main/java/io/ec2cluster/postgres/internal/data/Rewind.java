@@ -97,9 +97,9 @@ public final class Rewind {
         return Optional.of(
             "it is a standby that did not stop in order ('" + control.state() + "')");
       }
-      CrashRecovery.run(server, step);
-      if (divergence.get().isEmpty()) {
-        return Optional.empty();
+      Optional<String> damage = CrashRecovery.run(server, step);
+      if (damage.isPresent() || divergence.get().isEmpty()) {
+        return damage;
       }
     }
     Optional<String> refusal = source.awaitReady(step);

@@ -10,6 +10,19 @@ import java.util.List;
 
 /** Stops the server and proves that no process works in the data directory any more. */
 public final class StopSteps {
+  /**
+   * The logical slots that no standby has. The column failover is there from version 17 on
+   * (documentation, pg_replication_slots).
+   */
+  private static final String LOCAL_SLOTS =
+      """
+
+      SELECT slot_name FROM pg_replication_slots AS slot
+      WHERE slot_type = 'logical' AND NOT temporary
+        AND to_jsonb(slot) ->> 'failover' IS DISTINCT FROM 'true'
+      ORDER BY 1;
+      """;
+
   private final Server server;
 
   public StopSteps(Server server) {
@@ -38,7 +51,17 @@ public final class StopSteps {
         Step.named("write a checkpoint")
             .description("Let the running primary write a checkpoint, so that it stops quickly")
             .check(step -> runsAsPrimary() ? Check.State.NEEDED : Check.State.DONE)
-            .action(step -> server.sql(server.startTimeout()).execute("CHECKPOINT;")));
+            .action(this::checkpoint));
+  }
+
+  private void checkpoint(StepContext step) throws InterruptedException {
+    for (List<String> slot : server.sql(server.startTimeout()).rows("CHECKPOINT;" + LOCAL_SLOTS)) {
+      step.note(
+          ("the logical replication slot %1$s stays on this node: its reader loses its place, and needs a"
+                  + " new slot on the new primary. Here it holds back the log until you run SELECT"
+                  + " pg_drop_replication_slot('%1$s')")
+              .formatted(slot.get(0)));
+    }
   }
 
   private boolean runsAsPrimary() throws InterruptedException {

@@ -14,6 +14,7 @@ import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,6 +59,21 @@ class RejoinIT {
   }
 
   @Test
+  void logicalSlotThatWillStayBehindIsNamedBeforeAHandover() {
+    former = cluster.again(former, s -> s.settings(Map.of("fsync", "off", "wal_level", "logical")));
+    found();
+    assertThat(cluster.run(cluster.engine(former).prepareHandover()).notes()).isEmpty();
+    cluster.sql(former, "SELECT pg_create_logical_replication_slot('feed', 'pgoutput');");
+
+    RunResult prepared = cluster.run(cluster.engine(former).prepareHandover());
+
+    assertThat(prepared.notes())
+        .singleElement()
+        .asString()
+        .contains("slot feed stays on this node");
+  }
+
+  @Test
   void formerPrimaryThatWroteOnIsRewound() throws IOException {
     found();
     diverge("fast");
@@ -87,6 +103,25 @@ class RejoinIT {
 
     assertFollows(rejoin(Rejoining.inPlace()));
     assertThat(siblings("rewinding", "old")).isEmpty();
+  }
+
+  @Test
+  void crashedFormerPrimaryWhoseLogIsLostGetsAFreshCopy() throws IOException {
+    found();
+    diverge("immediate");
+    try (DirectoryStream<Path> log =
+        Files.newDirectoryStream(former.data().resolve("pg_wal"), "0*")) {
+      for (Path file : log) {
+        Files.delete(file);
+      }
+    }
+
+    RunResult refused = rejoin(Rejoining.inPlace());
+
+    assertThat(refused.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(refused.message()).contains("valid checkpoint record", "--reclone");
+    assertFollows(rejoin(RECLONE));
+    assertThat(siblings("old")).hasSize(1);
   }
 
   @Test
