@@ -59,6 +59,18 @@ class HandoverTest {
   }
 
   @Test
+  void thePrimaryIsNotStoppedForACandidateThatIsNotConnected() {
+    cluster.engine(1).follower("i-2", false);
+
+    Report report = handover(Optional.of("i-2"));
+
+    assertThat(report.message()).contains("i-2 to connect to this primary");
+    assertThat(report.exitCode()).isNotZero();
+    assertThat(cluster.engine(1).acts).isEmpty();
+    assertThat(cluster.lease()).contains("published, epoch 1");
+  }
+
+  @Test
   void aCandidateThatWaitsAlreadyTakesTheOfferUp() {
     cluster.time.after(Duration.ofSeconds(1), () -> cluster.offer(1, "i-2", "1:100"));
 

@@ -13,9 +13,11 @@ import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -166,6 +168,38 @@ final class HandoverCandidate {
           "%s does not follow this primary: it is at %s, this node at %s, on another timeline. Run again once it does ('ec2cluster status' shows it); nothing was stopped"
               .formatted(member, theirs.get().text(), own.get().text()));
     }
+  }
+
+  /**
+   * The step that waits for a candidate which is not connected, as after a restart of the primary.
+   * It could not get the rest of the data from a primary that has stopped.
+   */
+  Optional<Step> connecting(Member chosen) {
+    if (!isDisconnected(chosen)) {
+      return Optional.empty();
+    }
+    String id = chosen.instanceId();
+    return Optional.of(
+        Step.named("wait until the candidate is connected")
+            .description("Wait until " + id + " receives this primary's changes again")
+            .action(
+                step ->
+                    step.await(
+                        id + " to connect to this primary",
+                        options.deadline(),
+                        "--deadline",
+                        () -> !isDisconnected(chosen))));
+  }
+
+  /**
+   * An engine may know its replicas by other names, so one that it does not list proves nothing.
+   */
+  private boolean isDisconnected(Member member) {
+    List<Follower> known =
+        node.followers().stream()
+            .filter(follower -> follower.instanceId().equals(member.instanceId()))
+            .toList();
+    return !known.isEmpty() && known.stream().noneMatch(Follower::connected);
   }
 
   /**

@@ -159,6 +159,7 @@ public final class HandoverPlan {
     HandoverInvitation invitation =
         new HandoverInvitation(context, transfer, other, options, preferred, remote);
     if (record.state() == RoleState.PUBLISHED) {
+      other.connecting(preferred).ifPresent(plan::step);
       plan.step(invitation.step(view));
     } else if (remote.isPresent() && remote.get() instanceof RemoteCall call) {
       // An earlier run has already stopped the engine and offered the role.
