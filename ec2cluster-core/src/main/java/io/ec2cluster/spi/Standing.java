@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param unfit why it must not be promoted, for example because its replay is paused; empty if it
  *     may be
  * @param description for messages and {@code status}
- * @param problem what stops a running replica from working, and how to fix it, as {@code status}
+ * @param problem what stops a running server from working, and how to fix it, as {@code status}
  *     shows it; empty if there is no problem
  */
 public record Standing(

@@ -117,8 +117,40 @@ class RedisInitIT {
 
     assertThat(report.notes()).anyMatch(note -> note.contains("min-replicas-to-write"));
     assertThat(cluster.refusal(primary, "SET", "a", "1")).contains("NOREPLICAS");
+    assertThat(cluster.problems(primary))
+        .anyMatch(why -> why.contains("refuses writes until a replica"));
     expect(cluster.init(cluster.node(12)), 0);
     cluster.await(primary, "OK", "SET", "a", "1");
+    assertThat(cluster.problems(primary)).isEmpty();
+  }
+
+  @Test
+  void primaryThatCannotSaveIsNotHealthy() throws IOException {
+    Node primary = cluster.node(11);
+    cluster.start(primary);
+    Files.deleteIfExists(primary.data().resolve("dump.rdb"));
+    Files.createDirectory(primary.data().resolve("dump.rdb"));
+
+    cluster.ask(primary, "BGSAVE");
+
+    while (cluster.info(primary).is("rdb_bgsave_in_progress")) {
+      RedisTestCluster.pause();
+    }
+    assertThat(cluster.refusal(primary, "SET", "a", "1")).contains("MISCONF");
+    assertThat(cluster.problems(primary)).anyMatch(why -> why.contains("cannot save its data"));
+  }
+
+  @Test
+  void priorityInTheUsersOwnFileStandsUnlessOneIsConfigured() throws IOException {
+    Node node = cluster.node(11);
+    cluster.start(node);
+    Files.writeString(node.conf(), "slave-priority 0\n" + Files.readString(node.conf()));
+
+    expect(cluster.init(node), 0);
+    assertThat(cluster.setting(node, "replica-priority")).isEqualTo("0");
+
+    expect(cluster.init(cluster.node(11, settings -> settings.replicaPriority(7))), 0);
+    assertThat(cluster.setting(node, "replica-priority")).isEqualTo("7");
   }
 
   @Test

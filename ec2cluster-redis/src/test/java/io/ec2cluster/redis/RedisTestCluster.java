@@ -27,6 +27,8 @@ import io.ec2cluster.role.LeaseCheckOptions;
 import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
+import io.ec2cluster.role.StatusOptions;
+import io.ec2cluster.role.StatusReport;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.testing.FakeOperationContext;
@@ -276,6 +278,14 @@ public final class RedisTestCluster implements AutoCloseable {
   public Query.Answer mayStart(Node node) {
     try (Ec2Cluster facade = facade(node)) {
       return facade.ask(RedisEngine.ID, "lease check", new LeaseCheckOptions(true));
+    }
+  }
+
+  /** The problems that a node's status names. */
+  List<String> problems(Node node) {
+    try (Ec2Cluster facade = facade(node)) {
+      return ((StatusReport) facade.ask(RedisEngine.ID, "status", StatusOptions.once()).value())
+          .problems();
     }
   }
 

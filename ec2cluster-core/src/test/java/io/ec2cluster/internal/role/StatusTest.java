@@ -113,6 +113,19 @@ class StatusTest {
   }
 
   @Test
+  void aMemberThatRefusesThisNodeIsAProblem() {
+    cluster.engine(1).closed = true;
+
+    Answer answer = cluster.status(2);
+
+    assertThat(answer.exitCode()).isEqualTo(10);
+    assertThat(((StatusReport) answer.value()).problems())
+        .singleElement()
+        .asString()
+        .startsWith("i-1 runs, and refuses this node");
+  }
+
+  @Test
   void aMemberThatAnswersAndDoesNotFollowThePrimaryIsAProblem() {
     cluster.engine(1).follower("i-2", true);
     cluster.engine(1).follower("i-3", false);

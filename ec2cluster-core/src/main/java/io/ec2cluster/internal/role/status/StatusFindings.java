@@ -136,7 +136,7 @@ final class StatusFindings {
     }
     for (MemberStatus member : members.keySet()) {
       if (!member.instance().equals(self)) {
-        silence(member).ifPresent(found::add);
+        silence(member).or(() -> refusal(member)).ifPresent(found::add);
       }
       if (!follows(member)) {
         found.add(
@@ -167,9 +167,21 @@ final class StatusFindings {
 
   private Optional<String> hindrance(MemberStatus member) {
     return Optional.ofNullable(members.get(member))
-        .filter(standing -> runsAsReplica(member))
+        .filter(standing -> member.answers().equals("yes"))
         .flatMap(Standing::problem)
-        .map(why -> member.instance() + " runs as a replica, and " + why);
+        .flatMap(
+            why ->
+                member
+                    .role()
+                    .map(role -> member.instance() + " runs as a " + role + ", and " + why));
+  }
+
+  private static Optional<String> refusal(MemberStatus member) {
+    return member.answers().equals("denied")
+        ? Optional.of(
+            "%s runs, and refuses this node (%s): if that lasts, see that both have the same password, and that it has room for another connection"
+                .formatted(member.instance(), member.description()))
+        : Optional.empty();
   }
 
   private Optional<String> silence(MemberStatus member) {

@@ -14,6 +14,7 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The standings of servers: this node's own, running or stopped, and those of other members
@@ -142,7 +143,24 @@ public final class Standings {
             + info.keys()
             + " keys"
             + position.map(at -> " at " + at.text()).orElse("")
-            + unfit.map(why -> "; " + why).orElse(""));
+            + unfit.map(why -> "; " + why).orElse(""),
+        refusesWrites(info));
+  }
+
+  /** See writeCommandsDeniedByDiskError and checkGoodReplicasStatus in Redis's source. */
+  private static Optional<String> refusesWrites(ServerInfo info) {
+    if (info.role() != Role.PRIMARY) {
+      return Optional.empty();
+    }
+    if (Stream.of("rdb_last_bgsave_status", "aof_last_write_status")
+        .anyMatch(field -> info.find(field).filter("err"::equals).isPresent())) {
+      return Optional.of(
+          "cannot save its data, so that by default it refuses writes: its log says why");
+    }
+    // The field is there only while min-replicas-to-write is set.
+    return info.find("min_slaves_good_slaves")
+        .filter("0"::equals)
+        .map(none -> "refuses writes until a replica follows it (redis.replicas-expected)");
   }
 
   /** How long a replica has heard nothing from its primary. */

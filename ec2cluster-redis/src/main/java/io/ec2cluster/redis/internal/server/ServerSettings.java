@@ -23,6 +23,9 @@ public final class ServerSettings {
 
   private static final int TOO_MANY_TO_LOSE = 2;
 
+  /** Redis's default, and ours. */
+  private static final int USUAL_PRIORITY = 100;
+
   private final Server server;
   private final RedisSettings settings;
 
@@ -70,13 +73,23 @@ public final class ServerSettings {
     values.put(
         "replica-announce-port",
         String.valueOf(settings.announcePort().orElse(server.layout().port())));
-    values.put("replica-priority", String.valueOf(settings.replicaPriority()));
+    values.put("replica-priority", priority());
     if (settings.replicasExpected().orElse(0) >= TOO_MANY_TO_LOSE) {
       values.put("min-replicas-to-write", "1");
       values.put("min-replicas-max-lag", String.valueOf(settings.minReplicasMaxLag().toSeconds()));
     }
     values.putAll(settings.settings());
     return values;
+  }
+
+  /** The user's own file may say 0, "never the primary", as under Sentinel. */
+  private String priority() {
+    return server.conf().without(server.layout().includeFile()).directives().stream()
+        .filter(line -> settings.replicaPriority() == USUAL_PRIORITY)
+        .filter(line -> Set.of("replica-priority", "slave-priority").contains(line.name()))
+        .flatMap(line -> line.arguments().stream())
+        .reduce((earlier, later) -> later)
+        .orElse(String.valueOf(settings.replicaPriority()));
   }
 
   /** The value of {@code replicaof} for a primary. It overrides every other line. */
