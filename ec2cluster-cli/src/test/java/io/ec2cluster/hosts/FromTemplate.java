@@ -76,6 +76,7 @@ abstract class FromTemplate {
     application.awaitWriteTo(third);
 
     assertThat(cluster.awaitFailover()).as("the primary after the upgrade").isEqualTo(third);
+    application.writeBeside(third);
     third.reboot();
     application.awaitWriteTo(cluster.awaitSuccessorOf(third));
     Host last = cluster.awaitAll();

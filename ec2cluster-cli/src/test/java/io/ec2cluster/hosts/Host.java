@@ -201,14 +201,19 @@ final class Host implements AutoCloseable {
     run("echo %s | base64 -d | install -D -m %s /dev/stdin %s".formatted(encoded, mode, path));
   }
 
+  /**
+   * setsid forks, not nsenter. At the end of a shutdown systemd stops all processes for a moment.
+   * nsenter would stop with its child and never go on, and the namespace could not end.
+   */
   private List<String> login(String script) {
     String enter =
-        "read -r first <\"$1/init.scope/cgroup.procs\"; shift; exec nsenter --all -t\"$first\" \"$@\"";
+        "read -r first <\"$1/init.scope/cgroup.procs\"; shift; exec nsenter --all --no-fork -t\"$first\" \"$@\"";
     return ImmutableList.<String>builder()
         .addAll(joining(cgroup.resolve("login")))
         .addAll(Shell.script(enter, cgroup))
+        .add("setsid", "--fork", "--wait")
         .addAll(CONFINED)
-        .add("setsid", "--wait", "env", "-i", "HOME=/root", "LANG=C.UTF-8")
+        .add("env", "-i", "HOME=/root", "LANG=C.UTF-8")
         .add("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin")
         .add("DEBIAN_FRONTEND=noninteractive")
         .addAll(AwsGateway.ENVIRONMENT)

@@ -80,10 +80,9 @@ final class Shell {
       try {
         if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
           String where = endHanging(process);
-          String report =
-              "A command hangs after %s:%n%s%n%s".formatted(timeout, where, read(output));
-          System.err.println(report);
-          throw new AssertionError(report);
+          // No AssertionError, which Await would take for "not yet".
+          throw new IllegalStateException(
+              "a command hangs after %s:%n%s%n%s".formatted(timeout, where, read(output)));
         }
         return new Result(process.exitValue(), read(output));
       } finally {
