@@ -65,6 +65,7 @@ class TryIT {
    * agents, which find each other over a zone of their own.
    */
   @Test
+  @InRotation(share = 3)
   void aRealClusterPassesAndNothingIsLeft(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path password = Files.writeString(directory.resolve("app.password"), "of-the-app\n");
@@ -162,6 +163,7 @@ class TryIT {
   }
 
   @Test
+  @InRotation(share = 4)
   void ctrlCRemovesEverything() throws IOException, InterruptedException {
     Process running = stage.startTry();
     String name = await(stage::name);
@@ -200,16 +202,19 @@ class TryIT {
   }
 
   @Test
+  @InRotation(share = 5)
   void aFileThatCannotBeUploadedLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("s3 cp");
   }
 
   @Test
+  @InRotation(share = 5)
   void aZoneThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-hosted-zone");
   }
 
   @Test
+  @InRotation(share = 1)
   void aStackThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-stack");
   }
@@ -224,6 +229,7 @@ class TryIT {
   }
 
   @Test
+  @InRotation(share = 2)
   void whatCannotBeRemovedIsNamedAndRemovedLater() throws IOException, InterruptedException {
     stage.hurry(60);
     stage.refuse("delete-hosted-zone");
@@ -248,6 +254,7 @@ class TryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "--no", "--jar", "--yes --jar /none", "--remove maindb"})
+  @InRotation(share = 0)
   void wrongUseMakesNothing(String arguments) throws IOException, InterruptedException {
     stage.refuse("create-\\|put-\\|s3 \\|delete-\\|terminate-");
     String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ");

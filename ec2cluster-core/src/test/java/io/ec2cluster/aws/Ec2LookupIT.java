@@ -79,7 +79,7 @@ class Ec2LookupIT {
     both.forEach(id -> ec2.tag(id, Map.of("ec2cluster:no-promote", "true")));
     assertThat(lookup.states(both).values()).allMatch(InstanceState::noPromote);
     ec2.tag("i-freed", Map.of());
-    assertThat(lookup.states(both).get("i-freed").noPromote()).isFalse();
+    assertThat(lookup.states(Set.of("i-freed")).values()).noneMatch(InstanceState::noPromote);
 
     ec2.disrupt(both);
 

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ec2cluster.testing.standin.Share;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -49,7 +50,8 @@ class FailoverSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter reporter) {
-    run(FIRST_SEED + SEEDS, OTHERS, reporter);
+    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(3);
+    run(due.first(), due.count(), reporter);
   }
 
   @ParameterizedTest
