@@ -181,16 +181,20 @@ abstract class ByManual {
     application.assertNeverTwoWriters();
   }
 
-  /** A unit that is skipped would stay down. */
+  /** The start of a unit that is skipped would succeed, and nobody would look. */
   @Test
   @InRotation(share = 2)
-  void aBrokenConfigurationFailsTheServersUnitUntilItIsCorrected() {
+  void aBrokenConfigurationFailsTheStartOfTheServersUnit() {
     Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
     replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);
 
     Shell.Result start = replica.attempt("systemctl restart " + engine.unit);
 
     replica.run("sed -i '$d' " + Manual.CONFIGURATION);
+    Await.until(
+        () ->
+            replica.run(
+                "systemctl reset-failed %1$s; systemctl start %1$s".formatted(engine.unit)));
     assertThat(start.succeeded()).as("the start").isFalse();
     cluster.awaitAll();
   }
