@@ -63,7 +63,8 @@ abstract class LifeCrashes<N extends LifeNodes.Member> {
                 test("leave", this::leave),
                 test("leave --last", this::leaveLast)),
             ownOperations());
-    return Share.of(all.toList(), 12).stream();
+    List<DynamicTest> operations = all.toList();
+    return Share.of(operations, operations.size()).stream();
   }
 
   @AfterAll

@@ -179,6 +179,12 @@ final class SsmCommand {
     descendants.forEach(ProcessHandle::destroyForcibly);
     try {
       running.process().waitFor();
+      // A signal takes effect only when its process is given the processor. One that has ended has
+      // no command,
+      // even if nobody has waited for it yet.
+      while (descendants.stream().anyMatch(process -> process.info().command().isPresent())) {
+        TimeUnit.MILLISECONDS.sleep(5);
+      }
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
