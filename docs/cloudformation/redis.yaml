@@ -437,7 +437,7 @@ Resources:
                 cloud: aws
                 aws: {region: ${AWS::Region}, tag-role: true}
                 failover: ${Failover}
-                agent: {listen: "0.0.0.0:8008", open-to-network: true}
+                agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
                 coordination: {table: ${Table}}
                 dns:
                   zone-id: ${HostedZoneId}

@@ -14,7 +14,7 @@ write_files:
     engine: redis
     cloud: aws
     failover: automatic
-    agent: {listen: "0.0.0.0:8008", open-to-network: true}
+    agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
     dns:
       zone-id: ZONE
       primary-name: primary.maindb.example.org

@@ -11,7 +11,7 @@ import io.ec2cluster.doctor.DoctorReport;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.agent.Agent;
-import io.ec2cluster.internal.agent.AgentPart;
+import io.ec2cluster.internal.agent.common.AgentPart;
 import io.ec2cluster.internal.doctor.CoreNeeds;
 import io.ec2cluster.internal.doctor.Examination;
 import io.ec2cluster.internal.doctor.FailoverNeeds;
@@ -193,7 +193,8 @@ public final class Ec2Cluster implements AutoCloseable {
    * Runs the agent for these engines on this node until the thread is interrupted. The agent probes
    * the engines, reads their role records, demotes a primary that has lost its role record, runs
    * periodic tasks and answers the health checks of load balancers over HTTP, as {@link
-   * ClusterSettings#agent} configures.
+   * ClusterSettings#agent} configures. It reports to the listener and to the SLF4J logger {@code
+   * io.ec2cluster.agent}.
    *
    * @param engines the ids of the engines
    * @throws UsageException if there is no such engine, the agent has nothing to do for them, or the
@@ -211,11 +212,11 @@ public final class Ec2Cluster implements AutoCloseable {
 
   private AgentPart lookedAfter(EngineModule module) {
     Record own = settingsOf(module);
-    OperationInputs quiet = Agent.quiet(surroundings);
+    OperationInputs logging = Agent.logging(surroundings);
     return new AgentPart(
         module,
         operations(catalog, module.id()),
-        operation -> new OperationRun(module, operation, settings, own, cloud, quiet));
+        operation -> new OperationRun(module, operation, settings, own, cloud, logging));
   }
 
   /** Closes the back end, unless the application supplied it. */

@@ -36,8 +36,9 @@ record AgentCommand(Core core) implements Action {
     new ReloadingAgent(
             () -> core.configure(call.options()),
             configured ->
-                configured.agent(ChosenEngines.of(core, configured, call), call.progress()),
-            words -> call.progress().progress(NAME, words))
+                configured.agent(
+                    ChosenEngines.of(core, configured, call), new AgentListener(call.progress())),
+            words -> AgentListener.LOG.warn("{}", words))
         .run();
     return call.presentation().served(call.subject());
   }

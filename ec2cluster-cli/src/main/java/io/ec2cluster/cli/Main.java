@@ -68,6 +68,11 @@ public final class Main {
       System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
       System.setProperty("org.slf4j.simpleLogger.log.io.ec2cluster", "debug");
     }
+    if (arguments.contains("agent")) {
+      System.setProperty("org.slf4j.simpleLogger.log.io.ec2cluster.agent", "info");
+      System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
+      System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+    }
     Terminal terminal = terminal(environment);
     Colours colours = Colours.of(terminal, environment);
     ProgressText progress = new ProgressText(terminal, colours, Time.system());

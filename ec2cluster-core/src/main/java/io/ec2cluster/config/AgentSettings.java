@@ -29,7 +29,10 @@ public record AgentSettings(
         Duration recordValid,
     @Setting(
             "how often tasks run, by their operation, such as {pool check: 1m}; 0s: never. Others as their engines say")
-        Map<String, Duration> tasks) {
+        Map<String, Duration> tasks,
+    @Setting(
+            "how long data that was kept aside stays, such as 7d; the newest always stays. Else all of it")
+        Optional<Duration> retention) {
   private static final String LISTEN = "127.0.0.1:8008";
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofMinutes(1);
@@ -73,7 +76,23 @@ public record AgentSettings(
                         .formatted(interval, Quoted.of(task))));
           }
         });
+    if (retention.filter(Duration::isNegative).isPresent()) {
+      found.add(
+          new InvalidSettingException(
+              "retention", "found " + retention.get() + ", expected a duration, such as 7d"));
+    }
     InvalidSettingException.throwAll(found);
+  }
+
+  /** Settings by which nothing that was kept aside is deleted. */
+  public AgentSettings(
+      String listen,
+      boolean openToNetwork,
+      Duration every,
+      Optional<Duration> recordEvery,
+      Duration recordValid,
+      Map<String, Duration> tasks) {
+    this(listen, openToNetwork, every, recordEvery, recordValid, tasks, Optional.empty());
   }
 
   /** The default settings. */

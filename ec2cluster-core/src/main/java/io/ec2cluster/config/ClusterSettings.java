@@ -168,6 +168,7 @@ public record ClusterSettings(
     checkRemote(remote, cloud);
     checkPace(agent, cloud);
     checkFailover(failover, failoverAfter, coordination);
+    checkStrict(synchronous, dns);
     if (failover == FailoverPolicy.AUTOMATIC) {
       rejoin = RejoinPolicy.AUTOMATIC;
     }
@@ -177,6 +178,15 @@ public record ClusterSettings(
           "found "
               + Quoted.of(cluster.get())
               + ", expected a DNS label: 1 to 63 letters, digits and '-', no '-' at its ends");
+    }
+  }
+
+  private static void checkStrict(Synchronous synchronous, Dns dns) {
+    if (synchronous.strict() && dns.replicaName().isEmpty()) {
+      throw new InvalidSettingException(
+          "synchronous",
+          "found strict: true without dns.replica-name, so that no commit would ever end; expected"
+              + " that name, whose pool lists the replicas that commits wait for");
     }
   }
 
@@ -408,13 +418,24 @@ public record ClusterSettings(
   /** The {@code synchronous} section. */
   public record Synchronous(
       @Setting(value = "how many replicas every commit waits for; 0: none", defaultValue = "0")
-          int replicas) {
-    /** Refuses a negative number. */
+          int replicas,
+      @Setting(value = "whether commits wait while there is no replica", defaultValue = "false")
+          boolean strict) {
+    /** Refuses a negative number, and strict commits that wait for no replica. */
     public Synchronous {
       if (replicas < 0) {
         throw new InvalidSettingException(
             "replicas", "found " + replicas + ", expected 0 or the number of replicas");
       }
+      if (strict && replicas == 0) {
+        throw new InvalidSettingException(
+            "strict", "found true with replicas: 0, expected replicas: 1 or more beside it");
+      }
+    }
+
+    /** Commits wait for so many replicas, and for none while there is none. */
+    public Synchronous(int replicas) {
+      this(replicas, false);
     }
 
     /** Commits wait for no replica. */

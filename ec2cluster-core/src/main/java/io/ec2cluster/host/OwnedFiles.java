@@ -1,17 +1,20 @@
 package io.ec2cluster.host;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.file.HeldFolder;
 import io.ec2cluster.internal.file.LockFile;
 import io.ec2cluster.internal.file.TrustedPath;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -20,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -182,6 +186,36 @@ public final class OwnedFiles {
       after.sync();
     } catch (IOException failure) {
       throw failed("renaming " + from + " to", to, failure);
+    }
+  }
+
+  /**
+   * Refuses if a second copy of some files would not fit beside them. Links are not followed.
+   *
+   * @param trees files or folders in one file system, which nothing changes meanwhile
+   * @param advice what to do instead
+   * @throws RefusedException if it would not
+   */
+  public static void requireRoomForCopy(List<Path> trees, String advice) {
+    long needed = 0;
+    for (Path tree : trees) {
+      try (Stream<Path> files = Files.walk(tree)) {
+        needed +=
+            files
+                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        long free = Files.getFileStore(tree).getUsableSpace();
+        if (needed > free) {
+          throw new RefusedException(
+              "there is no room for a fresh copy beside %s: found %d MB free, expected %d MB. %s"
+                  .formatted(tree, free / 1_000_000, needed / 1_000_000 + 1, advice));
+        }
+      } catch (IOException failure) {
+        throw failed("measuring", tree, failure);
+      } catch (UncheckedIOException failure) {
+        throw failed("measuring", tree, new IOException(failure));
+      }
     }
   }
 

@@ -2,8 +2,10 @@ package io.ec2cluster.spi;
 
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -244,10 +246,37 @@ public interface EngineNode {
 
   /**
    * Whether the engine, which does not run, has ended without being stopped in order. Automatic
-   * failover leaves an engine alone that somebody has stopped. False by default.
+   * failover replaces or restarts such an engine, and leaves one alone that somebody has stopped.
+   * False by default.
    */
   default boolean hasCrashed() {
     return false;
+  }
+
+  /**
+   * Why this running replica can never catch up with a primary, for example because that has
+   * removed the log which it needs. Empty unless this is proven, which is the default. With {@code
+   * failover: automatic} the agent then gives it a fresh copy, by {@link #rejoin}.
+   */
+  default Optional<String> needsCopy(Member primary) {
+    return Optional.empty();
+  }
+
+  /**
+   * How many commits only this former primary had, once the steps of {@link #rejoin} have found
+   * that out. {@code failover show} lists it with the takeover. Empty by default.
+   */
+  default OptionalLong lostCommits() {
+    return OptionalLong.empty();
+  }
+
+  /**
+   * The files and folders that {@link #rejoin} has kept aside. Each name ends with the time of
+   * that, such as {@code -20260131T235900Z}; {@code data prune} deletes the old ones. None by
+   * default.
+   */
+  default List<Path> keptAside() {
+    return List.of();
   }
 
   /** Stops the engine. The last step fails unless the engine is proven stopped. */

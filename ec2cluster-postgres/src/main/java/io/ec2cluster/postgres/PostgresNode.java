@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.data.PackageCluster;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.replication.Detachment;
 import io.ec2cluster.postgres.internal.replication.Followers;
+import io.ec2cluster.postgres.internal.replication.RemovedLog;
 import io.ec2cluster.postgres.internal.replication.ServerProbe;
 import io.ec2cluster.postgres.internal.replication.Standings;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
@@ -41,8 +42,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** PostgreSQL on this node. Its layout is found once, when it is first needed. */
 final class PostgresNode implements EngineNode {
@@ -50,6 +53,7 @@ final class PostgresNode implements EngineNode {
 
   private final PostgresSettings settings;
   private final Supplier<Server> server;
+  private volatile OptionalLong lostCommits = OptionalLong.empty();
 
   PostgresNode(OperationContext context, PostgresSettings settings, Machine machine) {
     this.settings = settings;
@@ -213,7 +217,25 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
-    return new Rejoin(server.get(), assignment, how).steps();
+    return new Rejoin(server.get(), assignment, how, count -> lostCommits = OptionalLong.of(count))
+        .steps();
+  }
+
+  @Override
+  public OptionalLong lostCommits() {
+    return lostCommits;
+  }
+
+  @Override
+  public Optional<String> needsCopy(Member primary) {
+    return Interruptible.ask(() -> new RemovedLog(server.get()).proof(primary));
+  }
+
+  @Override
+  public List<Path> keptAside() {
+    return Stream.of(DataDirectory.OLD, DataDirectory.LOST)
+        .flatMap(mark -> server.get().data().leftovers(mark).stream())
+        .toList();
   }
 
   @Override
@@ -235,8 +257,10 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> synchronise(Supplier<Set<String>> instanceIds) {
-    int replicas = server.get().context().settings().synchronous().replicas();
-    return List.of(new SynchronousStandbys(server.get(), instanceIds, replicas).step());
+    return List.of(
+        new SynchronousStandbys(
+                server.get(), instanceIds, server.get().context().settings().synchronous())
+            .step());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
+import io.ec2cluster.config.ClusterSettings.Synchronous;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.run.RunResult;
@@ -62,7 +63,9 @@ class SynchronousStandbysIT {
             primary.settings(),
             Machine.current());
     RunResult result =
-        cluster.run(List.of(new SynchronousStandbys(server, () -> Set.of("i-12"), 1).step()));
+        cluster.run(
+            List.of(
+                new SynchronousStandbys(server, () -> Set.of("i-12"), new Synchronous(1)).step()));
     assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.DONE);
     return result;
   }

@@ -8,6 +8,7 @@ import io.ec2cluster.redis.internal.replication.Followers;
 import io.ec2cluster.redis.internal.replication.OutdatedPrimary;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.replication.Standings;
+import io.ec2cluster.redis.internal.server.Aside;
 import io.ec2cluster.redis.internal.server.ClientCommand;
 import io.ec2cluster.redis.internal.server.LayoutFinder;
 import io.ec2cluster.redis.internal.server.Persistence;
@@ -31,6 +32,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -149,6 +151,11 @@ final class RedisNode implements EngineNode {
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
     return new Rejoin(server.get(), assignment, how).steps();
+  }
+
+  @Override
+  public List<Path> keptAside() {
+    return Aside.all(server.get().persistence().directory());
   }
 
   @Override

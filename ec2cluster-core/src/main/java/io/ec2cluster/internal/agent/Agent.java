@@ -1,55 +1,43 @@
 package io.ec2cluster.internal.agent;
 
-import com.google.common.collect.ImmutableList;
-import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.agent.Task;
-import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.ServiceNotice;
-import io.ec2cluster.internal.agent.HealthAnswers.Health;
-import io.ec2cluster.internal.agent.overview.ClusterWatch;
+import io.ec2cluster.internal.agent.act.TaskSchedule;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.common.Health;
+import io.ec2cluster.internal.agent.http.EndPoints;
+import io.ec2cluster.internal.agent.http.HttpListener;
+import io.ec2cluster.internal.agent.observe.Bounds;
 import io.ec2cluster.internal.agent.overview.Overview;
-import io.ec2cluster.internal.failover.BootClock;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.write.Durations;
 import io.ec2cluster.role.PoolCheckOptions;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Runs {@code ec2cluster agent} until it is interrupted: it probes this node's engines, reads their
- * role records, runs their tasks and answers load balancers. Not thread-safe.
+ * Runs {@code ec2cluster agent} until it is interrupted: it looks after this node's engines, runs
+ * their tasks and answers load balancers. Not thread-safe.
  */
 public final class Agent {
   private static final Duration POOL_CHECK = Duration.ofSeconds(30);
+  private static final Duration RETENTION_CHECK = Duration.ofHours(1);
   private static final Duration TICK = Duration.ofMillis(500);
-
-  /** For rounds that pause themselves, or have nothing to do most of the time. */
-  private static final Duration AT_ONCE = Duration.ofMillis(50);
-
-  /**
-   * The shortest pause between readings while record and engine disagree. It is not shorter because
-   * all nodes share the request limit of Route 53.
-   */
-  private static final Duration SOONEST_READING = Duration.ofSeconds(5);
 
   /**
    * How long systemd should wait for the agent to stop. A change that needs longer to undo its
@@ -59,24 +47,13 @@ public final class Agent {
 
   private final ClusterSettings settings;
   private final List<AgentPart> parts;
-  private final OperationInputs surroundings;
   private final Time time;
-  private final News news;
+  private final AgentLog log;
   private final ServiceNotice notice;
   private final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
-  private final List<Worker> workers = new ArrayList<>();
-  private final List<Worker> heartbeats = new ArrayList<>();
-  private final List<Worker> firsts = new ArrayList<>();
-  private final List<EngineWatch> watches = new ArrayList<>();
-  private final List<EndPoints.Engine> engines = new ArrayList<>();
-  private final List<ScheduledTask> tasks = new ArrayList<>();
-  private final List<ClusterWatch> clusters = new ArrayList<>();
-
-  /** By engine, who answers the other nodes. */
-  private final Map<String, EndPoints.Peer> peers = new HashMap<>();
-
-  /** What is left to do when the agent ends. */
-  private final List<Runnable> ends = new ArrayList<>();
+  private final List<RoleAgent> roles = new ArrayList<>();
+  private final List<TaskSchedule> schedules = new ArrayList<>();
+  private final List<Worker.Loop> loops = new ArrayList<>();
 
   /**
    * Creates an agent without starting anything.
@@ -91,23 +68,18 @@ public final class Agent {
       Map<String, String> environment) {
     this.settings = settings;
     this.parts = List.copyOf(parts);
-    this.surroundings = surroundings;
     this.time = surroundings.time();
-    ProgressListener listener = surroundings.listener();
-    this.news = new News(listener);
-    this.notice = new ServiceNotice(environment, surroundings.commands(), news::say);
+    this.log = new AgentLog(surroundings.listener());
+    this.notice = new ServiceNotice(environment, surroundings.commands(), log::warn);
   }
 
-  /**
-   * The inputs for the changes of the agent's engines. Their listener passes on only steps that did
-   * something.
-   */
-  public static OperationInputs quiet(OperationInputs surroundings) {
+  /** The inputs for the changes of the agent's engines, whose steps go to the agent's log. */
+  public static OperationInputs logging(OperationInputs surroundings) {
     return new OperationInputs(
         surroundings.time(),
         surroundings.random(),
         surroundings.commands(),
-        new QuietListener(surroundings.listener()),
+        new AgentLog(surroundings.listener()).steps(),
         surroundings.program());
   }
 
@@ -121,22 +93,27 @@ public final class Agent {
     Set<String> known = new TreeSet<>();
     parts.forEach(part -> prepare(part, known));
     requireTasks(known);
-    if (engines.isEmpty() && tasks.isEmpty()) {
+    List<TaskSchedule.Entry> tasks =
+        schedules.stream().flatMap(schedule -> schedule.entries().stream()).toList();
+    if (roles.isEmpty() && tasks.isEmpty()) {
       throw new UsageException(
           "the agent has nothing to do for "
               + (parts.isEmpty() ? "no engine" : parts.stream().map(AgentPart::id).toList())
               + ": expected an engine with a primary, or one with tasks; set 'engine', or name one:"
               + " 'ec2cluster agent ENGINE'");
     }
-    Overview overview = new Overview(clusters, time);
-    workers.add(worker("overview", TICK, overview::round));
+    Overview overview = new Overview(roles.stream().map(RoleAgent::cluster).toList(), time);
+    loops.add(new Worker.Loop("overview", overview::round, () -> time.sleep(TICK)));
     EndPoints endPoints =
         new EndPoints(
-            engines, this::liveness, new Metrics(engines, tasks)::text, overview::page, peers);
+            roles.stream().map(RoleAgent::endPoints).toList(),
+            tasks,
+            this::liveness,
+            overview::page);
     HttpListener listener = HttpListener.open(settings.agent().address(), endPoints);
     try (overview;
         listener) {
-      news.say(
+      log.info(
           "listening at %s; engines: %s"
               .formatted(
                   settings.agent().listen(),
@@ -146,194 +123,38 @@ public final class Agent {
   }
 
   private void prepare(AgentPart part, Set<String> known) {
-    OperationContext context = part.run("agent").context();
-    List<Task> all = new ArrayList<>();
-    part.role()
-        .ifPresent(
-            engine -> {
-              watch(part, engine, context);
-              if (context.names().replica().isPresent()) {
-                all.add(
-                    Task.of(RoleOperations.POOL_CHECK, new PoolCheckOptions(false), POOL_CHECK));
-              }
-            });
-    all.addAll(part.module().tasks(context));
-    List<ScheduledTask> wanted = new ArrayList<>();
-    for (Task task : all) {
-      known.add(task.operation());
-      Changes.get(part.operations(), task.operation());
+    OperationContext context = part.context();
+    List<Task> wanted = new ArrayList<>();
+    for (Task task : tasks(part, context)) {
+      known.add(part.change(task.operation()).id());
       Duration every = settings.agent().tasks().getOrDefault(task.operation(), task.every());
       if (!every.isZero()) {
-        wanted.add(scheduled(part, new Task(task.operation(), task.options(), every, task.role())));
+        wanted.add(new Task(task.operation(), task.options(), every, task.role()));
       }
     }
-    if (!wanted.isEmpty()) {
-      tasks.addAll(wanted);
-      List<ScheduledTask> own = ImmutableList.copyOf(wanted);
-      workers.add(worker(part.id() + " tasks", TICK, () -> own.forEach(ScheduledTask::round)));
-      workers.add(
-          worker(
-              part.id() + " outdated tasks", TICK, () -> own.forEach(ScheduledTask::endOutdated)));
+    if (part.module() instanceof RoleEngine) {
+      RoleAgent role = new RoleAgent(part, wanted, log);
+      roles.add(role);
+      schedules.add(role.tasks());
+      loops.addAll(role.actors());
+    } else if (!wanted.isEmpty()) {
+      TaskSchedule schedule =
+          new TaskSchedule(part, wanted, any -> false, time, context.random(), log);
+      schedules.add(schedule);
+      loops.add(new Worker.Loop(part.id() + " tasks", schedule::runDue, () -> time.sleep(TICK)));
     }
   }
 
-  private void watch(AgentPart part, RoleEngine engine, OperationContext context) {
-    AgentSettings agent = settings.agent();
-    EngineState state =
-        new EngineState(part.id(), context.cluster(), context.cloud().metadata().instanceId());
-    Bounds bounds = Bounds.of(agent);
-    HealthAnswers answers = new HealthAnswers(state, bounds, time);
-    engines.add(new EndPoints.Engine(state, answers));
-    EngineWatch watch = new EngineWatch(part, engine, state, time, news);
-    watches.add(watch);
-    Duration calm = agent.recordEvery(settings.cloud());
-    boolean local = settings.cloud() == ClusterSettings.CloudKind.LOCAL;
-    BooleanSupplier fenced =
-        settings.failover() == FailoverPolicy.AUTOMATIC
-            ? () -> WriteLeaseFile.of(context).hasEnded(new BootClock().nanos())
-            : () -> false;
-    RoleWatch role =
-        new RoleWatch(
-            part,
-            engine,
-            state,
-            bounds,
-            new RecordPace(calm, local ? agent.every() : SOONEST_READING),
-            time,
-            news,
-            () -> checkPool(part),
-            fenced);
-    Worker looks = worker(part.id() + " look", agent.every(), watch::look);
-    Worker reads =
-        worker(
-            part.id() + " role",
-            agent.every().compareTo(TICK) < 0 ? agent.every() : TICK,
-            role::round);
-    clusters.add(
-        new ClusterWatch(
-            new ClusterWatch.Node(state.cluster(), state.self(), answers::look, answers::record),
-            engine,
-            () -> part.run("agent").context(),
-            calm,
-            time));
-    switch (settings.failover()) {
-      case OFF -> endFailover(part, engine, state);
-      case OBSERVE -> {
-        endFailover(part, engine, state);
-        observe(part, engine, state, bounds);
-      }
-      case AUTOMATIC -> failOver(part, engine, state, bounds, role::soon, watch::look);
+  private List<Task> tasks(AgentPart part, OperationContext context) {
+    List<Task> tasks = new ArrayList<>();
+    if (part.module() instanceof RoleEngine && context.names().replica().isPresent()) {
+      tasks.add(Task.of(RoleOperations.POOL_CHECK, new PoolCheckOptions(false), POOL_CHECK));
     }
-    firsts.add(looks);
-    firsts.add(reads);
-    workers.add(looks);
-    workers.add(reads);
-  }
-
-  private void observe(AgentPart part, RoleEngine engine, EngineState state, Bounds bounds) {
-    CandidateWatch members = members(part, engine, state, bounds, Set::of);
-    FailoverWatch failover =
-        new FailoverWatch(part, engine, state, bounds, members, time, surroundings.random(), news);
-    ends.add(failover::end);
-    workers.add(
-        worker(
-            part.id() + " failover", Heartbeat.pause(settings.failoverAfter()), failover::round));
-  }
-
-  private void endFailover(AgentPart part, RoleEngine engine, EngineState state) {
-    WriteLeaseFile lease = WriteLeaseFile.of(part.run("agent").context());
-    EndedFailover ended =
-        new EndedFailover(
-            state,
-            new QuickRoleRecord(part, engine, state, () -> {}, time, news),
-            lease,
-            surroundings.random());
-    workers.add(worker(part.id() + " ended failover", TICK, ended::round));
-  }
-
-  private void failOver(
-      AgentPart part,
-      RoleEngine engine,
-      EngineState state,
-      Bounds bounds,
-      Runnable unread,
-      Runnable look) {
-    Runnable changed =
-        () -> {
-          look.run();
-          unread.run();
-        };
-    AutomaticFailover failover =
-        new AutomaticFailover(
-            part,
-            engine,
-            state,
-            connected -> members(part, engine, state, bounds, connected),
-            time,
-            surroundings.random(),
-            news,
-            unread,
-            () -> makeRoom(part),
-            changed);
-    HandoverWatch handovers =
-        new HandoverWatch(part, engine, state, time, news, () -> makeRoom(part), look);
-    peers.put(
-        part.id(), new EndPoints.Peer(failover::attendance, failover::promise, handovers::wake));
-    workers.add(worker(part.id() + " handover", Duration.ZERO, handovers::round));
-    ends.add(failover::end);
-    heartbeats.add(worker(part.id() + " failover", AT_ONCE, failover::round));
-    workers.add(worker(part.id() + " primary", Duration.ofSeconds(1), failover::look));
-    workers.add(worker(part.id() + " takeover", AT_ONCE, failover::promote));
-  }
-
-  private CandidateWatch members(
-      AgentPart part,
-      RoleEngine engine,
-      EngineState state,
-      Bounds bounds,
-      Supplier<Set<String>> connected) {
-    CandidateWatch members =
-        new CandidateWatch(
-            part,
-            engine,
-            state,
-            bounds,
-            settings.agent().recordEvery(settings.cloud()),
-            connected,
-            time);
-    workers.add(worker(part.id() + " candidates", TICK, members::look));
-    return members;
-  }
-
-  private void checkPool(AgentPart part) {
-    tasks.stream()
-        .filter(task -> task.engine().equals(part.id()))
-        .filter(task -> task.id().equals(RoleOperations.POOL_CHECK))
-        .forEach(ScheduledTask::soon);
-  }
-
-  private void makeRoom(AgentPart part) {
-    tasks.stream().filter(task -> task.engine().equals(part.id())).forEach(ScheduledTask::makeRoom);
-  }
-
-  private ScheduledTask scheduled(AgentPart part, Task task) {
-    return new ScheduledTask(
-        part,
-        task,
-        () -> task.role().map(role -> runsAs(part, role)).orElse(true),
-        time,
-        surroundings.random(),
-        news);
-  }
-
-  private boolean runsAs(AgentPart part, Role role) {
-    return engines.stream()
-        .filter(engine -> engine.state().engine().equals(part.id()))
-        .anyMatch(engine -> engine.answers().look().filter(look -> look.runsAs(role)).isPresent());
-  }
-
-  private Worker worker(String name, Duration pause, Worker.Round round) {
-    return new Worker(name, pause, round, time, news, faults);
+    if (part.module() instanceof RoleEngine && settings.agent().retention().isPresent()) {
+      tasks.add(Task.of(RoleOperations.PRUNE, new NoSettings(), RETENTION_CHECK));
+    }
+    tasks.addAll(part.module().tasks(context));
+    return tasks;
   }
 
   private void requireTasks(Set<String> known) {
@@ -349,25 +170,33 @@ public final class Agent {
   }
 
   private void serve() throws InterruptedException {
+    List<Worker> heartbeats = start(roles.stream().flatMap(role -> role.heartbeats().stream()));
+    List<Worker> samplers = start(roles.stream().flatMap(role -> role.samplers().stream()));
+    List<Worker> workers =
+        Stream.concat(samplers.stream(), start(loops.stream()).stream()).toList();
     try {
-      heartbeats.forEach(Worker::start);
-      workers.forEach(Worker::start);
-      for (Worker first : firsts) {
-        first.awaitFirst();
+      for (Worker sampler : samplers) {
+        sampler.awaitFirst();
       }
       notice.ready();
       notice.status("listening at " + settings.agent().listen());
       throw new IllegalStateException("the agent cannot go on", faults.take());
     } finally {
-      end();
+      end(workers, heartbeats);
     }
+  }
+
+  private List<Worker> start(Stream<Worker.Loop> all) {
+    List<Worker> workers = all.map(loop -> new Worker(loop, log, faults)).toList();
+    workers.forEach(Worker::start);
+    return workers;
   }
 
   /**
    * Stops the workers and waits while running changes finish cleanly. Changes limit that time
    * themselves.
    */
-  private void end() {
+  private void end(List<Worker> workers, List<Worker> heartbeats) {
     boolean interrupted = Thread.interrupted();
     // Another agent may follow in this process.
     notice.extendTimeout(LONGEST_END);
@@ -376,23 +205,19 @@ public final class Agent {
     // Last, or the write lease would run out while a change is taken back.
     heartbeats.forEach(Worker::end);
     heartbeats.forEach(Worker::join);
-    ends.forEach(Runnable::run);
+    roles.forEach(RoleAgent::end);
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
   private Health liveness() {
-    Bounds bounds = Bounds.of(settings.agent());
-    return watches.stream()
-        .filter(watch -> time.nanos() - watch.lastBegun() > bounds.alive().toNanos())
-        .findFirst()
-        .map(
-            late ->
-                Health.no(
-                    "a look at an engine began more than "
-                        + Durations.text(bounds.alive())
-                        + " ago and has not ended"))
-        .orElseGet(() -> Health.yes("the agent works"));
+    Duration bound = Bounds.of(settings.agent()).alive();
+    return roles.stream().anyMatch(role -> time.nanos() - role.lastProbe() > bound.toNanos())
+        ? Health.no(
+            "a look at an engine began more than "
+                + Durations.text(bound)
+                + " ago and has not ended")
+        : Health.yes("the agent works");
   }
 }

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.agent;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.InterruptedOperationException;
-import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.common.AgentLog;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -16,40 +16,33 @@ final class Worker {
   private static final Duration LONGEST_END = Duration.ofMinutes(20);
 
   private final Thread thread;
-  private final Round round;
-  private final Duration pause;
-  private final Time time;
-  private final News news;
+  private final Loop loop;
+  private final AgentLog log;
   private final BlockingQueue<Throwable> faults;
   private final CountDownLatch first = new CountDownLatch(1);
 
   /** Needed beside the interrupt, which a round may take for its own. */
   private volatile boolean ending;
 
-  /** The repeated work. */
+  /** Work that can be interrupted. */
   @FunctionalInterface
-  interface Round {
+  interface Work {
     void run() throws InterruptedException;
   }
+
+  /** What a thread repeats, and how it waits between two rounds. */
+  record Loop(String name, Work round, Work pause) {}
 
   /**
    * Creates a worker without starting it.
    *
    * @param faults receives errors that end the thread
    */
-  Worker(
-      String name,
-      Duration pause,
-      Round round,
-      Time time,
-      News news,
-      BlockingQueue<Throwable> faults) {
-    this.pause = pause;
-    this.round = round;
-    this.time = time;
-    this.news = news;
+  Worker(Loop loop, AgentLog log, BlockingQueue<Throwable> faults) {
+    this.loop = loop;
+    this.log = log;
     this.faults = faults;
-    this.thread = new Thread(this::work, name);
+    this.thread = new Thread(this::work, loop.name());
     thread.setDaemon(true);
   }
 
@@ -75,10 +68,11 @@ final class Worker {
 
   private void work() {
     try {
+      round();
+      first.countDown();
       while (!ending) {
+        loop.pause().run();
         round();
-        first.countDown();
-        time.sleep(pause);
       }
     } catch (InterruptedException | InterruptedOperationException end) {
       Thread.currentThread().interrupt();
@@ -91,12 +85,12 @@ final class Worker {
 
   private void round() throws InterruptedException {
     try {
-      round.run();
-      news.isWell(thread.getName());
+      loop.round().run();
+      log.isWell(thread.getName());
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (RuntimeException failed) {
-      news.say(thread.getName(), "failed, and goes on: " + failed);
+      log.warn(thread.getName(), "failed, and goes on: " + failed);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.failover;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -80,6 +81,9 @@ class Follower {
   private CompletableFuture<Boolean> judge(Optional<Heartbeat> lease) {
     long now = ports.clock().nanos();
     lease.ifPresent(found -> watch.sees(found, now));
+    if (lease.filter(found -> isInherited(found, now)).isPresent()) {
+      return nameNobody(lease.get());
+    }
     Optional<Heartbeat> silent =
         lease.filter(found -> isNamed(found) && watch.left(now).filter(this::isShort).isPresent());
     if (silent.isPresent() && known.filter(prepared -> prepared.isFor(silent.get())).isEmpty()) {
@@ -96,6 +100,33 @@ class Follower {
         .thenCompose(
             record ->
                 record.isPresent() ? decide(record.get(), lease.filter(any -> mayTake)) : NOT_DONE);
+  }
+
+  /** Whether an agent before this one has left a write lease that is running out. */
+  private boolean isInherited(Heartbeat lease, long now) {
+    return !state.hasRecord()
+        && lease.isHeldBy(ports.self())
+        && state.writes().left(now).isPresent();
+  }
+
+  /**
+   * Does what that agent would have done if it had ended in order, so that the engine goes on while
+   * the role record cannot be written. If the store does not confirm it, the record is tried.
+   */
+  private CompletableFuture<Boolean> nameNobody(Heartbeat held) {
+    Heartbeat next = held.renewed(Set.of(), ports.nonces().get());
+    return ports
+        .heartbeats()
+        .replace(held, next)
+        .thenCompose(
+            now -> {
+              if (now.filter(next::isSameWrite).isPresent()) {
+                state.writes().endless();
+              }
+              return ports.records().read();
+            })
+        .thenCompose(
+            record -> record.isPresent() ? decide(record.get(), Optional.empty()) : NOT_DONE);
   }
 
   private boolean isShort(Duration left) {

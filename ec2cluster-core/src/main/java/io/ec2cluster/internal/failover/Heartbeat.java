@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  *     when the primary dies, and could not be found there
  * @param paused until when no candidates are named, because a person has asked for that
  * @param floor the position that a candidate must have reached, if the engine tells positions
+ * @param givenBackFor why its holder has given it back, if that was told
  */
 public record Heartbeat(
     long version,
@@ -52,7 +53,8 @@ public record Heartbeat(
     int answers,
     Map<String, String> places,
     Optional<Instant> paused,
-    Optional<Position> floor) {
+    Optional<Position> floor,
+    Optional<TakeoverCause> givenBackFor) {
   private static final String WORD = "failover";
   private static final Duration LEAST_MARGIN = Duration.ofSeconds(1);
   private static final int MARGIN = 10;
@@ -77,6 +79,7 @@ public record Heartbeat(
         0,
         Map.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -93,6 +96,7 @@ public record Heartbeat(
         0,
         Map.of(),
         paused,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -112,7 +116,8 @@ public record Heartbeat(
         answers,
         places,
         Optional.empty(),
-        floor);
+        floor,
+        Optional.empty());
   }
 
   private static Instant seconds(Instant now) {
@@ -127,11 +132,10 @@ public record Heartbeat(
   /** The next heartbeat of the same grant. */
   Heartbeat renewed(
       Set<String> newCandidates, int newAnswers, Map<String, String> newPlaces, String newNonce) {
-    return sameGrant(holder, newCandidates, newAnswers, newPlaces, paused, newNonce);
+    return sameGrant(newCandidates, newAnswers, newPlaces, paused, newNonce);
   }
 
   private Heartbeat sameGrant(
-      Optional<String> newHolder,
       Set<String> newCandidates,
       int newAnswers,
       Map<String, String> newPlaces,
@@ -140,7 +144,7 @@ public record Heartbeat(
     return new Heartbeat(
         version + 1,
         newNonce,
-        newHolder,
+        holder,
         token,
         after,
         since,
@@ -148,7 +152,8 @@ public record Heartbeat(
         newAnswers,
         newPlaces,
         newPaused,
-        floor);
+        floor,
+        givenBackFor);
   }
 
   /** The same write with another floor. */
@@ -164,7 +169,8 @@ public record Heartbeat(
         answers,
         places,
         paused,
-        Optional.of(newFloor));
+        Optional.of(newFloor),
+        givenBackFor);
   }
 
   /**
@@ -181,7 +187,7 @@ public record Heartbeat(
    * next heartbeat keeps that.
    */
   public Heartbeat paused(Optional<Instant> until, String newNonce) {
-    return sameGrant(holder, Set.of(), 0, Map.of(), until.map(Heartbeat::seconds), newNonce);
+    return sameGrant(Set.of(), 0, Map.of(), until.map(Heartbeat::seconds), newNonce);
   }
 
   /** Whether a person has paused failover. */
@@ -190,8 +196,25 @@ public record Heartbeat(
   }
 
   /** The lease without a holder, so that the candidates need not wait. */
-  Heartbeat givenBack(String newNonce) {
-    return sameGrant(Optional.empty(), candidates, answers, places, paused, newNonce);
+  Heartbeat givenBack(TakeoverCause cause, String newNonce) {
+    return new Heartbeat(
+        version + 1,
+        newNonce,
+        Optional.empty(),
+        token,
+        after,
+        since,
+        candidates,
+        answers,
+        places,
+        paused,
+        floor,
+        Optional.of(cause));
+  }
+
+  /** Why a candidate takes over if this is the holder's last write. */
+  public Optional<TakeoverCause> cause() {
+    return holder.isPresent() ? Optional.of(TakeoverCause.SILENT) : givenBackFor;
   }
 
   /** Whether both are the same write. */
@@ -242,7 +265,8 @@ public record Heartbeat(
                     .sorted(Map.Entry.comparingByKey())
                     .map(place -> "place=" + place.getKey() + "/" + place.getValue()),
                 Stream.of("answers=" + answers).filter(any -> answers > 0),
-                floor.stream().map(least -> "floor=" + least.recorded()))
+                floor.stream().map(least -> "floor=" + least.recorded()),
+                givenBackFor.stream().map(cause -> "cause=" + cause.label()))
             .flatMap(words -> words)
             .collect(Collectors.joining(" "));
     return new StoredRecord(key, text, version, nonce);
@@ -279,7 +303,8 @@ public record Heartbeat(
               .map(place -> Splitter.on('/').limit(2).splitToList(place))
               .collect(ImmutableMap.toImmutableMap(pair -> pair.get(0), pair -> pair.get(1))),
           fields.get("paused").stream().findFirst().map(Instant::parse),
-          fields.get("floor").stream().findFirst().map(text -> Position.parse(text).orElseThrow()));
+          fields.get("floor").stream().findFirst().map(text -> Position.parse(text).orElseThrow()),
+          fields.get("cause").stream().findFirst().flatMap(TakeoverCause::of));
     } catch (IllegalArgumentException
         | IndexOutOfBoundsException
         | DateTimeException

@@ -48,8 +48,9 @@ class Leader {
    * @return false if this node has given up the role, otherwise true
    */
   CompletableFuture<Boolean> round() {
-    if (ports.engine().isIll() && state.lease().isPresent() && !state.named().isEmpty()) {
-      return giveBack();
+    Optional<TakeoverCause> illness = ports.engine().illness();
+    if (illness.isPresent() && state.lease().isPresent() && !state.named().isEmpty()) {
+      return giveBack(illness.get());
     }
     if (epoch != state.record().epoch()) {
       epoch = state.record().epoch();
@@ -251,20 +252,22 @@ class Leader {
 
   /** Gives the lease back, if there is a candidate that could take it. */
   CompletableFuture<Boolean> resign() {
-    return state.lease().isPresent() && !state.named().isEmpty() ? giveBack() : NOT_DONE;
+    return state.lease().isPresent() && !state.named().isEmpty()
+        ? giveBack(TakeoverCause.SHUTDOWN)
+        : NOT_DONE;
   }
 
   /**
    * Gives the lease back, because the engine has failed while the agent still works. The candidates
    * then need not wait.
    */
-  private CompletableFuture<Boolean> giveBack() {
+  private CompletableFuture<Boolean> giveBack(TakeoverCause cause) {
     Heartbeat held = lease();
-    return stopEngine()
+    return stopEngine(cause)
         .thenCompose(
             stopped ->
                 stopped
-                    ? ports.heartbeats().replace(held, held.givenBack(ports.nonces().get()))
+                    ? ports.heartbeats().replace(held, held.givenBack(cause, ports.nonces().get()))
                     : CompletableFuture.completedFuture(Optional.<Heartbeat>empty()))
         .thenApply(
             any -> {
@@ -277,9 +280,9 @@ class Leader {
    * Ends the write lease, which makes the engine stop, and waits until it has stopped. This must
    * happen before the heartbeat lease is given back.
    */
-  CompletableFuture<Boolean> stopEngine() {
+  CompletableFuture<Boolean> stopEngine(TakeoverCause cause) {
     writes.end();
-    return ports.engine().stopped();
+    return ports.engine().stopped(cause);
   }
 
   static boolean isSameWrite(RoleRecord one, RoleRecord other) {

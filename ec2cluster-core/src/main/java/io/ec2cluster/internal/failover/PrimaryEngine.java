@@ -1,12 +1,13 @@
 package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.role.RoleRecord;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** This node's engine in the role of the primary. */
 public interface PrimaryEngine {
-  /** Whether the engine cannot do its work although the agent can. */
-  boolean isIll();
+  /** Why the engine cannot do its work although the agent can; empty if it can. */
+  Optional<TakeoverCause> illness();
 
   /**
    * Makes the engine run as the primary and returns at once. Does nothing if it already does.
@@ -19,5 +20,5 @@ public interface PrimaryEngine {
    * Completes when the engine has stopped, with whether that is proven. The caller ends the write
    * lease first, which makes the engine stop.
    */
-  CompletableFuture<Boolean> stopped();
+  CompletableFuture<Boolean> stopped(TakeoverCause cause);
 }

@@ -48,7 +48,7 @@ public final class StoredHeartbeats implements HeartbeatStore {
    * may use the same cluster name and the same table, so the key also depends on the zone and the
    * name of the role record.
    */
-  static RecordKey key(OperationContext context, String kind) {
+  public static RecordKey key(OperationContext context, String kind) {
     // The id of a local zone names its file. It is not needed, because the records lie beside that
     // file.
     String zone = context.cloud().id().equals("local") ? "" : context.cloud().zone().id();

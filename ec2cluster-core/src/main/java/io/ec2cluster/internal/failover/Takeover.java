@@ -16,6 +16,9 @@ class Takeover {
   private static final CompletableFuture<Boolean> NOT_DONE =
       CompletableFuture.completedFuture(false);
 
+  /** For the role record. The write is conditional, so repeating it does no harm. */
+  private static final int ATTEMPTS = 3;
+
   private final NodePorts ports;
   private final Leadership state;
 
@@ -40,12 +43,12 @@ class Takeover {
         .thenCompose(
             now ->
                 now.filter(mine::isSameWrite).isPresent()
-                    ? take(record, mine, ports.nonces().get(), sent)
+                    ? take(record, mine, ports.nonces().get(), sent, ATTEMPTS)
                     : NOT_DONE);
   }
 
   private CompletableFuture<Boolean> take(
-      RoleRecord found, Heartbeat mine, String nonce, long sent) {
+      RoleRecord found, Heartbeat mine, String nonce, long sent, int attempts) {
     if (!mayTake(found, mine)) {
       return NOT_DONE;
     }
@@ -63,12 +66,20 @@ class Takeover {
         .thenCompose(
             now -> {
               if (now.isEmpty()) {
-                return NOT_DONE;
+                // Giving up costs a whole failover-after, until this node's own grant is over.
+                return attempts > 1 && hasTime(mine, sent)
+                    ? take(found, mine, nonce, sent, attempts - 1)
+                    : NOT_DONE;
               }
               return Leader.isSameWrite(now.get(), next.get())
                   ? CompletableFuture.completedFuture(begin(now.get(), mine, sent))
-                  : take(now.get(), mine, nonce, sent);
+                  : take(now.get(), mine, nonce, sent, attempts);
             });
+  }
+
+  /** Whether half of the write lease that this grant gives is left. */
+  private boolean hasTime(Heartbeat mine, long sent) {
+    return ports.clock().nanos() - sent < mine.writeLease().toNanos() / 2;
   }
 
   /**

@@ -53,7 +53,7 @@ public final class Demotion {
   public static Change<NoSettings> of(RoleEngine engine, OptionalLong epoch) {
     Demotion demotion = new Demotion(engine, epoch);
     return new Change<>(
-        "demote",
+        "demotion",
         "Stop a primary whose role moved on to another node",
         NoSettings.class,
         (context, options) -> demotion.plan(context));

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.Change;
@@ -77,6 +78,10 @@ final class InitPlan {
 
   /** The plan, based on the present state of the zone. */
   Plan plan() {
+    if (context.settings().synchronous().strict() && !node.canSynchronise()) {
+      throw new UsageException(
+          "synchronous.strict: found true, and this engine confirms writes before a replica has them; expected false. Remove it");
+    }
     RoleView view = election.observe();
     if (comesBackEmpty(view)) {
       judgeEmptyReturn();

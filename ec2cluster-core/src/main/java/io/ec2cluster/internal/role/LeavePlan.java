@@ -9,6 +9,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.Pool;
 import io.ec2cluster.internal.role.steps.PoolDeparture;
+import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.write.Durations;
@@ -227,7 +228,11 @@ final class LeavePlan {
   private Step noMember() {
     return Step.named("leave the members")
         .description("Let 'ec2cluster status' no longer expect this node")
-        .action(step -> context.cloud().leave(context.cluster()));
+        .action(
+            step -> {
+              new RoleMemory(context).hasLeft();
+              context.cloud().leave(context.cluster());
+            });
   }
 
   /**

@@ -1,30 +1,22 @@
 package io.ec2cluster.internal.role;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.Pool;
 import io.ec2cluster.internal.role.steps.PoolAbsence;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Departure;
-import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
-import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
-import io.ec2cluster.spi.DivergedException;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
-import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.StepContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,10 +88,10 @@ final class PoolChanges {
       plan.step(leavingBecause(unfit.get(), view, allowEmpty));
       changes = true;
     } else if (unfit.isPresent()) {
-      plan.step(told("out of the replica pool " + pool.name() + ": " + unfit.get()));
+      plan.step(FollowSteps.told("out of the replica pool " + pool.name() + ": " + unfit.get()));
     } else if (!member && absence.isByHand()) {
       plan.step(
-          told(
+          FollowSteps.told(
               "out of the replica pool "
                   + pool.name()
                   + ", taken out by hand: 'ec2cluster pool join' brings it back"));
@@ -110,7 +102,7 @@ final class PoolChanges {
       // A later init has put the node back into the pool, so the note about its removal by hand is
       // obsolete.
       plan.step(returning());
-      plan.step(told("in the replica pool " + pool.name() + " and fit"));
+      plan.step(FollowSteps.told("in the replica pool " + pool.name() + " and fit"));
     }
     evict(plan, view, changes, allowEmpty);
     follow(plan, record, unfit.isPresent());
@@ -158,40 +150,9 @@ final class PoolChanges {
     if (!follows || !pool.fitness().runsAsReplica()) {
       return;
     }
-    Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
-    context.reportRole(Role.REPLICA, record.epoch());
-    if (unfit && node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO) {
-      // Waiting for a dead primary would hold this node's lock, and a promotion needs it.
-      plan.step(told(record.owner() + ", the primary, does not answer: nothing to follow yet"));
-      return;
-    }
-    EnginePresence presence = new EnginePresence(context, node);
-    List<Step> following = presence.announced(RoleSteps.follow(context, node, () -> assignment));
-    boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
-    plan.steps(automatic ? following.stream().map(this::stoppingIfAhead).toList() : following);
-    if (unfit && !absence.isByHand()) {
+    if (new FollowSteps(context, node).addTo(plan, record, unfit) && unfit && !absence.isByHand()) {
       plan.step(comingBack(record));
     }
-    presence.toldBy(plan);
-  }
-
-  /** A replica that had more than the new primary is brought back like the old one. */
-  private Step stoppingIfAhead(Step following) {
-    return following.withAction(
-        step -> {
-          try {
-            following.action().run(step);
-          } catch (DivergedException ahead) {
-            new RoleMemory(context).demotes(String.valueOf(ahead.getMessage()));
-            for (Step stop : node.stop()) {
-              stop.action().run(step);
-            }
-            throw new RefusedException(
-                "this replica has data that the new primary lacks: it was stopped, and the agent"
-                    + " lets it rejoin",
-                ahead);
-          }
-        });
   }
 
   /**
@@ -225,18 +186,6 @@ final class PoolChanges {
         .description("Let the pool check look after this node")
         .check(step -> absence.isByHand() ? Check.State.NEEDED : Check.State.DONE)
         .action(step -> absence.end());
-  }
-
-  private static Step told(String finding) {
-    return Step.named("look at this node")
-        .description(finding)
-        .check(step -> noted(finding, step))
-        .action(step -> step.note(finding));
-  }
-
-  private static Check.State noted(String finding, StepContext step) {
-    step.note(finding);
-    return Check.State.DONE;
   }
 
   /** Why this node does not belong in the pool now; empty if it does. */

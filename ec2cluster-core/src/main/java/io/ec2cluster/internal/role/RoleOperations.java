@@ -49,6 +49,9 @@ public final class RoleOperations {
   /** The operation for timers, and its name in the agent's settings. */
   public static final String POOL_CHECK = "pool check";
 
+  /** The operation that applies {@code agent.retention}. */
+  public static final String PRUNE = "data prune";
+
   /**
    * Long enough for a {@code pool check} to finish. It runs every half minute and takes a second or
    * two.
@@ -144,6 +147,11 @@ public final class RoleOperations {
             (context, options) ->
                 new PoolChanges(context, engine.node(context)).check(options.allowEmpty())),
         byHand(
+            PRUNE,
+            "Delete data that was kept aside for longer than agent.retention, but never the newest",
+            NoSettings.class,
+            (context, options) -> RetentionPlan.of(context, engine.node(context))),
+        byHand(
             "leave",
             "Take this node out of the cluster; with --last dissolve the cluster",
             LeaveOptions.class,
@@ -228,7 +236,7 @@ public final class RoleOperations {
     return new Change<>(id, summary, options, planner, given -> SHORTLY);
   }
 
-  private static Plan init(RoleEngine engine, OperationContext context, InitOptions options) {
+  static Plan init(RoleEngine engine, OperationContext context, InitOptions options) {
     EngineNode node = engine.node(context);
     Candidate candidate = new Candidates(context).of(node);
     return new InitPlan(
@@ -236,7 +244,7 @@ public final class RoleOperations {
         .plan();
   }
 
-  private static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
+  static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
     EngineNode node = engine.node(context);
     Candidate candidate = new Candidates(context).of(node);
     Optional<String> other =
@@ -286,7 +294,7 @@ public final class RoleOperations {
         afterwards);
   }
 
-  private static Plan rejoin(RoleEngine engine, OperationContext context, RejoinOptions options) {
+  static Plan rejoin(RoleEngine engine, OperationContext context, RejoinOptions options) {
     EngineNode node = engine.node(context);
     Candidate candidate = new Candidates(context).of(node);
     return new RejoinPlan(context, engine.id(), node, candidate, transfer(context, candidate))

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.agent.overview.Overview;
 import io.ec2cluster.spi.Follower;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class AgentOverviewTest {
   private final TwoNodes nodes;
 
   AgentOverviewTest(@TempDir Path folder) {
-    this.nodes = new TwoNodes(folder);
+    this.nodes = new TwoNodes(folder, FailoverPolicy.OFF);
   }
 
   @Test

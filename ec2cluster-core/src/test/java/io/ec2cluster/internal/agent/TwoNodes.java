@@ -6,41 +6,53 @@ import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
+import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.agent.EngineState.Seen;
-import io.ec2cluster.internal.agent.overview.ClusterWatch;
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.common.Health;
+import io.ec2cluster.internal.agent.observe.Samples;
 import io.ec2cluster.internal.agent.overview.Overview;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.role.status.StatusQuery;
 import io.ec2cluster.internal.role.steps.Candidates;
-import io.ec2cluster.internal.role.steps.NodeLook;
+import io.ec2cluster.internal.run.NodeLock;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.PromoteOptions;
+import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
+import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.FakeRecordTable;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.LoopbackPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,57 +68,68 @@ final class TwoNodes {
   private static final ClusterSettings.Dns NAMES =
       ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty());
 
-  private static final Bounds BOUNDS =
-      new Bounds(Duration.ofSeconds(15), Duration.ofMinutes(5), Duration.ofMinutes(2));
-
   final FakeTime time = new FakeTime();
   final FakeHostedZone zone = FakeHostedZone.of("example.com");
   final TinyEngine first = new TinyEngine();
   final TinyEngine second = new TinyEngine();
   final List<String> said = new ArrayList<>();
-  final EngineState state = new EngineState("tiny", "maindb", "i-1");
 
   /** Readings of the agent fail. */
   boolean broken;
+
+  Optional<Duration> retention = Optional.empty();
 
   /** What the agent reads instead of what stands there. */
   Optional<List<RecordSet>> stale = Optional.empty();
 
   private final Path folder;
-  private RoleWatch watch;
-
-  /** How often a check of the pool was wanted at once. */
-  int checks;
+  private final FailoverPolicy failover;
+  private final String listen = "127.0.0.1:" + LoopbackPorts.free();
+  private final FakeRecordTable records = new FakeRecordTable();
+  private RoleAgent agent;
 
   /** i-1 is the primary, i-2 its replica. */
-  TwoNodes(Path folder) {
+  TwoNodes(Path folder, FailoverPolicy failover) {
     this.folder = folder;
-    this.watch = newWatch();
+    this.failover = failover;
+    this.agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
     run(1, "init", InitOptions.defaults());
     run(2, "init", InitOptions.defaults());
   }
 
   /** The agent's process dies, and another one begins. */
   void restartAgent() {
-    watch = newWatch();
+    agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
   }
 
-  private RoleWatch newWatch() {
-    return new RoleWatch(
-        part(),
-        first,
-        state,
-        BOUNDS,
-        new RecordPace(Duration.ofSeconds(30), Duration.ofSeconds(5)),
-        time,
-        new News(listener()),
-        () -> checks++,
-        () -> false);
+  Samples samples() {
+    return agent.endPoints().samples();
   }
 
-  /** The part of i-1's agent in handovers. */
-  HandoverWatch handovers() {
-    return new HandoverWatch(part(), first, state, time, new News(listener()), () -> {}, () -> {});
+  /** A context of i-1. */
+  OperationContext context() {
+    return part().context();
+  }
+
+  /** What {@code status} prints on i-1. */
+  String status() {
+    return new StatusQuery(context(), first).answer().text();
+  }
+
+  /** Calls the agent as a primary does in a handover. */
+  Optional<Health> wake(String call) {
+    return agent.endPoints().peer().orElseThrow().wake().apply(call);
+  }
+
+  /** Makes i-1 the replica of i-2. */
+  void swapRoles() {
+    promoteSecond();
+    run(1, "rejoin", new RejoinOptions(false, false));
+  }
+
+  /** Holds the lock of i-1 as a command does. */
+  NodeLock lock(String command) {
+    return NodeLock.acquire(folder.resolve("state1"), "maindb", "i-1", command, time);
   }
 
   /** Writes the role record as {@code handover} on a node does. */
@@ -115,7 +138,7 @@ final class TwoNodes {
         FakeOperationContext.builder().settings(settings(node)).cloud(cloud(node, zone)).build();
     return new RoleTransfer(
         zone,
-        part().run("agent").context().names(),
+        context().names(),
         new Candidates(context).of(engine(node)),
         time,
         new Random(10 + node));
@@ -123,15 +146,7 @@ final class TwoNodes {
 
   /** The page of i-1's agent. */
   Overview overview() {
-    HealthAnswers answers = new HealthAnswers(state, BOUNDS, time);
-    ClusterWatch cluster =
-        new ClusterWatch(
-            new ClusterWatch.Node("maindb", "i-1", answers::look, answers::record),
-            first,
-            () -> part().run("agent").context(),
-            Duration.ofSeconds(30),
-            time);
-    return new Overview(List.of(cluster), time);
+    return new Overview(List.of(agent.cluster()), time);
   }
 
   /** Half a minute: looks and readings. */
@@ -142,13 +157,18 @@ final class TwoNodes {
     }
   }
 
+  /** One round of each of the agent's threads but the lease loop, on this thread. */
   void watchOnce() {
-    state.sees(
-        new Seen(
-            new NodeLook(first.probe(), first.running, Optional.empty()),
-            time.nanos(),
-            Duration.ZERO));
-    watch.round();
+    List<Worker.Loop> deciding = agent.actors().subList(0, 2);
+    for (List<Worker.Loop> loops : List.of(agent.samplers(), deciding, deciding.subList(0, 1))) {
+      for (Worker.Loop loop : loops) {
+        Interruptible.ask(
+            () -> {
+              loop.round().run();
+              return loop;
+            });
+      }
+    }
   }
 
   /** The other node takes the role though this one still runs. */
@@ -162,9 +182,14 @@ final class TwoNodes {
   /** The other node claims the role, and dies before it promotes its engine. */
   void claimBySecond() {
     second.promotes = false;
+    promoteInVain(2);
+  }
+
+  /** A promotion by force that fails after it has claimed the role. */
+  void promoteInVain(int node) {
     Report report =
         report(
-            2,
+            node,
             "promote",
             new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
     assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
@@ -176,7 +201,7 @@ final class TwoNodes {
     return report;
   }
 
-  private Report report(int node, String operation, Record options) {
+  Report report(int node, String operation, Record options) {
     try (Ec2Cluster cluster =
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(engine(node)))
@@ -194,17 +219,22 @@ final class TwoNodes {
     return node == 1 ? first : second;
   }
 
-  AgentPart part() {
+  private AgentPart part() {
     OperationInputs surroundings =
         new OperationInputs(
-            time, new Random(7), FakeCommands.none(), new QuietListener(listener()), List.of());
+            time, new Random(7), FakeCommands.none(), new AgentLog(listener()).steps(), List.of());
     FakeCloud cloud = cloud(1, new UnreliableZone());
     return new AgentPart(
         first,
         Ec2Cluster.operations(EngineCatalog.of(first), "tiny"),
         operation ->
             new OperationRun(
-                first, operation, settings(1), new NoSettings(), () -> cloud, surroundings));
+                first,
+                operation,
+                settings(1).with(failover),
+                new NoSettings(),
+                () -> cloud,
+                surroundings));
   }
 
   private ProgressListener listener() {
@@ -218,13 +248,23 @@ final class TwoNodes {
 
   private ClusterSettings settings(int node) {
     return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), NAMES)
-        .withStateDir(folder.resolve("state" + node));
+        .withStateDir(folder.resolve("state" + node))
+        .with(
+            new AgentSettings(
+                listen,
+                false,
+                Duration.ofSeconds(5),
+                Optional.of(Duration.ofSeconds(30)),
+                Duration.ofMinutes(5),
+                Map.of(),
+                retention));
   }
 
-  private static FakeCloud cloud(int node, HostedZone zone) {
+  private FakeCloud cloud(int node, HostedZone zone) {
     return new FakeCloud(
-        InstanceMetadata.of(Map.of("instance-id", "i-" + node, "local-ipv4", "10.0.0." + node)),
-        zone);
+            InstanceMetadata.of(Map.of("instance-id", "i-" + node, "local-ipv4", "10.0.0." + node)),
+            zone)
+        .records(records);
   }
 
   private final class UnreliableZone implements HostedZone {
@@ -257,6 +297,14 @@ final class TwoNodes {
     Optional<Role> running = Optional.empty();
     boolean stops = true;
     boolean promotes = true;
+    boolean crashed;
+    boolean rejoinsInPlace = true;
+    Optional<String> removedLog = Optional.empty();
+    final List<Path> keptAside = new ArrayList<>();
+
+    /** The names of the steps that have acted. */
+    final List<String> steps = new ArrayList<>();
+
     final List<Follower> followers = new ArrayList<>();
     private NodeData data = NodeData.empty("nothing");
 
@@ -308,7 +356,59 @@ final class TwoNodes {
 
     @Override
     public List<Step> start(Role role, Supplier<Assignment> assignment) {
-      return List.of(step("start", () -> running = Optional.of(role)));
+      return List.of(
+          step(
+              "start",
+              () -> {
+                running = Optional.of(role);
+                crashed = false;
+              }));
+    }
+
+    void crash() {
+      running = Optional.empty();
+      crashed = true;
+    }
+
+    @Override
+    public boolean hasCrashed() {
+      return crashed;
+    }
+
+    @Override
+    public Optional<String> unfitForReaders() {
+      return removedLog;
+    }
+
+    @Override
+    public Optional<String> needsCopy(Member primary) {
+      return removedLog;
+    }
+
+    @Override
+    public List<Path> keptAside() {
+      return keptAside;
+    }
+
+    @Override
+    public List<Step> follow(Supplier<Assignment> assignment) {
+      return List.of(step("follow", () -> {}));
+    }
+
+    @Override
+    public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
+      if (!how.reclone() && !rejoinsInPlace) {
+        throw new RefusedException("its data does not fit");
+      }
+      return how.reclone()
+          ? List.of(
+              step(
+                  "copy",
+                  () -> {
+                    removedLog = Optional.empty();
+                    holds(Role.REPLICA);
+                  }))
+          : demote(assignment);
     }
 
     @Override
@@ -348,14 +448,19 @@ final class TwoNodes {
               }));
     }
 
-    private void holds(Role role) {
+    void holds(Role role) {
       data =
           new NodeData(
               NodeData.Kind.PRESENT, Optional.of("data-1"), Optional.of(role), "data in memory");
     }
 
-    private static Step step(String name, Runnable act) {
-      return Step.named(name).action(context -> act.run());
+    private Step step(String name, Runnable act) {
+      return Step.named(name)
+          .action(
+              context -> {
+                act.run();
+                steps.add(name);
+              });
     }
   }
 }

@@ -106,8 +106,8 @@ final class BrokenRules {
     }
 
     @Override
-    CompletableFuture<Boolean> stopEngine() {
-      return lack(Rule.STOPPED_FIRST) ? DONE : super.stopEngine();
+    CompletableFuture<Boolean> stopEngine(TakeoverCause cause) {
+      return lack(Rule.STOPPED_FIRST) ? DONE : super.stopEngine(cause);
     }
   }
 

@@ -38,8 +38,8 @@ class HeartbeatTest {
   @Test
   void isReadAsItWasWritten() {
     assertThat(Heartbeat.of(GRANTED.stored(KEY))).isEqualTo(GRANTED);
-    assertThat(Heartbeat.of(GRANTED.givenBack("a3").stored(KEY)))
-        .isEqualTo(GRANTED.givenBack("a3"));
+    assertThat(Heartbeat.of(GRANTED.givenBack(TakeoverCause.HUNG, "a3").stored(KEY)))
+        .isEqualTo(GRANTED.givenBack(TakeoverCause.HUNG, "a3"));
   }
 
   @Test

@@ -8,7 +8,9 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.internal.failover.PastTakeovers.Takeover;
 import io.ec2cluster.testing.FakeRecordTable;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +19,18 @@ class PastTakeoversTest {
   private static final int KEPT = 20;
 
   private final FakeRecordTable table = new FakeRecordTable();
-  private final PastTakeovers past = new PastTakeovers(table, KEY);
+  private final PastTakeovers past =
+      new PastTakeovers(table, KEY, RecordKey.of("takeover-details", "maindb"));
 
   private static Takeover takeover(int epoch) {
     return new Takeover(
         Instant.parse("2026-01-01T00:00:00Z").plusSeconds(epoch),
         "i-0123456789abcdef0",
         "i-0123456789abcdef1",
-        epoch);
+        epoch,
+        Optional.of("promotion-failed"),
+        Optional.of(Duration.ofMillis(123_456)),
+        Optional.empty());
   }
 
   private void add(int epoch) {
@@ -58,6 +64,34 @@ class PastTakeoversTest {
     assertThat(past.list()).hasSize(KEPT).startsWith(takeover(most)).endsWith(takeover(most - 19));
     assertThat(table.read(KEY).orElseThrow().value())
         .hasSizeLessThanOrEqualTo(table.longestValue());
+  }
+
+  @Test
+  void theListKeepsTheFormThatEarlierVersionsRead() {
+    String earlier = "2026-01-01T00:00:01Z/i-1/i-2/1";
+    table.put(Optional.empty(), new StoredRecord(KEY, earlier, 1, "a1"));
+
+    add(2);
+
+    assertThat(table.read(KEY).orElseThrow().value())
+        .isEqualTo("2026-01-01T00:00:02Z/i-0123456789abcdef0/i-0123456789abcdef1/2 " + earlier);
+    assertThat(past.list())
+        .map(Takeover::why)
+        .containsExactly(Optional.of("the promotion failed"), Optional.empty());
+    assertThat(past.list().get(0).took()).contains("123.5 s");
+  }
+
+  @Test
+  void aLossBelongsToTheFirstTakeoverSinceTheNodeWasLastSeen() {
+    List.of(2, 4, 6).forEach(this::add);
+
+    past.addLoss("i-0123456789abcdef0", 3, 17, "b1");
+    past.addLoss("i-0123456789abcdef0", 3, 0, "b2");
+    past.addLoss("i-another", 0, 5, "b3");
+
+    assertThat(past.list())
+        .map(Takeover::lost)
+        .containsExactly(Optional.empty(), Optional.of("17 commits"), Optional.empty());
   }
 
   @Test

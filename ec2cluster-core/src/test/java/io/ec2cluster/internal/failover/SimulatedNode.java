@@ -249,7 +249,11 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   // Its engine.
 
   @Override
-  public boolean isIll() {
+  public Optional<TakeoverCause> illness() {
+    return Optional.of(TakeoverCause.HUNG).filter(any -> isIll());
+  }
+
+  private boolean isIll() {
     return illUntil > world.now();
   }
 
@@ -268,7 +272,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   }
 
   @Override
-  public CompletableFuture<Boolean> stopped() {
+  public CompletableFuture<Boolean> stopped(TakeoverCause cause) {
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     awaitEnd(stopped);
     return stopped;

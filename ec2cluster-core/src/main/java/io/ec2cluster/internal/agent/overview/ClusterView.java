@@ -1,15 +1,21 @@
 package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
+import io.ec2cluster.internal.failover.PastTakeovers.Takeover;
 import io.ec2cluster.internal.role.status.StatusQuery;
 import io.ec2cluster.role.RoleChange;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What the page says about one cluster, ready for the template.
  *
+ * @param activity why the agent of this node does what it does, or nothing
  * @param seenBy the node whose agent says so
  * @param seenAt when the members were asked
  * @param since since when lag and changes are recorded
@@ -24,6 +30,7 @@ record ClusterView(
     List<MemberView> members,
     List<LagChart> charts,
     List<ChangeView> changes,
+    String activity,
     String seenBy,
     Optional<String> seenAt,
     String since,
@@ -58,7 +65,8 @@ record ClusterView(
         Picture.of(members),
         members,
         LagChart.of(replicas, known.lags()),
-        known.changes().stream().map(change -> view(change, moments)).toList(),
+        changes(known, moments),
+        known.activity(),
         known.instance(),
         known.status().at().map(moments::at),
         moments.at(known.since()),
@@ -83,12 +91,28 @@ record ClusterView(
     return problems;
   }
 
-  private static ChangeView view(Change change, Moments moments) {
-    return new ChangeView(
-        change.primary(),
-        change.at().toString(),
-        moments.at(change.at()),
-        reason(change.by().orElse(""), change.before()));
+  /** Stored takeovers tell more than the role record, and go further back. */
+  private static List<ChangeView> changes(ClusterWatch.Known known, Moments moments) {
+    Map<Long, ChangeView> byEpoch = new TreeMap<>(Comparator.reverseOrder());
+    for (Change change : known.changes()) {
+      String reason = reason(change.by().orElse(""), change.before());
+      byEpoch.put(change.epoch(), view(change.primary(), change.at(), reason, moments));
+    }
+    for (Takeover takeover : known.takeovers()) {
+      byEpoch.put(takeover.epoch(), view(takeover.to(), takeover.at(), story(takeover), moments));
+    }
+    return byEpoch.values().stream().limit(RoleHistory.MOST).toList();
+  }
+
+  private static ChangeView view(String primary, Instant at, String reason, Moments moments) {
+    return new ChangeView(primary, at.toString(), moments.at(at), reason);
+  }
+
+  private static String story(Takeover takeover) {
+    return reason(RoleChange.TAKEOVER, Optional.of(takeover.from()))
+        + takeover.why().map(": %s"::formatted).orElse("")
+        + takeover.took().map("; it took %s"::formatted).orElse("")
+        + takeover.lost().map("; %s lost"::formatted).orElse("");
   }
 
   private static String reason(String by, Optional<String> before) {

@@ -2,8 +2,12 @@ package io.ec2cluster.internal.agent.overview;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.failover.PastTakeovers;
+import io.ec2cluster.internal.failover.PastTakeovers.Takeover;
 import io.ec2cluster.internal.role.status.StatusLook;
 import io.ec2cluster.internal.role.status.StatusQuery;
 import io.ec2cluster.internal.role.steps.NodeLook;
@@ -45,6 +49,7 @@ public final class ClusterWatch {
   private final LagHistory lags;
   private final StatusWatch status;
   private Optional<Long> asked = Optional.empty();
+  private volatile List<Takeover> takeovers = List.of();
 
   /**
    * This node, as the agent sees it.
@@ -53,12 +58,14 @@ public final class ClusterWatch {
    * @param instance the instance id
    * @param look the last look at the engine, while it counts
    * @param record the role record as last read, while that counts
+   * @param activity why the agent does what it does, or nothing
    */
   public record Node(
       String cluster,
       String instance,
       Supplier<Optional<NodeLook>> look,
-      Supplier<Optional<RoleRecord>> record) {}
+      Supplier<Optional<RoleRecord>> record,
+      Supplier<String> activity) {}
 
   /**
    * Creates it without asking anything.
@@ -90,7 +97,9 @@ public final class ClusterWatch {
       Optional<NodeLook> node,
       Optional<RoleRecord> record,
       StatusWatch.Known status,
+      String activity,
       List<RoleHistory.Change> changes,
+      List<Takeover> takeovers,
       Map<String, List<LagHistory.Lag>> lags,
       Instant since,
       Duration pause) {}
@@ -109,7 +118,9 @@ public final class ClusterWatch {
         node.look().get(),
         node.record().get(),
         status.known(),
+        node.activity().get(),
         roles.changes(),
+        takeovers,
         lags.lastHour(),
         since,
         pause);
@@ -155,6 +166,7 @@ public final class ClusterWatch {
     OperationContext context = contexts.get();
     StatusLook look = new StatusQuery(context, engine.node(context)).look(unimportant -> {});
     look.record().ifPresent(roles::read);
+    readTakeovers(context);
     look.report()
         .members()
         .forEach(
@@ -164,5 +176,15 @@ public final class ClusterWatch {
                     .filter(bytes -> look.followers().contains(member.instance()))
                     .ifPresent(bytes -> lags.add(member.instance(), bytes)));
     return look;
+  }
+
+  private void readTakeovers(OperationContext context) {
+    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
+      try {
+        takeovers = PastTakeovers.of(context).list();
+      } catch (EnvironmentException unread) {
+        // The page shows those that were read before.
+      }
+    }
   }
 }

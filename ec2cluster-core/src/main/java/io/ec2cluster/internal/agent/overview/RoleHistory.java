@@ -15,7 +15,7 @@ import java.util.Optional;
  * history itself. Thread-safe.
  */
 final class RoleHistory {
-  private static final int MOST = 10;
+  static final int MOST = 10;
 
   private final Deque<Change> changes = new ArrayDeque<>();
 

@@ -237,7 +237,7 @@ public final class FailoverQuery {
 
   private static List<List<String>> takeovers(List<Takeover> past) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("TAKEOVER", "FROM", "TO", "EPOCH"));
+    rows.add(List.of("TAKEOVER", "FROM", "TO", "EPOCH", "CAUSE", "TOOK", "LOST"));
     past.forEach(
         takeover ->
             rows.add(
@@ -245,7 +245,10 @@ public final class FailoverQuery {
                     takeover.at().toString(),
                     takeover.from(),
                     takeover.to(),
-                    Long.toString(takeover.epoch()))));
+                    Long.toString(takeover.epoch()),
+                    takeover.why().orElse("-"),
+                    takeover.took().orElse("-"),
+                    takeover.lost().orElse("not known"))));
     return rows;
   }
 }

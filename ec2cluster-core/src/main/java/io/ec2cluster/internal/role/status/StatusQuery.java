@@ -6,6 +6,7 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
@@ -92,9 +93,11 @@ public final class StatusQuery {
         new StatusFindings(context, view, heard, self, probe, data.madeFor(), following);
     List<String> contradictions = findings.contradictions();
     List<String> problems =
-        Stream.concat(
+        Stream.of(
                 findings.problems().stream(),
+                obstacle(probe).stream(),
                 FailoverReadiness.problem(context, view.record()).stream())
+            .flatMap(found -> found)
             .toList();
     int code = exitCode(view, contradictions, problems);
     StatusReport report =
@@ -117,6 +120,19 @@ public final class StatusQuery {
             .map(MemberStatus::instance)
             .filter(following)
             .collect(ImmutableSet.toImmutableSet()));
+  }
+
+  /** Why the agent has not brought this node's engine back. */
+  private Optional<String> obstacle(Probe probe) {
+    try {
+      return Optional.of(new RoleMemory(context))
+          .filter(any -> probe.running() != Probe.Running.YES)
+          .flatMap(RoleMemory::obstacle)
+          .map("the agent cannot bring this node's engine back: %s"::formatted);
+    } catch (EnvironmentException unreadable) {
+      // Not every user may read the state directory.
+      return Optional.empty();
+    }
   }
 
   private static int exitCode(RoleView view, List<String> contradictions, List<String> problems) {

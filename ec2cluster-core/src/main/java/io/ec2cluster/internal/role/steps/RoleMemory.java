@@ -4,18 +4,21 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What the agent remembers about this node's role across restarts: the last epoch that the engine
- * followed, and whether the agent has demoted it. Not thread-safe.
+ * followed, whether the agent has demoted it, and what keeps it from coming back. Not thread-safe.
  */
 public final class RoleMemory {
   private final NodeNote epoch;
   private final NodeNote demoted;
+  private final NodeNote obstacle;
 
   public RoleMemory(OperationContext context) {
     this.epoch = new NodeNote(context, "epoch");
     this.demoted = new NodeNote(context, "demoted");
+    this.obstacle = new NodeNote(context, "obstacle");
   }
 
   /**
@@ -47,10 +50,26 @@ public final class RoleMemory {
     demoted.write(why + "\n");
   }
 
-  /** Forgets the demotion, because the engine is running again, in whatever role. */
+  /** Why the agent's last attempt to bring the engine back has failed. */
+  public Optional<String> obstacle() {
+    return obstacle.find().map(String::strip);
+  }
+
+  /** Remembers why an attempt to bring the engine back has failed. */
+  public void isStuck(String why) {
+    obstacle.write(why + "\n");
+  }
+
+  /** Forgets demotion and obstacle, because the engine is running again, in whatever role. */
   public void isBack() {
-    if (isDemoted()) {
-      demoted.delete();
+    Stream.of(demoted, obstacle).filter(note -> note.find().isPresent()).forEach(NodeNote::delete);
+  }
+
+  /** Forgets everything, so that the agent does not bring back a node that has left. */
+  public void hasLeft() {
+    isBack();
+    if (epoch.find().isPresent()) {
+      epoch.delete();
     }
   }
 }

@@ -1,16 +1,19 @@
 package io.ec2cluster.internal.role.steps;
 
 import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.PastTakeovers;
 import io.ec2cluster.internal.failover.WriteFence;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.Phase;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.schedule.Schedule;
+import io.ec2cluster.internal.write.Nonces;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.ReplicaPool;
@@ -18,6 +21,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -28,6 +32,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -140,7 +145,28 @@ public final class RoleSteps {
 
   /** Adds hooks to the steps that turn a former primary into a replica. */
   public List<Step> demoting(List<Step> demotion) {
-    return hooks.around(Phase.DEMOTE, before(demotion, new WriteFence(context)::liftForRepair));
+    List<Step> steps = new ArrayList<>(before(demotion, new WriteFence(context)::liftForRepair));
+    if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
+      steps.add(
+          Step.named("tell what was lost")
+              .description("Add what only this node had to the list of takeovers")
+              .check(step -> node.lostCommits().isPresent() ? Check.State.NEEDED : Check.State.DONE)
+              .action(this::tellLoss));
+    }
+    return hooks.around(Phase.DEMOTE, steps);
+  }
+
+  private void tellLoss(StepContext step) {
+    try {
+      PastTakeovers.of(context)
+          .addLoss(
+              candidate.self().instanceId(),
+              new RoleMemory(context).epoch().orElse(Long.MAX_VALUE),
+              node.lostCommits().orElseThrow(),
+              Nonces.fresh(context.random()));
+    } catch (EnvironmentException unwritten) {
+      step.notDone("'ec2cluster failover' does not show the loss: " + unwritten.getMessage());
+    }
   }
 
   /** Adds hooks to the step that publishes the primary name. */

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.agent.overview.LagHistory.Lag;
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
+import io.ec2cluster.internal.failover.PastTakeovers;
 import io.ec2cluster.internal.role.status.StatusLook;
 import io.ec2cluster.internal.role.status.StatusQuery;
 import io.ec2cluster.role.Handover;
@@ -34,6 +35,7 @@ final class KnownCluster {
   Optional<String> failure = Optional.empty();
   final List<String> problems = new ArrayList<>();
   final List<Change> changes = new ArrayList<>();
+  final List<PastTakeovers.Takeover> takeovers = new ArrayList<>();
   final Map<String, List<Lag>> lags = new LinkedHashMap<>();
   private final List<MemberStatus> members = new ArrayList<>();
   private final Set<String> followers = new TreeSet<>();
@@ -114,7 +116,9 @@ final class KnownCluster {
             Optional.of(look()).filter(any -> answered),
             Optional.of(NOW).filter(any -> answered),
             failure),
+        "there is nothing to do",
         changes,
+        takeovers,
         lags,
         NOW.minus(Duration.ofHours(3)),
         Duration.ofSeconds(10));

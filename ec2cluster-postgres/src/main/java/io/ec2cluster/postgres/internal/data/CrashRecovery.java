@@ -8,12 +8,22 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Runs the crash recovery in the single-user server, as pg_rewind itself does from 13 on. That
  * server takes no connections and ends when its input ends.
  */
 final class CrashRecovery {
+  /** How the server says that its log or its pages are damaged (source, {@code xlogrecovery.c}). */
+  private static final Pattern DAMAGE =
+      Pattern.compile(
+          "PANIC: |FATAL: .*(could not (locate|read|access status)|invalid (page|checkpoint)|checksum"
+              + "|required WAL directory|WAL ends before)");
+
+  private static final Pattern SHORTAGE =
+      Pattern.compile("No space left on device|out of memory|Cannot allocate memory");
+
   private CrashRecovery() {}
 
   /**
@@ -21,7 +31,7 @@ final class CrashRecovery {
    *
    * @return why the server has given up, as with a log that is damaged or missing; empty if it is
    *     done
-   * @throws EnvironmentException if more time or more room may help
+   * @throws EnvironmentException if it has failed for another reason, such as a wrong setting
    */
   static Optional<String> run(Server server, StepContext step) throws InterruptedException {
     step.progress("recovering " + server.data().path() + ", whose server did not stop in order");
@@ -45,7 +55,7 @@ final class CrashRecovery {
     if (!result.succeeded()) {
       EnvironmentException failure =
           Programs.failed(command, "the crash recovery of " + server.data().path(), result);
-      if (result.timedOut() || result.errors().contains("No space left on device")) {
+      if (result.timedOut() || !showsDamage(result.errors())) {
         throw failure;
       }
       return Optional.of(String.valueOf(failure.getMessage()).replace('\n', ' '));
@@ -57,5 +67,10 @@ final class CrashRecovery {
               .formatted(server.data().path(), server.data().control().state()));
     }
     return Optional.empty();
+  }
+
+  /** Whether the server's messages show that the data cannot be recovered. */
+  static boolean showsDamage(String messages) {
+    return DAMAGE.matcher(messages).find() && !SHORTAGE.matcher(messages).find();
   }
 }

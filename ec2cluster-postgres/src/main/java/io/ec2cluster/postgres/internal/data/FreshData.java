@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Makes a data directory in a temporary sibling and renames it when it is complete. Even after a
@@ -88,6 +89,10 @@ public final class FreshData {
       step.note("the old data of " + data + " was deleted");
       return;
     }
+    // The tables here show best how large the primary's are. Its log is not copied.
+    OwnedFiles.requireRoomForCopy(
+        Stream.of(from.resolve("base")).filter(Files::isDirectory).toList(),
+        "Make room, or give the old data up with 'ec2cluster rejoin --reclone --discard'");
     Path aside = moveAside(from, DataDirectory.OLD, step);
     step.note("the old data is kept in " + aside + ": delete it when it is not needed any more");
   }

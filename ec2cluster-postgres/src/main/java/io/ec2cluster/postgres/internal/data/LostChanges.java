@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.data;
 
 import com.google.common.primitives.UnsignedLongs;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
@@ -8,6 +9,7 @@ import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
@@ -17,6 +19,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the log of changes that only a former primary has, before its data is rewound: clients were
@@ -30,12 +35,16 @@ final class LostChanges {
 
   private static final int SEGMENT_NAME = 24;
   private static final int HEXADECIMAL = 16;
+  private static final Pattern COMMITS =
+      Pattern.compile("^Transaction/COMMIT\\w*\\s+(\\d+)", Pattern.MULTILINE);
 
   private final Server server;
   private final PrimaryLocation primary;
+  private final LongConsumer commits;
 
-  LostChanges(Server server, PrimaryLocation primary) {
+  LostChanges(Server server, PrimaryLocation primary, LongConsumer commits) {
     this.server = server;
+    this.commits = commits;
     this.primary = primary;
   }
 
@@ -66,6 +75,28 @@ final class LostChanges {
     step.note(
         "changes that only this node had are kept in %s: 'pg_waldump --path %s --start %s --timeline %d' lists them. Delete it when it is not needed any more"
             .formatted(place, place, fork.get(), timeline));
+    if (server.data().madeFor() == Role.PRIMARY) {
+      count(data.resolve("pg_wal"), timeline, fork.get()).ifPresent(commits);
+    }
+  }
+
+  /**
+   * The number of commits after a position; empty if it cannot be told. pg_waldump takes the end of
+   * the log for an error, and prints its statistics before it reports that (source, {@code main}).
+   */
+  private OptionalLong count(Path log, int timeline, Lsn fork) throws InterruptedException {
+    List<String> arguments =
+        List.of("--stats=record", "--path=" + log, "--timeline=" + timeline, "--start=" + fork);
+    try {
+      String table =
+          server.programs().run(server.programs().command("pg_waldump", arguments)).output();
+      return table.lines().anyMatch(line -> line.startsWith("Total"))
+          ? OptionalLong.of(
+              COMMITS.matcher(table).results().mapToLong(row -> Long.parseLong(row.group(1))).sum())
+          : OptionalLong.empty();
+    } catch (EnvironmentException notInstalled) {
+      return OptionalLong.empty();
+    }
   }
 
   private Optional<Lsn> fork(int timeline, StepContext step) throws InterruptedException {

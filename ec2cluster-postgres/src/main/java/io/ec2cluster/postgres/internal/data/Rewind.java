@@ -13,6 +13,7 @@ import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -43,11 +44,16 @@ public final class Rewind {
    */
   private final Path complete;
 
-  public Rewind(Server server, PrimaryLocation primary) {
+  /**
+   * Creates it.
+   *
+   * @param lostCommits is told how many commits the rewind removes, if that is found out
+   */
+  public Rewind(Server server, PrimaryLocation primary, LongConsumer lostCommits) {
     this.server = server;
     this.program = new RewindProgram(server, primary);
     this.source = new RewindSource(server, primary);
-    this.lost = new LostChanges(server, primary);
+    this.lost = new LostChanges(server, primary, lostCommits);
     this.data = server.data().path();
     this.place = DataDirectory.rewinding(data);
     this.complete = data.resolveSibling(data.getFileName() + ".ec2cluster-rewound");

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.ClusterSettings.Synchronous;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -19,25 +20,33 @@ import java.util.stream.Collectors;
 /**
  * The replicas that commits on the running primary wait for, in our settings file. A member's
  * application_name is its instance id. Commits wait for the configured number of replicas, for all
- * if there are fewer, and for nobody if there are none.
+ * if there are fewer, and for nobody if there are none, unless they are strict.
  */
 public final class SynchronousStandbys {
   public static final String SETTING = "synchronous_standby_names";
 
+  /**
+   * Makes commits wait until a replica is listed. With {@code *} any reader of the log could
+   * confirm them, such as a logical subscriber (documentation, {@code synchronous_standby_names}).
+   */
+  public static final String NO_REPLICA_YET = value(Set.of("ec2cluster-no-replica"), 1);
+
   private final Server server;
   private final Supplier<Set<String>> instanceIds;
   private final int wanted;
+  private final boolean strict;
 
   /**
    * Makes commits wait for some of these replicas.
    *
    * @param instanceIds the replicas that may be waited for
-   * @param wanted how many of them a commit waits for
    */
-  public SynchronousStandbys(Server server, Supplier<Set<String>> instanceIds, int wanted) {
+  public SynchronousStandbys(
+      Server server, Supplier<Set<String>> instanceIds, Synchronous synchronous) {
     this.server = server;
     this.instanceIds = instanceIds;
-    this.wanted = wanted;
+    this.wanted = synchronous.replicas();
+    this.strict = synchronous.strict();
   }
 
   public Step step() {
@@ -66,9 +75,13 @@ public final class SynchronousStandbys {
                     .collect(Collectors.joining(", ", " (", ")"));
   }
 
+  private String valueFor(Set<String> members) {
+    return members.isEmpty() && strict ? NO_REPLICA_YET : value(members, wanted);
+  }
+
   /** The value in the running server counts, not only our file. */
   private boolean isWritten() throws InterruptedException {
-    String wantedNow = value(instanceIds.get(), wanted);
+    String wantedNow = valueFor(instanceIds.get());
     return server.config().ownedValues().getOrDefault(SETTING, "").equals(wantedNow)
         && inForce().filter(wantedNow::equals).isPresent();
   }
@@ -82,7 +95,7 @@ public final class SynchronousStandbys {
 
   private void write(StepContext step) throws InterruptedException {
     Set<String> members = instanceIds.get();
-    String names = value(members, wanted);
+    String names = valueFor(members);
     Map<String, String> values = new LinkedHashMap<>(server.config().ownedValues());
     values.put(SETTING, names);
     server.config().write(values, Role.PRIMARY, server.settings().manage());
@@ -114,7 +127,7 @@ public final class SynchronousStandbys {
               + ", and there are only "
               + members.size()
               + " replicas: commits wait for "
-              + (members.isEmpty() ? "nobody" : "these"));
+              + (members.isEmpty() ? strict ? "one to come" : "nobody" : "these"));
     }
   }
 }

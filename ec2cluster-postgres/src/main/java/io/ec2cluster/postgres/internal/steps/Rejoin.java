@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -31,12 +32,19 @@ public final class Rejoin {
   private final Server server;
   private final Supplier<Assignment> assignment;
   private final Rejoining how;
+  private final LongConsumer lost;
   private boolean follows;
 
-  public Rejoin(Server server, Supplier<Assignment> assignment, Rejoining how) {
+  /**
+   * Creates the steps.
+   *
+   * @param lost is told how many commits only this data has, if that is found out
+   */
+  public Rejoin(Server server, Supplier<Assignment> assignment, Rejoining how, LongConsumer lost) {
     this.server = server;
     this.assignment = assignment;
     this.how = how;
+    this.lost = lost;
   }
 
   public List<Step> steps() {
@@ -118,7 +126,7 @@ public final class Rejoin {
   /** Why the data cannot follow the primary; empty once it can. */
   private Optional<String> obstacle(StepContext step) throws InterruptedException {
     Path data = server.data().path();
-    Rewind rewind = new Rewind(server, assignment.get().primary());
+    Rewind rewind = new Rewind(server, assignment.get().primary(), lost);
     Optional<String> diverged = Optional.empty();
     if (!rewind.isBegun()) {
       if (server.data().isEmpty()) {
@@ -130,6 +138,9 @@ public final class Rejoin {
       }
       diverged = divergence(step);
       if (diverged.isEmpty()) {
+        if (server.data().madeFor() == Role.PRIMARY) {
+          lost.accept(0);
+        }
         return missingLog(step);
       }
     }

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.data.BaseBackup;
@@ -13,15 +14,19 @@ import io.ec2cluster.postgres.internal.replication.Ancestry;
 import io.ec2cluster.postgres.internal.replication.AwaitedName;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
 import io.ec2cluster.postgres.internal.replication.StandbyPlan;
+import io.ec2cluster.postgres.internal.replication.Standings;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,6 +39,9 @@ import java.util.function.Supplier;
 /** Prepares a node to start as replica. It needs a copy that can follow the primary. */
 public final class ReplicaPreparation {
   private static final Duration SLOT_PATIENCE = Duration.ofSeconds(60);
+
+  /** How long a returning replica waits for a primary that boots at the same time. */
+  private static final Duration RETURN = Duration.ofSeconds(5);
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -60,9 +68,46 @@ public final class ReplicaPreparation {
 
   public List<Step> steps() {
     List<Step> steps = new ArrayList<>(new PackageCluster(server).steps());
+    if (server.context().settings().failover() == FailoverPolicy.AUTOMATIC) {
+      steps.add(
+          Step.named("start without the primary")
+              .description("Start the replica as it was if its primary is silent")
+              .check(step -> lacksPrimary() ? Check.State.NEEDED : Check.State.DONE)
+              .action(this::returnWithoutPrimary));
+    }
     steps.addAll(follow());
     steps.add(new BootStart(server).step());
     return List.copyOf(steps);
+  }
+
+  private boolean lacksPrimary() throws InterruptedException {
+    return plan.streams()
+        && Files.exists(server.config().owned())
+        && server.data().isProvenReplica()
+        && assignment
+            .get()
+            .primary()
+            .dataIdentity()
+            .equals(Optional.of(server.data().control().systemIdentifier()))
+        && isPrimarySilent();
+  }
+
+  private boolean isPrimarySilent() {
+    PrimaryLocation primary = assignment.get().primary();
+    Member member = new Member(primary.instanceId(), primary.address(), primary.port());
+    return new Standings(server).of(member).answer() == Standing.Answer.NO;
+  }
+
+  /** Only a running replica can take over, and its promotion needs this node's lock. */
+  private void returnWithoutPrimary(StepContext step) throws InterruptedException {
+    if (server.processes().postmaster().isEmpty()) {
+      new StartSteps(server, Role.REPLICA).startStopped(step);
+    }
+    step.await(
+        "the primary at %s to answer, while this node runs as its replica"
+            .formatted(assignment.get().primary().address()),
+        RETURN,
+        () -> !isPrimarySilent());
   }
 
   /** The steps that make any data follow the primary, including the data of a demoted primary. */

@@ -143,6 +143,10 @@ final class SettingsSteps {
       Optional.ofNullable(server.config().ownedValues().get(SynchronousStandbys.SETTING))
           .ifPresent(names -> values.putIfAbsent(SynchronousStandbys.SETTING, names));
     }
+    if (isStrict() && values.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
+      // On a standby too, so that it holds from the first commit after a promotion.
+      values.put(SynchronousStandbys.SETTING, SynchronousStandbys.NO_REPLICA_YET);
+    }
     return values;
   }
 
@@ -159,9 +163,14 @@ final class SettingsSteps {
     return values;
   }
 
+  private boolean isStrict() {
+    return server.context().settings().synchronous().strict();
+  }
+
   private boolean needsFile() {
     Path owned = server.config().owned();
     return server.settings().manage()
+        || isStrict()
         || Files.exists(owned)
         || (server.layout().hasStandbySignal() && recovery().isPresent());
   }

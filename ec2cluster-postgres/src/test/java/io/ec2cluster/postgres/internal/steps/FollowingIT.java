@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report.StepOutcome;
+import io.ec2cluster.config.ClusterSettings.Synchronous;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.process.ProcessCommands;
@@ -128,7 +129,9 @@ class FollowingIT {
 
     assertDone(
         cluster.run(
-            List.of(new SynchronousStandbys(server, () -> Set.of("i-12", "i-13"), 1).step())));
+            List.of(
+                new SynchronousStandbys(server, () -> Set.of("i-12", "i-13"), new Synchronous(1))
+                    .step())));
     cluster.awaitSql(
         first, "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum';", "2");
     assertThat(cluster.engine(first).followers()).allMatch(follower -> follower.synchronous());
@@ -139,13 +142,16 @@ class FollowingIT {
     assertDone(cluster.run(List.of(detachment(Duration.ofMinutes(1)))));
 
     assertDone(
-        cluster.run(List.of(new SynchronousStandbys(server, () -> Set.of("i-12"), 1).step())));
+        cluster.run(
+            List.of(
+                new SynchronousStandbys(server, () -> Set.of("i-12"), new Synchronous(1)).step())));
     cluster.awaitSql(first, "SHOW synchronous_standby_names;", "ANY 1 (\"i-12\")");
     RunResult needed = cluster.run(List.of(detachment(Duration.ofMillis(100))));
     assertThat(needed.outcome()).isEqualTo(Outcome.NOT_REACHED);
     assertThat(needed.message()).contains("ANY 1 (\"i-12\")", "pool check' there");
 
-    RunResult none = cluster.run(List.of(new SynchronousStandbys(server, Set::of, 1).step()));
+    RunResult none =
+        cluster.run(List.of(new SynchronousStandbys(server, Set::of, new Synchronous(1)).step()));
 
     assertDone(none);
     assertThat(none.notes()).anyMatch(note -> note.contains("wait for nobody"));

@@ -40,9 +40,14 @@ public final class Aside {
     return aside;
   }
 
+  /** What was moved aside to be kept. */
+  public static List<Path> all(Path folder) {
+    return UnreadData.list(folder, "*" + MARK + "*Z");
+  }
+
   /** The pattern of the names of what was moved aside to be kept; empty if nothing was. */
   public static Optional<String> kept(Path folder) {
-    return UnreadData.list(folder, "*" + MARK + "*Z").isEmpty()
+    return all(folder).isEmpty()
         ? Optional.empty()
         : Optional.of(folder.resolve("*" + MARK + "*").toString());
   }

@@ -3,6 +3,7 @@ package io.ec2cluster.redis.internal.steps;
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.format.History;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.Ancestry;
@@ -97,7 +98,12 @@ public final class Rejoin {
    * then.
    */
   private void makeRoom(StepContext step) {
-    for (Path path : ImmutableList.copyOf(server.persistence().all())) {
+    List<Path> files = ImmutableList.copyOf(server.persistence().all());
+    if (!how.discard()) {
+      OwnedFiles.requireRoomForCopy(
+          files, "Make room, or delete what an earlier rejoin has kept there");
+    }
+    for (Path path : files) {
       step.note(
           how.discard()
               ? "moved %s to %s, which is deleted when the fresh copy is there"

@@ -1,0 +1,30 @@
+package io.ec2cluster.cli;
+
+import io.ec2cluster.ProgressListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listener of {@code agent}. The agent writes its own log, so only what a back end reports is
+ * added to it. A signal still has to wait for a clean-up, which the outer listener keeps track of.
+ */
+record AgentListener(ProgressListener outer) implements ProgressListener {
+  static final Logger LOG = LoggerFactory.getLogger("io.ec2cluster.agent");
+
+  @Override
+  public void progress(String step, String message) {
+    if (!step.equals("agent")) {
+      LOG.warn("{}", message);
+    }
+  }
+
+  @Override
+  public void cleanUpStarted() {
+    outer.cleanUpStarted();
+  }
+
+  @Override
+  public void cleanUpEnded() {
+    outer.cleanUpEnded();
+  }
+}

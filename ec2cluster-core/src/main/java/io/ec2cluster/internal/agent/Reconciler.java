@@ -1,0 +1,94 @@
+package io.ec2cluster.internal.agent;
+
+import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.act.ActionRunner;
+import io.ec2cluster.internal.agent.decide.Decision;
+import io.ec2cluster.internal.agent.decide.NodeAction.Result;
+import io.ec2cluster.internal.agent.decide.NodeMemory;
+import io.ec2cluster.internal.agent.decide.NodeRules;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot.Request;
+import io.ec2cluster.internal.agent.observe.Samples;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Asks the rules after each new sample, and has their decision carried out. It waits for neither
+ * the server nor an action. For use by one thread, except for {@link #reason}.
+ */
+final class Reconciler {
+  /** Some rules apply only once time has passed. */
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  private final NodeRules rules;
+  private final Samples samples;
+  private final Supplier<Set<Request>> requests;
+  private final ActionRunner runner;
+  private final Consumer<String> fence;
+  private final Time time;
+  private NodeMemory memory;
+  private volatile String reason = "the agent starts";
+
+  /**
+   * Creates it.
+   *
+   * @param fence has the server killed, for a reason
+   */
+  Reconciler(
+      NodeRules rules,
+      Samples samples,
+      Supplier<Set<Request>> requests,
+      ActionRunner runner,
+      Consumer<String> fence,
+      Time time) {
+    this.rules = rules;
+    this.samples = samples;
+    this.requests = requests;
+    this.runner = runner;
+    this.fence = fence;
+    this.time = time;
+    this.memory = NodeMemory.empty(time.nanos());
+  }
+
+  /** Why the agent does what it does, or nothing. */
+  String reason() {
+    return reason;
+  }
+
+  void pause() throws InterruptedException {
+    samples.changed().await(TICK);
+  }
+
+  void round() {
+    runner.takeResult().ifPresent(this::ends);
+    Decision decision = rules.decide(snapshot(), memory);
+    memory = decision.memory();
+    reason = decision.reason();
+    switch (decision.action()) {
+      case WAIT -> {}
+      case CANCEL -> runner.cancel();
+      case FENCE -> fence.accept(decision.reason());
+      default -> runner.begin(decision);
+    }
+  }
+
+  private void ends(Result result) {
+    long before = memory.changed();
+    memory = memory.after(result, time.nanos());
+    if (memory.changed() != before) {
+      samples.probeWanted().raise();
+    }
+  }
+
+  private NodeSnapshot snapshot() {
+    long now = time.nanos();
+    return new NodeSnapshot(
+        now,
+        samples.seen().map(Samples.Seen::server).orElseGet(() -> NodeSnapshot.Server.unknown(now)),
+        samples.reading(),
+        samples.lease().state(),
+        requests.get());
+  }
+}

@@ -1,0 +1,183 @@
+package io.ec2cluster.internal.agent;
+
+import io.ec2cluster.Time;
+import io.ec2cluster.agent.Task;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
+import io.ec2cluster.internal.agent.act.ActionRunner;
+import io.ec2cluster.internal.agent.act.Handovers;
+import io.ec2cluster.internal.agent.act.NodeActions;
+import io.ec2cluster.internal.agent.act.TaskSchedule;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.decide.NodePolicy;
+import io.ec2cluster.internal.agent.decide.NodeRules;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot.Request;
+import io.ec2cluster.internal.agent.http.EndPoints;
+import io.ec2cluster.internal.agent.http.HealthAnswers;
+import io.ec2cluster.internal.agent.lease.FailoverWatch;
+import io.ec2cluster.internal.agent.lease.LeaseLoop;
+import io.ec2cluster.internal.agent.observe.Bounds;
+import io.ec2cluster.internal.agent.observe.HandoverCalls;
+import io.ec2cluster.internal.agent.observe.MemberSampler;
+import io.ec2cluster.internal.agent.observe.RecordSampler;
+import io.ec2cluster.internal.agent.observe.Samples;
+import io.ec2cluster.internal.agent.observe.ServerSampler;
+import io.ec2cluster.internal.agent.overview.ClusterWatch;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Puts together what looks after one role engine: samplers, rules, runner and lease loop. */
+final class RoleAgent {
+  private static final Duration TICK = Duration.ofMillis(500);
+
+  /** For a round that pauses by itself, but not if it fails. */
+  private static final Duration AT_ONCE = Duration.ofMillis(50);
+
+  private final AgentPart part;
+  private final Time time;
+  private final AgentLog log;
+  private final ClusterSettings settings;
+  private final Samples samples;
+  private final HealthAnswers answers;
+  private final HandoverCalls calls;
+  private final ServerSampler server;
+  private final RecordSampler records;
+  private final MemberSampler members;
+  private final Optional<LeaseLoop> lease;
+  private final Optional<FailoverWatch> observer;
+  private final TaskSchedule tasks;
+  private final ActionRunner runner;
+  private final Reconciler reconciler;
+
+  /** Creates it without starting anything. */
+  RoleAgent(AgentPart part, List<Task> due, AgentLog log) {
+    OperationContext context = part.context();
+    this.part = part;
+    this.time = context.time();
+    this.log = log;
+    this.settings = context.settings();
+    Bounds bounds = Bounds.of(settings.agent());
+    this.samples =
+        new Samples(part.id(), context.cluster(), context.cloud().metadata().instanceId());
+    this.answers = new HealthAnswers(samples, bounds, time);
+    this.calls = new HandoverCalls(samples.self(), time.nanos());
+    this.server = new ServerSampler(part, samples, time, log);
+    this.records = new RecordSampler(part, samples, calls, time, log);
+    this.members = new MemberSampler(part, samples, bounds, time);
+    this.lease =
+        when(FailoverPolicy.AUTOMATIC, () -> new LeaseLoop(part, samples, server, members, log));
+    this.observer =
+        when(FailoverPolicy.OBSERVE, () -> new FailoverWatch(part, samples, bounds, members, log));
+    this.tasks = new TaskSchedule(part, due, this::runsAs, time, context.random(), log);
+    Handovers handovers = new Handovers(part, samples, calls, server, time, log);
+    this.runner =
+        new ActionRunner(
+            new NodeActions(part, samples, tasks, lease, handovers, log)::run, samples.changed());
+    NodePolicy policy =
+        new NodePolicy(
+            samples.self(),
+            lease.isPresent(),
+            settings.rejoin() == RejoinPolicy.AUTOMATIC,
+            settings.failoverAfter(),
+            bounds.look());
+    this.reconciler =
+        new Reconciler(new NodeRules(policy), samples, this::requests, runner, this::fence, time);
+  }
+
+  private <T> Optional<T> when(FailoverPolicy failover, Supplier<T> needed) {
+    return settings.failover() == failover ? Optional.of(needed.get()) : Optional.empty();
+  }
+
+  private boolean runsAs(Role role) {
+    return answers.look().filter(look -> look.runsAs(role)).isPresent();
+  }
+
+  private Set<Request> requests() {
+    Set<Request> requests = EnumSet.noneOf(Request.class);
+    lease.ifPresent(loop -> requests.addAll(loop.requests()));
+    calls.open().ifPresent(call -> requests.add(Request.ANSWER));
+    if (tasks.isDue()) {
+      requests.add(Request.TASK);
+    }
+    return requests;
+  }
+
+  private void fence(String reason) {
+    log.warn("write lease", reason);
+    lease.orElseThrow().fence();
+  }
+
+  /** The loops whose first round has to end before the agent counts as started. */
+  List<Worker.Loop> samplers() {
+    return List.of(
+        new Worker.Loop(part.id() + " server", server::round, server::pause),
+        new Worker.Loop(part.id() + " role", records::round, records::pause));
+  }
+
+  /** The loops that decide and act. */
+  List<Worker.Loop> actors() {
+    List<Worker.Loop> loops = new ArrayList<>();
+    loops.add(new Worker.Loop(part.id() + " rules", reconciler::round, reconciler::pause));
+    loops.add(new Worker.Loop(part.id() + " action", runner::round, runner::pause));
+    if (settings.failover() != FailoverPolicy.OFF) {
+      loops.add(every(" candidates", TICK, members::round));
+    }
+    observer.ifPresent(
+        watch ->
+            loops.add(every(" failover", Heartbeat.pause(settings.failoverAfter()), watch::round)));
+    return loops;
+  }
+
+  /** The loop that keeps the write lease. It has to end last. */
+  Optional<Worker.Loop> heartbeats() {
+    return lease.map(loop -> every(" failover", AT_ONCE, loop::round));
+  }
+
+  private Worker.Loop every(String name, Duration pause, Worker.Work round) {
+    return new Worker.Loop(part.id() + name, round, () -> time.sleep(pause));
+  }
+
+  /** Called when all loops have ended. */
+  void end() {
+    observer.ifPresent(FailoverWatch::end);
+    lease.ifPresent(LeaseLoop::end);
+  }
+
+  TaskSchedule tasks() {
+    return tasks;
+  }
+
+  /** When the last round of the server's sampler began. */
+  long lastProbe() {
+    return server.lastBegun();
+  }
+
+  /** What answers load balancers and the other agents. */
+  EndPoints.Engine endPoints() {
+    return new EndPoints.Engine(
+        samples,
+        answers,
+        lease.map(loop -> new EndPoints.Peer(loop::attendance, loop::promise, calls::wake)));
+  }
+
+  /** What {@code /overview} shows. */
+  ClusterWatch cluster() {
+    return new ClusterWatch(
+        new ClusterWatch.Node(
+            samples.cluster(), samples.self(), answers::look, answers::record, reconciler::reason),
+        part.engine(),
+        part::context,
+        settings.agent().recordEvery(settings.cloud()),
+        time);
+  }
+}

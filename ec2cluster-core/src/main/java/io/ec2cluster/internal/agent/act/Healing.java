@@ -1,0 +1,139 @@
+package io.ec2cluster.internal.agent.act;
+
+import io.ec2cluster.Report;
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.coordination.Lease;
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.decide.NodeAction.Result;
+import io.ec2cluster.internal.agent.lease.LeaseLoop;
+import io.ec2cluster.internal.agent.observe.Samples;
+import io.ec2cluster.internal.failover.StoredHeartbeats;
+import io.ec2cluster.internal.role.HealingPlans;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.RoleMemory;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Brings this node's server back. What keeps it from that is noted for {@code status}. For use by
+ * one thread.
+ */
+final class Healing {
+  private static final String REJOIN = "rejoin";
+
+  /** How long the turn of a node that has died during its copy lasts. */
+  private static final Duration TURN = Duration.ofSeconds(15);
+
+  private final AgentPart part;
+  private final Samples samples;
+  private final AgentLog log;
+
+  Healing(AgentPart part, Samples samples, AgentLog log) {
+    this.part = part;
+    this.samples = samples;
+    this.log = log;
+  }
+
+  /** Starts a crashed replica, or a primary that nobody has replaced. */
+  Result start(String reason) {
+    log.warn(reason);
+    RoleRecord record = samples.record().orElseThrow();
+    Result result =
+        run(
+            "start",
+            record.isOwnedBy(samples.self())
+                ? HealingPlans.startPrimary(part.engine())
+                : HealingPlans.startReplica(part.engine(), record));
+    if (result == Result.DONE) {
+      samples.counters().restarts.incrementAndGet();
+    }
+    return result;
+  }
+
+  /**
+   * Finishes a promotion. After a takeover the lease loop does that, because it needs no further
+   * proof that the old primary is gone.
+   */
+  Result resume(String reason, LeaseLoop lease) {
+    log.warn(reason);
+    return lease.resumes(samples.record().orElseThrow())
+        ? Result.DONE
+        : run("promote", HealingPlans.finishPromotion(part.engine()));
+  }
+
+  Result rejoin(String reason) {
+    log.info(reason);
+    return rejoinBy(HealingPlans.rejoin(part.engine(), false), reason);
+  }
+
+  Result copy(String reason) {
+    log.warn(reason);
+    return inTurn(() -> rejoinBy(HealingPlans.rejoin(part.engine(), true), reason));
+  }
+
+  /** Gives a running replica a fresh copy, if its engine proves that nothing else helps. */
+  Result repair() {
+    Member primary = PoolMembers.of(samples.record().orElseThrow().owner());
+    Optional<String> proof = part.node().needsCopy(primary);
+    if (proof.isEmpty()) {
+      return Result.DONE;
+    }
+    log.warn(proof.get() + ": its data is kept aside for a fresh copy");
+    return inTurn(() -> rejoinBy(HealingPlans.repair(part.engine(), primary), proof.get()));
+  }
+
+  private Result rejoinBy(Change<NoSettings> change, String why) {
+    // A rejoin retires the write lease before it starts the server, and may fail after that.
+    RoleMemory memory = new RoleMemory(part.context());
+    if (!memory.isDemoted()) {
+      memory.demotes(why);
+    }
+    Result result = run(REJOIN, change);
+    if (result == Result.DONE) {
+      memory.isBack();
+      log.info(part.id() + " is a replica again");
+    }
+    return result;
+  }
+
+  /** One node at a time copies the primary, whose disk and network serve the clients too. */
+  private Result inTurn(Supplier<Result> copy) {
+    OperationContext context = part.context();
+    Optional<Lease> turn =
+        Interruptible.ask(
+            () ->
+                context
+                    .coordination()
+                    .leases()
+                    .acquire(
+                        StoredHeartbeats.key(context, "copy"),
+                        samples.self(),
+                        TURN,
+                        TURN.multipliedBy(2)));
+    if (turn.isEmpty()) {
+      log.info(REJOIN, "waits until another node has its copy");
+      return Result.POSTPONED;
+    }
+    Lease held = turn.get().keptAlive();
+    try (held) {
+      return copy.get();
+    }
+  }
+
+  private Result run(String subject, Change<NoSettings> change) {
+    Report report = part.run(change);
+    report.notes().forEach(note -> log.info(subject + ": " + note));
+    Result result = Results.logged(subject, report, log);
+    if (result == Result.REFUSED || result == Result.FAILED) {
+      new RoleMemory(part.context()).isStuck(report.message());
+    }
+    return result;
+  }
+}

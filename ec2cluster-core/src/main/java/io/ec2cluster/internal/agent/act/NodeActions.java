@@ -1,0 +1,135 @@
+package io.ec2cluster.internal.agent.act;
+
+import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
+import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.decide.Decision;
+import io.ec2cluster.internal.agent.decide.NodeAction.Result;
+import io.ec2cluster.internal.agent.lease.LeaseLoop;
+import io.ec2cluster.internal.agent.observe.Samples;
+import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.Demotion;
+import io.ec2cluster.internal.role.HealingPlans;
+import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.steps.RoleMemory;
+import io.ec2cluster.internal.run.NodeLock;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.OperationContext;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/** Carries out the actions that the rules choose. For use by one thread. */
+public final class NodeActions {
+  private final AgentPart part;
+  private final Samples samples;
+  private final TaskSchedule tasks;
+  private final Optional<LeaseLoop> lease;
+  private final Handovers handovers;
+  private final Healing healing;
+  private final AgentLog log;
+
+  /**
+   * Creates it.
+   *
+   * @param lease empty unless failover is automatic
+   */
+  public NodeActions(
+      AgentPart part,
+      Samples samples,
+      TaskSchedule tasks,
+      Optional<LeaseLoop> lease,
+      Handovers handovers,
+      AgentLog log) {
+    this.part = part;
+    this.samples = samples;
+    this.tasks = tasks;
+    this.lease = lease;
+    this.handovers = handovers;
+    this.healing = new Healing(part, samples, log);
+    this.log = log;
+  }
+
+  /** Runs an action to its end. */
+  public Result run(Decision decision) {
+    String reason = decision.reason();
+    OptionalLong epoch = decision.memory().history().epoch();
+    return switch (decision.action()) {
+      case WAIT, CANCEL, FENCE -> throw new IllegalArgumentException(decision.toString());
+      case DEMOTE -> demote(reason, epoch);
+      case PROMOTE -> lease.orElseThrow().promote() ? Result.DONE : Result.FAILED;
+      case ANSWER -> handovers.answer(reason);
+      case TAKE_OFFER -> handovers.takeOffer(reason);
+      case WITHDRAW -> handovers.withdraw();
+      case DISARM -> disarm(reason);
+      case SYNCHRONISE -> done(lease.orElseThrow()::synchronise);
+      case RESUME -> unlessLocked(() -> healing.resume(reason, lease.orElseThrow()));
+      case REJOIN -> unlessLocked(() -> healing.rejoin(reason));
+      case COPY -> unlessLocked(() -> healing.copy(reason));
+      case START -> unlessLocked(() -> healing.start(reason));
+      case FOLLOW -> unlessLocked(this::follow);
+      case REPAIR -> unlessLocked(healing::repair);
+      case REMEMBER -> done(() -> epoch.ifPresent(new RoleMemory(part.context())::lives));
+      case FORGET -> done(new RoleMemory(part.context())::isBack);
+      case RECORD_TAKEOVER -> done(lease.orElseThrow()::recordTakeover);
+      case RUN_TASK -> done(tasks::runDue);
+    };
+  }
+
+  private static Result done(Runnable action) {
+    action.run();
+    return Result.DONE;
+  }
+
+  /** A command that works on the node goes first, and may leave nothing to do. */
+  private Result unlessLocked(Supplier<Result> action) {
+    Optional<NodeLock> lock = Results.tryLock(part);
+    lock.ifPresent(NodeLock::close);
+    return lock.isPresent() ? action.get() : Result.POSTPONED;
+  }
+
+  private Result demote(String reason, OptionalLong epoch) {
+    log.warn(reason);
+    Report report = part.run(Demotion.of(part.engine(), epoch));
+    if (report.outcome() == Outcome.DONE) {
+      samples.counters().demotions.incrementAndGet();
+      boolean rejoins = part.context().settings().rejoin() == RejoinPolicy.AUTOMATIC;
+      log.info(
+          part.id()
+              + " is stopped: "
+              + (rejoins
+                  ? "'rejoin' follows"
+                  : "'ec2cluster rejoin' brings this node back as a replica"));
+    }
+    return Results.logged("demotion", report, log);
+  }
+
+  /** Writes the record without its token, after which no watchdog is needed. */
+  private Result disarm(String reason) {
+    OperationContext context = part.context();
+    RoleView view = samples.readRecord(context);
+    Optional<RoleRecord> armed =
+        view.record().filter(record -> samples.isPublished(record) && record.token().isPresent());
+    if (armed.isEmpty()) {
+      return Result.DONE;
+    }
+    if (!Results.rewrite(context, view, samples)) {
+      return Result.FAILED;
+    }
+    WriteLeaseFile.of(context).retire();
+    log.info(reason);
+    return Result.DONE;
+  }
+
+  /** The pool check also brings the replica back into the pool. */
+  private Result follow() {
+    return tasks
+        .runNow(RoleOperations.POOL_CHECK)
+        .map(Results::of)
+        .orElseGet(
+            () -> Results.logged("follow", part.run(HealingPlans.follow(part.engine())), log));
+  }
+}

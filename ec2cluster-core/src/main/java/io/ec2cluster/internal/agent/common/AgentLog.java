@@ -1,0 +1,115 @@
+package io.ec2cluster.internal.agent.common;
+
+import com.google.common.base.Ascii;
+import io.ec2cluster.ProgressListener;
+import io.ec2cluster.Report;
+import io.ec2cluster.Report.StepOutcome;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The agent's log, which goes to SLF4J and to the application's listener. It reports changes only:
+ * a message about a subject is not repeated while it stays the same. Thread-safe.
+ */
+public final class AgentLog {
+  private static final Logger LOG = LoggerFactory.getLogger("io.ec2cluster.agent");
+  private static final String SPEAKER = "agent";
+
+  private static final Pattern WAITED = Pattern.compile(" \\([^()]*\\)$");
+
+  private final ProgressListener listener;
+  private final Map<String, String> told = new ConcurrentHashMap<>();
+
+  public AgentLog(ProgressListener listener) {
+    this.listener = listener;
+  }
+
+  /** Reports an event. */
+  public void info(String words) {
+    LOG.info("{}", words);
+    listener.progress(SPEAKER, words);
+  }
+
+  /** Reports the state of a subject, unless it was the last message about it. */
+  public void info(String subject, String words) {
+    if (isNew(subject, words)) {
+      info(subject + ": " + words);
+    }
+  }
+
+  /** Reports an event that somebody should know of. */
+  public void warn(String words) {
+    LOG.warn("{}", words);
+    listener.progress(SPEAKER, words);
+  }
+
+  /** Reports a problem of a subject, unless it was the last message about it. */
+  public void warn(String subject, String words) {
+    if (isNew(subject, words)) {
+      warn(subject + ": " + words);
+    }
+  }
+
+  /** Reports that a subject is well again, if a problem was reported before. */
+  public void isWell(String subject) {
+    if (told.remove(subject) != null) {
+      info(subject + ": well again");
+    }
+  }
+
+  private boolean isNew(String subject, String words) {
+    return !words.equals(told.put(subject, words));
+  }
+
+  /** The listener for the agent's plans, which passes on only what they have changed. */
+  public ProgressListener steps() {
+    return new StepLog();
+  }
+
+  /** Plans run one at a time, but not always on the same thread. */
+  private final class StepLog implements ProgressListener {
+    private volatile boolean cleansUp;
+    private volatile String last = "";
+
+    @Override
+    public void progress(String step, String message) {
+      // A step that waits repeats itself, with the time that has passed in brackets.
+      String gist = step + WAITED.matcher(message).replaceFirst("");
+      if (!gist.equals(last)) {
+        last = gist;
+        info(step + ": " + message);
+      }
+    }
+
+    @Override
+    public void stepEnded(Report.StepReport step) {
+      boolean finalizer = cleansUp && step.outcome() == StepOutcome.DONE;
+      if (step.outcome() == StepOutcome.ALREADY_SO || finalizer) {
+        return;
+      }
+      last = "";
+      LOG.info(
+          "{}: {} ({} ms){}",
+          Ascii.toLowerCase(step.outcome().name()).replace('_', ' '),
+          step.name(),
+          step.elapsed().toMillis(),
+          step.detail().isBlank() ? "" : ": " + step.detail());
+      listener.stepEnded(step);
+    }
+
+    @Override
+    public void cleanUpStarted() {
+      cleansUp = true;
+      listener.cleanUpStarted();
+    }
+
+    @Override
+    public void cleanUpEnded() {
+      cleansUp = false;
+      listener.cleanUpEnded();
+    }
+  }
+}

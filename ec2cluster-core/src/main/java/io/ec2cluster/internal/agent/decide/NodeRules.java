@@ -1,0 +1,362 @@
+package io.ec2cluster.internal.agent.decide;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableList;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot.Request;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.role.transfer.CandidatePart;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * Decides what the agent does next: the first row of a table that applies, unless its action has to
+ * pause after earlier attempts. The same input always gives the same decision.
+ */
+public final class NodeRules {
+  /** One reading may be out of date. The demotion itself reads a third time. */
+  private static final int PROOFS = 2;
+
+  /** A promotion writes the role record first, and a reading this much later shows that. */
+  private static final Duration SETTLING = Duration.ofSeconds(2);
+
+  /** The init system may restart a crashed server itself. */
+  private static final Duration RESTART = Duration.ofSeconds(3);
+
+  /** After a boot, {@code init} goes first. */
+  private static final Duration BOOT = Duration.ofSeconds(15);
+
+  /** How much longer than {@code failover-after} a candidate may need to take the role. */
+  private static final Duration TAKEOVER = Duration.ofSeconds(5);
+
+  /** A replica reconnects by itself within this time. */
+  private static final Duration RECONNECT = Duration.ofSeconds(10);
+
+  /** Enough for an action that waits for nothing. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private static final ImmutableList<Row> TABLE =
+      ImmutableList.of(
+          new Row(NodeAction.FENCE, NodeRules::strayPrimary),
+          new Row(NodeAction.DEMOTE, NodeRules::roleHasMoved),
+          asked(NodeAction.PROMOTE, Request.PROMOTION, "this node has taken the role"),
+          new Row(NodeAction.ANSWER, NodeRules::called),
+          new Row(NodeAction.TAKE_OFFER, NodeRules::offered),
+          new Row(NodeAction.WITHDRAW, NodeRules::invitationStands),
+          new Row(NodeAction.DISARM, NodeRules::armedByMistake),
+          new Row(NodeAction.SYNCHRONISE, NodeRules::awaitsOthers),
+          new Row(NodeAction.RESUME, NodeRules::promotionCutOff),
+          new Row(NodeAction.COPY, NodeRules::cannotRejoin),
+          new Row(NodeAction.REJOIN, NodeRules::replaced),
+          new Row(NodeAction.START, NodeRules::primaryDown),
+          new Row(NodeAction.START, NodeRules::replicaCrashed),
+          new Row(NodeAction.FOLLOW, NodeRules::newPrimary),
+          new Row(NodeAction.WAIT, NodeRules::takeoverAhead),
+          new Row(NodeAction.REMEMBER, NodeRules::epochNotNoted),
+          new Row(NodeAction.FORGET, NodeRules::back),
+          new Row(NodeAction.REPAIR, now -> cutOff(now).filter(any -> now.heals())),
+          new Row(NodeAction.FOLLOW, NodeRules::cutOff),
+          asked(NodeAction.RECORD_TAKEOVER, Request.HISTORY, "the last takeover is not listed yet"),
+          asked(NodeAction.RUN_TASK, Request.TASK, "a task is due"));
+
+  private final NodePolicy policy;
+
+  /**
+   * A rule.
+   *
+   * @param reason empty if it does not apply
+   */
+  private record Row(NodeAction action, Function<Situation, Optional<String>> reason) {}
+
+  public NodeRules(NodePolicy policy) {
+    this.policy = policy;
+  }
+
+  /** The next action. Tell the memory when it has ended: {@link NodeMemory#after}. */
+  public Decision decide(NodeSnapshot snapshot, NodeMemory before) {
+    NodeMemory memory = before.seeing(new Situation(policy, snapshot, before));
+    Situation now = new Situation(policy, snapshot, memory);
+    Optional<String> postponed = Optional.empty();
+    for (Row row : TABLE) {
+      Optional<String> reason = row.reason().apply(now);
+      if (reason.isPresent() && memory.mayTry(row.action(), snapshot.now())) {
+        return choose(row.action(), reason.get(), now);
+      }
+      postponed = postponed.or(() -> reason.map(why -> why + "; the next attempt follows"));
+    }
+    return choose(NodeAction.WAIT, postponed.orElseGet(() -> idle(now)), now);
+  }
+
+  private static Decision choose(NodeAction action, String reason, Situation now) {
+    NodeMemory memory = now.memory();
+    if (memory.running().isPresent() && action != NodeAction.FENCE) {
+      NodeMemory.Running running = memory.running().get();
+      if (displaces(action, running, now)) {
+        return new Decision(NodeAction.CANCEL, reason, memory);
+      }
+      return isOutdated(running, now)
+          ? new Decision(NodeAction.CANCEL, "there is a new primary", memory)
+          : new Decision(NodeAction.WAIT, running.reason(), memory);
+    }
+    return new Decision(
+        action,
+        reason,
+        action == NodeAction.WAIT
+            ? memory
+            : memory.beginning(action, reason, now.snapshot().now()));
+  }
+
+  /** Whether an action cannot wait for the one that runs. */
+  private static boolean displaces(NodeAction action, NodeMemory.Running running, Situation now) {
+    return switch (action) {
+      case DEMOTE -> running.action() != NodeAction.DEMOTE;
+      case PROMOTE, ANSWER, TAKE_OFFER -> running.action().isMaintenance();
+      case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, START ->
+          running.action() == NodeAction.RUN_TASK && now.hasPassed(GRACE, running.begun());
+      default -> false;
+    };
+  }
+
+  /** It may be waiting for a primary that has been replaced. */
+  private static boolean isOutdated(NodeMemory.Running running, Situation now) {
+    return running.action().isMaintenance()
+        && running.epoch() > 0
+        && now.history().published() > running.epoch()
+        && now.hasPassed(GRACE, running.begun());
+  }
+
+  private static Row asked(NodeAction action, Request request, String reason) {
+    return new Row(action, now -> when(now.isAskedFor(request), reason));
+  }
+
+  private static Optional<String> when(boolean condition, String reason) {
+    return condition ? Optional.of(reason) : Optional.empty();
+  }
+
+  /**
+   * A replica that was promoted past ec2cluster, or a former primary that was started past it. A
+   * server that never was a member, such as the one that a package has started, is left to {@code
+   * init}.
+   */
+  private static Optional<String> strayPrimary(Situation now) {
+    if (now.state() != ServerState.PRIMARY || now.lease().leads()) {
+      return Optional.empty();
+    }
+    long since = later(now.server().since(), now.history().ledAt());
+    return now.snapshot()
+        .reading()
+        .filter(read -> read.begun() - since > SETTLING.toNanos())
+        .filter(read -> now.server().begun() - read.begun() >= 0)
+        .flatMap(NodeSnapshot.Reading::record)
+        .filter(record -> isArmedByAnother(record, now))
+        .filter(
+            record ->
+                now.history().roles().contains(ServerState.REPLICA) || record.isFormer(now.self()))
+        .map(
+            record ->
+                "the server runs as a primary here, and %s has the role: it is killed"
+                    .formatted(record.owner().instanceId()));
+  }
+
+  private static boolean isArmedByAnother(RoleRecord record, Situation now) {
+    return !record.isOwnedBy(now.self())
+        && now.lease()
+            .heartbeat()
+            .filter(lease -> lease.isHeldBy(record.owner().instanceId()))
+            .filter(lease -> record.token().equals(OptionalLong.of(lease.token())))
+            .isPresent();
+  }
+
+  private static Optional<String> roleHasMoved(Situation now) {
+    return now.record()
+        .filter(any -> now.state() == ServerState.PRIMARY && now.history().proofs() >= PROOFS)
+        .map(
+            record ->
+                "the role moved on to %s (%s, epoch %d), and the server runs as the primary here: it is stopped"
+                    .formatted(record.owner(), record.state().label(), record.epoch()));
+  }
+
+  /** Anybody may call, so only the role record says what is to be done. */
+  private static Optional<String> called(Situation now) {
+    return switch (now.isAskedFor(Request.ANSWER) ? part(now) : CandidatePart.NONE) {
+      case NONE -> Optional.empty();
+      case ACCEPT -> Optional.of("handover: this node is invited to take the role");
+      case PROMOTE -> offered(now);
+    };
+  }
+
+  private static Optional<String> offered(Situation now) {
+    return when(part(now) == CandidatePart.PROMOTE, "handover: this node takes the role");
+  }
+
+  private static CandidatePart part(Situation now) {
+    return now.policy().automatic()
+        ? CandidatePart.of(now.record(), now.self())
+        : CandidatePart.NONE;
+  }
+
+  /** Failover is not armed while an invitation stands, so none may outlive its command. */
+  private static Optional<String> invitationStands(Situation now) {
+    return when(
+        now.policy().automatic() && now.publishedHere().flatMap(RoleRecord::invitation).isPresent(),
+        "a handover has invited a replica");
+  }
+
+  private static Optional<String> armedByMistake(Situation now) {
+    return now.publishedHere()
+        .filter(record -> !now.policy().automatic() && record.token().isPresent())
+        .map(any -> "failover is no longer automatic, so nobody may take over from this node");
+  }
+
+  private static Optional<String> awaitsOthers(Situation now) {
+    return when(
+        now.isAskedFor(Request.SYNCHRONISATION) && !now.state().isDown(),
+        "commits have to wait for other replicas");
+  }
+
+  /** The other candidates go first: they have lost nothing. */
+  private static Optional<String> promotionCutOff(Situation now) {
+    boolean left = now.state() == ServerState.PRIMARY || isKilled(now);
+    return now.ownRecord()
+        .filter(record -> record.state() == RoleState.CLAIMED && record.previous().isPresent())
+        .filter(any -> now.heals() && left && !now.lease().leads() && isTakeoverOverdue(now))
+        .map(any -> "the promotion of this node was cut off: it is finished now");
+  }
+
+  private static Optional<String> cannotRejoin(Situation now) {
+    return replaced(now)
+        .filter(any -> now.policy().automatic() && now.memory().wasRefused(NodeAction.REJOIN))
+        .map(any -> "the data here cannot follow the primary: it is kept aside for a fresh copy");
+  }
+
+  /** Only a server that ec2cluster has stopped, or that has crashed, is brought back. */
+  private static Optional<String> replaced(Situation now) {
+    boolean stoppedByUs = now.server().notes().demoted() || now.server().fenced();
+    boolean crashed = hasCrashedAs(Role.PRIMARY, now);
+    return now.publishedElsewhere()
+        .filter(any -> now.policy().rejoins() && now.state().isDown() && (stoppedByUs || crashed))
+        .map(record -> record.owner() + " is the primary: this node rejoins as its replica");
+  }
+
+  private static Optional<String> primaryDown(Situation now) {
+    boolean due =
+        now.lease().leads()
+            ? now.lease().candidates() == 0 && now.hasLasted(RESTART)
+            : isTakeoverOverdue(now);
+    return now.ownRecord()
+        .filter(record -> now.heals() && record.isReturnOf(now.self()))
+        .flatMap(
+            record ->
+                switch (record.state()) {
+                  case FREE -> Optional.empty();
+                  case HANDOVER ->
+                      when(
+                          now.state() == ServerState.STOPPED && isTakeoverOverdue(now),
+                          "nobody has taken the role that this node offered: it takes it back");
+                  case CLAIMED, PUBLISHED ->
+                      when(
+                          isKilled(now) && due,
+                          "the server is down, and nobody has taken over: it is started again");
+                });
+  }
+
+  private static Optional<String> replicaCrashed(Situation now) {
+    return now.record()
+        .filter(record -> !record.isOwnedBy(now.self()) && hasCrashedAs(Role.REPLICA, now))
+        .map(any -> "the replica has crashed: it is started again");
+  }
+
+  /** Whether the server has crashed or was fenced, and still has its data. */
+  private static boolean isKilled(Situation now) {
+    return now.state() == ServerState.CRASHED
+        || (now.state() == ServerState.STOPPED && now.server().fenced());
+  }
+
+  private static boolean hasCrashedAs(Role role, Situation now) {
+    return now.heals()
+        && now.state() == ServerState.CRASHED
+        && now.server().crashedAs().equals(Optional.of(role))
+        && now.hasLasted(now.history().roles().isEmpty() ? BOOT : RESTART);
+  }
+
+  private static boolean isTakeoverOverdue(Situation now) {
+    return now.hasPassed(
+        Comparators.max(BOOT, now.policy().failoverAfter().plus(TAKEOVER)),
+        later(now.server().since(), now.history().ledAt()));
+  }
+
+  private static Optional<String> newPrimary(Situation now) {
+    return now.publishedElsewhere()
+        .filter(any -> now.state() == ServerState.REPLICA)
+        .filter(record -> record.epoch() > now.memory().followed().orElse(record.epoch()))
+        .map(record -> "the replica turns to " + record.owner() + ", epoch " + record.epoch());
+  }
+
+  /** What is begun now would hold the node's lock, and has to end before a promotion. */
+  private static Optional<String> takeoverAhead(Situation now) {
+    long changed = now.lease().changed();
+    return now.lease()
+        .heartbeat()
+        .filter(lease -> lease.candidates().contains(now.self()) && !now.lease().leads())
+        .filter(
+            lease ->
+                lease.holder().isEmpty()
+                    || now.hasPassed(Heartbeat.pause(lease.after()).multipliedBy(2), changed))
+        .filter(lease -> !now.hasPassed(lease.after().multipliedBy(2), changed))
+        .map(any -> "the primary's heartbeat is missing: this node may have to take over");
+  }
+
+  private static Optional<String> epochNotNoted(Situation now) {
+    return when(
+        now.state().isUp()
+            && now.history().epoch().orElse(0) > now.server().notes().epoch().orElse(0),
+        "the server follows a new epoch");
+  }
+
+  /** An unfit replica may be one that is being stopped, because it cannot follow. */
+  private static Optional<String> back(Situation now) {
+    NodeSnapshot.Notes notes = now.server().notes();
+    return when(
+        now.isWell() && now.epochOfServer().isPresent() && (notes.demoted() || notes.stuck()),
+        "the server is back");
+  }
+
+  private static Optional<String> cutOff(Situation now) {
+    return now.publishedElsewhere()
+        .filter(any -> now.state() == ServerState.REPLICA && !now.isWell())
+        .filter(
+            any -> now.hasPassed(RECONNECT, later(now.history().wellAt(), now.server().since())))
+        .map(record -> "the replica does not keep up with " + record.owner());
+  }
+
+  private static String idle(Situation now) {
+    return switch (now.state()) {
+      case PRIMARY, REPLICA -> "there is nothing to do";
+      case STARTING -> "the server starts or stops";
+      case UNRESPONSIVE -> "the server does not answer";
+      case UNKNOWN -> "the state of the server is not known";
+      case UNREADABLE -> "the server does not run, and its data is missing or cannot be read";
+      case STOPPED, CRASHED -> down(now);
+    };
+  }
+
+  private static String down(Situation now) {
+    if (!isKilled(now)) {
+      return "the server was stopped, and stays so until 'ec2cluster init'";
+    }
+    if (now.lease().paused()) {
+      return "the server is down, and failover is paused";
+    }
+    return now.heals()
+        ? "the server is down: the init system or a takeover goes first"
+        : "the server is down: 'ec2cluster init' starts it";
+  }
+
+  private static long later(long one, long other) {
+    return one - other > 0 ? one : other;
+  }
+}

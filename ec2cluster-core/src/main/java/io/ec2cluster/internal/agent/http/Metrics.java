@@ -1,0 +1,250 @@
+package io.ec2cluster.internal.agent.http;
+
+import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.internal.agent.act.TaskSchedule;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot;
+import io.ec2cluster.internal.agent.observe.Samples;
+import io.ec2cluster.internal.role.steps.NodeLook;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Probe.Running;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Writes the metrics for {@code /metrics} from known data. Thread-safe. */
+final class Metrics {
+  private static final String GAUGE = "gauge";
+  private static final String COUNTER = "counter";
+  private static final Optional<String> NO_UNIT = Optional.empty();
+  private static final Optional<String> BYTES = Optional.of("bytes");
+  private static final Optional<String> SECONDS = Optional.of("seconds");
+  private static final double NANOS = 1e9;
+  private static final double MILLIS = 1e3;
+
+  private final List<EndPoints.Engine> engines;
+  private final List<TaskSchedule.Entry> tasks;
+
+  Metrics(List<EndPoints.Engine> engines, List<TaskSchedule.Entry> tasks) {
+    this.engines = List.copyOf(engines);
+    this.tasks = List.copyOf(tasks);
+  }
+
+  String text() {
+    OpenMetrics text = new OpenMetrics();
+    state(text);
+    record(text);
+    failover(text);
+    taskFamilies(text);
+    return text.end();
+  }
+
+  private void state(OpenMetrics text) {
+    gauge(
+        text,
+        "ec2cluster_engine_up",
+        "Whether the engine runs and answers.",
+        engine -> engine.answers().look().map(look -> flag(look.probe().running() == Running.YES)));
+    gauge(
+        text,
+        "ec2cluster_engine_primary",
+        "Whether the engine runs as the primary.",
+        engine -> engine.answers().look().map(look -> flag(look.runsAs(Role.PRIMARY))));
+    gauge(
+        text,
+        "ec2cluster_engine_replica",
+        "Whether the engine runs as a replica.",
+        engine -> engine.answers().look().map(look -> flag(look.runsAs(Role.REPLICA))));
+    gauge(
+        text,
+        "ec2cluster_serves_writers",
+        "Whether /primary answers 200.",
+        engine -> Optional.of(flag(engine.answers().primary().yes())));
+    gauge(
+        text,
+        "ec2cluster_serves_readers",
+        "Whether /replica answers 200.",
+        engine -> Optional.of(flag(engine.answers().replica(OptionalLong.empty()).yes())));
+    family(
+        text,
+        "ec2cluster_replication_lag_bytes",
+        BYTES,
+        "How far the replica is behind its primary, where it is known.",
+        engine -> engine.answers().look().flatMap(Metrics::lag));
+    family(
+        text,
+        "ec2cluster_engine_look_duration_seconds",
+        SECONDS,
+        "How long the last look at the engine took.",
+        engine -> engine.samples().seen().map(seen -> seconds(seen.took())));
+  }
+
+  private void record(OpenMetrics text) {
+    gauge(
+        text,
+        "ec2cluster_role_record_owned",
+        "Whether the role record names this node as the published primary.",
+        engine ->
+            engine.answers().record().map(record -> flag(engine.samples().isPublished(record))));
+    gauge(
+        text,
+        "ec2cluster_role_record_epoch",
+        "The epoch of the role record.",
+        engine -> engine.answers().record().map(RoleRecord::epoch).map(String::valueOf));
+    family(
+        text,
+        "ec2cluster_role_record_age_seconds",
+        SECONDS,
+        "How long ago the role record was read.",
+        engine -> engine.answers().recordAge().map(Metrics::seconds));
+    outcomes(
+        text,
+        "ec2cluster_role_record_readings",
+        "Readings of the role record, by how they ended.",
+        counters -> counters.readings,
+        counters -> counters.failedReadings);
+    counter(
+        text,
+        "ec2cluster_demotions",
+        "How often a primary was stopped because its role moved on.",
+        counters -> counters.demotions);
+  }
+
+  private void failover(OpenMetrics text) {
+    gauge(
+        text,
+        "ec2cluster_failover_candidates",
+        "How many nodes may take over automatically from this primary.",
+        engine ->
+            Optional.of(engine.samples().lease().state())
+                .filter(NodeSnapshot.Lease::leads)
+                .map(lease -> Integer.toString(lease.candidates())));
+    family(
+        text,
+        "ec2cluster_write_lease_seconds",
+        SECONDS,
+        "How long this primary may accept writes without another heartbeat.",
+        engine -> engine.answers().writeLease().map(Metrics::seconds));
+    outcomes(
+        text,
+        "ec2cluster_heartbeats",
+        "Writes of the heartbeat lease, by how they ended.",
+        counters -> counters.heartbeats,
+        counters -> counters.failedHeartbeats);
+    counter(
+        text,
+        "ec2cluster_takeovers",
+        "How often this node has taken over from a dead primary.",
+        counters -> counters.takeovers);
+    counter(
+        text,
+        "ec2cluster_restarts",
+        "How often the agent has started a server that had crashed or was fenced.",
+        counters -> counters.restarts);
+    counter(
+        text,
+        "ec2cluster_asynchronous_fallbacks",
+        "How often this primary began to confirm commits without a replica.",
+        counters -> counters.asynchronousFallbacks);
+  }
+
+  private void counter(
+      OpenMetrics text, String name, String help, Function<Samples.Counters, AtomicLong> count) {
+    text.family(name, COUNTER, NO_UNIT, help);
+    for (EndPoints.Engine engine : engines) {
+      text.sample(name + "_total", labels(engine), "" + count.apply(engine.samples().counters()));
+    }
+  }
+
+  private void taskFamilies(OpenMetrics text) {
+    String runs = "ec2cluster_task_runs";
+    text.family(runs, COUNTER, NO_UNIT, "Runs of tasks, by how they ended.");
+    for (TaskSchedule.Entry task : tasks) {
+      text.sample(runs + "_total", of(task, "done"), "" + task.done());
+      text.sample(runs + "_total", of(task, "failed"), "" + task.failed());
+    }
+    String last = "ec2cluster_task_last_done_timestamp_seconds";
+    text.family(last, GAUGE, SECONDS, "When a task was done last.");
+    for (TaskSchedule.Entry task : tasks) {
+      task.lastDone()
+          .ifPresent(
+              moment ->
+                  text.sample(
+                      last,
+                      ImmutableMap.of("engine", task.engine(), "task", task.id()),
+                      number(moment.toEpochMilli() / MILLIS)));
+    }
+  }
+
+  private void outcomes(
+      OpenMetrics text,
+      String name,
+      String help,
+      Function<Samples.Counters, AtomicLong> done,
+      Function<Samples.Counters, AtomicLong> failed) {
+    text.family(name, COUNTER, NO_UNIT, help);
+    for (EndPoints.Engine engine : engines) {
+      Samples.Counters counters = engine.samples().counters();
+      text.sample(name + "_total", with(engine, "outcome", "done"), "" + done.apply(counters));
+      text.sample(name + "_total", with(engine, "outcome", "failed"), "" + failed.apply(counters));
+    }
+  }
+
+  private void gauge(
+      OpenMetrics text,
+      String name,
+      String help,
+      Function<EndPoints.Engine, Optional<String>> value) {
+    family(text, name, NO_UNIT, help, value);
+  }
+
+  private void family(
+      OpenMetrics text,
+      String name,
+      Optional<String> unit,
+      String help,
+      Function<EndPoints.Engine, Optional<String>> value) {
+    text.family(name, GAUGE, unit, help);
+    for (EndPoints.Engine engine : engines) {
+      value.apply(engine).ifPresent(known -> text.sample(name, labels(engine), known));
+    }
+  }
+
+  private static Map<String, String> labels(EndPoints.Engine engine) {
+    return ImmutableMap.of(
+        "engine", engine.samples().engine(), "cluster", engine.samples().cluster());
+  }
+
+  private static Map<String, String> with(EndPoints.Engine engine, String label, String value) {
+    return ImmutableMap.<String, String>builder()
+        .putAll(labels(engine))
+        .put(label, value)
+        .buildOrThrow();
+  }
+
+  private static Map<String, String> of(TaskSchedule.Entry task, String outcome) {
+    return ImmutableMap.of("engine", task.engine(), "task", task.id(), "outcome", outcome);
+  }
+
+  private static Optional<String> lag(NodeLook look) {
+    OptionalLong lag = look.probe().lagBytes();
+    return lag.isPresent() ? Optional.of(Long.toString(lag.getAsLong())) : Optional.empty();
+  }
+
+  private static String seconds(Duration duration) {
+    return number(duration.toNanos() / NANOS);
+  }
+
+  private static String number(double value) {
+    return String.format(Locale.ROOT, "%.3f", value);
+  }
+
+  private static String flag(boolean yes) {
+    return yes ? "1" : "0";
+  }
+}

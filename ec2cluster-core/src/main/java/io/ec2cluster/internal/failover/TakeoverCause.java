@@ -1,0 +1,35 @@
+package io.ec2cluster.internal.failover;
+
+import com.google.common.base.Ascii;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Why a primary was replaced. */
+public enum TakeoverCause {
+  SILENT("its heartbeats stopped"),
+  CRASHED("the server crashed"),
+  HUNG("the server did not answer"),
+  SHUTDOWN("the machine was shut down"),
+  PROMOTION_FAILED("the promotion failed");
+
+  private final String words;
+
+  TakeoverCause(String words) {
+    this.words = words;
+  }
+
+  /** Empty if a later version has written the label. */
+  public static Optional<TakeoverCause> of(String label) {
+    return Stream.of(values()).filter(cause -> cause.label().equals(label)).findFirst();
+  }
+
+  /** The word in records and in JSON. */
+  public String label() {
+    return Ascii.toLowerCase(name()).replace('_', '-');
+  }
+
+  /** For people. */
+  public String words() {
+    return words;
+  }
+}

@@ -1,0 +1,85 @@
+package io.ec2cluster.internal.role;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.role.steps.EnginePresence;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.RoleMemory;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.Leader;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.DivergedException;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.Step;
+import java.util.List;
+
+/** The steps that make a running replica follow the primary. They do nothing if it already does. */
+final class FollowSteps {
+  private final OperationContext context;
+  private final EngineNode node;
+
+  FollowSteps(OperationContext context, EngineNode node) {
+    this.context = context;
+    this.node = node;
+  }
+
+  /**
+   * Adds them to a plan.
+   *
+   * @param record names the published primary
+   * @param unfit whether the replica is not fit for readers, as when its primary is dead
+   * @return false if there is no primary to follow yet
+   */
+  boolean addTo(Plan.Builder plan, RoleRecord record, boolean unfit) {
+    Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
+    context.reportRole(Role.REPLICA, record.epoch());
+    if (unfit && node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO) {
+      // Waiting for a dead primary would hold this node's lock, and a promotion needs it.
+      plan.step(told(record.owner() + ", the primary, does not answer: nothing to follow yet"));
+      return false;
+    }
+    EnginePresence presence = new EnginePresence(context, node);
+    List<Step> following = presence.announced(RoleSteps.follow(context, node, () -> assignment));
+    boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
+    plan.steps(automatic ? following.stream().map(this::stoppingIfAhead).toList() : following);
+    presence.toldBy(plan);
+    return true;
+  }
+
+  /** A replica that had more than the new primary is brought back like the old one. */
+  private Step stoppingIfAhead(Step following) {
+    return following.withAction(
+        step -> {
+          try {
+            following.action().run(step);
+          } catch (DivergedException ahead) {
+            new RoleMemory(context).demotes(String.valueOf(ahead.getMessage()));
+            for (Step stop : node.stop()) {
+              stop.action().run(step);
+            }
+            throw new RefusedException(
+                "this replica has data that the new primary lacks: it was stopped, and the agent"
+                    + " lets it rejoin",
+                ahead);
+          }
+        });
+  }
+
+  /** A step that only notes a finding. */
+  static Step told(String finding) {
+    return Step.named("look at this node")
+        .description(finding)
+        .check(
+            step -> {
+              step.note(finding);
+              return Check.State.DONE;
+            })
+        .action(step -> step.note(finding));
+  }
+}

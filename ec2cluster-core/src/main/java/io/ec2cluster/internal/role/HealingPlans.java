@@ -1,0 +1,153 @@
+package io.ec2cluster.internal.role;
+
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.role.steps.Candidates;
+import io.ec2cluster.internal.role.steps.EnginePresence;
+import io.ec2cluster.internal.role.steps.NodeLook;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.InitOptions;
+import io.ec2cluster.role.Leader;
+import io.ec2cluster.role.PromoteOptions;
+import io.ec2cluster.role.RejoinOptions;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
+import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.RoleEngine;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The changes by which the agent brings a server back. None waits for the node's lock. Each checks
+ * under the lock that it is still needed, because a person may have acted since the agent looked.
+ */
+public final class HealingPlans {
+  private HealingPlans() {}
+
+  /** Starts the owner of the role as {@code init} does, unless the role was released. */
+  public static Change<NoSettings> startPrimary(RoleEngine engine) {
+    return change(
+        "init",
+        "Start a primary that nobody has replaced",
+        context -> isDown(engine.node(context)) && isOwner(context),
+        context -> RoleOperations.init(engine, context, InitOptions.defaults()));
+  }
+
+  private static boolean isOwner(OperationContext context) {
+    String self = context.cloud().metadata().instanceId();
+    return RoleSteps.lease(context)
+        .view()
+        .record()
+        .filter(record -> record.isReturnOf(self) && record.state() != RoleState.FREE)
+        .isPresent();
+  }
+
+  /**
+   * Starts a crashed replica with the settings that it had, as the init system would. This needs
+   * neither the primary nor the zone, so the replica can take over from a primary that is dead.
+   */
+  public static Change<NoSettings> startReplica(RoleEngine engine, RoleRecord record) {
+    return change(
+        "start",
+        "Start a replica that has crashed",
+        context -> hasCrashedAsReplica(engine.node(context)),
+        context -> {
+          EngineNode node = engine.node(context);
+          Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
+          RoleSteps steps =
+              new RoleSteps(
+                  context,
+                  engine.id(),
+                  "start",
+                  node,
+                  new Candidates(context).of(node),
+                  () -> Optional.of(assignment));
+          Plan.Builder plan = Plan.builder().steps(steps.start(Role.REPLICA, () -> assignment));
+          new EnginePresence(context, node).toldBy(plan);
+          return plan.build();
+        });
+  }
+
+  private static boolean hasCrashedAsReplica(EngineNode node) {
+    return isDown(node)
+        && node.hasCrashed()
+        && node.data().madeFor().equals(Optional.of(Role.REPLICA));
+  }
+
+  /** Finishes a promotion that this node has begun, as {@code promote} does. */
+  public static Change<NoSettings> finishPromotion(RoleEngine engine) {
+    return change(
+        "promote",
+        "Finish a promotion that was cut off",
+        context ->
+            RoleSteps.lease(context)
+                .view()
+                .record()
+                .filter(record -> record.entitles(context.cloud().metadata().instanceId()))
+                .isPresent(),
+        context -> RoleOperations.promote(engine, context, PromoteOptions.plain()));
+  }
+
+  /** Brings a stopped server back as a replica. Old data is kept aside, and never discarded. */
+  public static Change<NoSettings> rejoin(RoleEngine engine, boolean reclone) {
+    return change(
+        "rejoin",
+        "Bring a stopped server back as a replica",
+        context -> isDown(engine.node(context)),
+        context -> RoleOperations.rejoin(engine, context, new RejoinOptions(reclone, false)));
+  }
+
+  /** Gives a running replica a fresh copy. */
+  public static Change<NoSettings> repair(RoleEngine engine, Member primary) {
+    return change(
+        "rejoin",
+        "Copy the primary for a replica that can never catch up",
+        context -> engine.node(context).needsCopy(primary).isPresent(),
+        context -> RoleOperations.rejoin(engine, context, new RejoinOptions(true, false)));
+  }
+
+  /** Lets a running replica follow the published primary, where no {@code pool check} does. */
+  public static Change<NoSettings> follow(RoleEngine engine) {
+    return change(
+        "follow",
+        "Let this replica follow the published primary",
+        context -> true,
+        context -> {
+          EngineNode node = engine.node(context);
+          NodeLook look = NodeLook.at(context, node);
+          Plan.Builder plan = Plan.builder();
+          RoleSteps.lease(context)
+              .view()
+              .record()
+              .filter(record -> record.state() == RoleState.PUBLISHED && look.runsAs(Role.REPLICA))
+              .filter(record -> !record.isOwnedBy(context.cloud().metadata().instanceId()))
+              .ifPresent(
+                  record ->
+                      new FollowSteps(context, node).addTo(plan, record, look.unfit().isPresent()));
+          return plan.build();
+        });
+  }
+
+  private static boolean isDown(EngineNode node) {
+    return node.probe().running() == Probe.Running.NO;
+  }
+
+  private static Change<NoSettings> change(
+      String id,
+      String summary,
+      Predicate<OperationContext> isNeeded,
+      Function<OperationContext, Plan> plan) {
+    return new Change<>(
+        id,
+        summary,
+        NoSettings.class,
+        (context, options) -> isNeeded.test(context) ? plan.apply(context) : Plan.empty());
+  }
+}
