@@ -7,6 +7,9 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -113,6 +116,26 @@ class RedisFailoverIT {
       try (Stream<Path> files = Files.list(first.data())) {
         assertThat(files.map(Path::toString)).anyMatch(name -> name.contains(".ec2cluster-old-"));
       }
+    }
+  }
+
+  @Test
+  @InRotation
+  void aScriptThatNeverEndsIsAHang() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodeWithAgent(nodes, 11);
+      Node second = nodeWithAgent(nodes, 12);
+      nodes.awaitSuccess(second, "failover");
+
+      try (Socket client = new Socket(InetAddress.getByName(first.address()), nodes.port())) {
+        String endless = "EVAL \"while true do end\" 0\r\n";
+        client.getOutputStream().write(endless.getBytes(StandardCharsets.US_ASCII));
+        talk(second).await("/primary", OK);
+      }
+
+      talk(first).await("/replica", OK);
+      assertThat(nodes.awaitSuccess(first, "failover").output())
+          .contains("the server did not answer");
     }
   }
 

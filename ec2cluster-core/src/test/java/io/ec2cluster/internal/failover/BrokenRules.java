@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import io.ec2cluster.internal.agent.decide.NodeAction;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,13 @@ final class BrokenRules {
 
   boolean lack(Rule rule) {
     return missing.equals(Optional.of(rule));
+  }
+
+  /** Whether the rule is left out by which the agent does this. */
+  boolean lack(NodeAction action) {
+    return (action == NodeAction.START && lack(Rule.RESTARTED))
+        || (action == NodeAction.RESUME && lack(Rule.RESUMED))
+        || (action == NodeAction.FOLLOW && lack(Rule.FOLLOWED));
   }
 
   /** The lease as a candidate sees it that compares itself with the others. */

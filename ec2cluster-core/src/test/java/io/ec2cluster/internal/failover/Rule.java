@@ -22,11 +22,20 @@ enum Rule {
   NONE_HAS_MORE("and none of them has more than the one that takes over"),
   NAMED_FIRST("heartbeats name the replicas before commits wait for others"),
   CAUGHT_UP("and leave the former ones out once the others have every earlier commit"),
-  AWAITED_FIRST("after a takeover the first commit waits already");
+  AWAITED_FIRST("after a takeover the first commit waits already"),
+  PROMOTION_GUARDED("a promotion ends with the write lease, and the watchdog outlasts it"),
+  RESTARTED("a crashed or fenced engine that nobody has replaced is started again"),
+  RESUMED("a takeover that a reboot has cut off is finished"),
+  FOLLOWED("a replica turns to each new primary");
 
   final String text;
 
   Rule(String text) {
     this.text = text;
+  }
+
+  /** Whether it shows only where the agent's rules decide. */
+  boolean needsRules() {
+    return compareTo(PROMOTION_GUARDED) >= 0;
   }
 }

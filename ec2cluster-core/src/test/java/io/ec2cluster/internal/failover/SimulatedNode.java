@@ -2,6 +2,8 @@ package io.ec2cluster.internal.failover;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.agent.decide.NodeSnapshot;
+import io.ec2cluster.internal.agent.decide.ServerState;
 import io.ec2cluster.internal.failover.World.Step;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.NodeData;
@@ -9,6 +11,7 @@ import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Position;
@@ -82,9 +85,34 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   /** The replicas that commits wait for, as the engine's settings say. */
   private Set<String> awaited = Set.of();
 
+  /** Empty where the engine needs no rules: it is a replica whenever it is not the primary. */
+  private Optional<SimulatedRules> rules = Optional.empty();
+
+  private boolean crashed;
+  private Role madeFor;
+
+  /** The node that it takes for its primary, where rules decide. */
+  private String primary = World.owner(0).instanceId();
+
+  /**
+   * Whether the engine was started as the primary without a watchdog, which {@code init} may do.
+   */
+  private boolean unguarded;
+
+  private boolean fenced;
+  private Optional<Heartbeat> heartbeat = Optional.empty();
+  private long heard;
+
+  /** The epoch in its state directory. */
+  long noted = 1;
+
+  /** When it last tried to write the role record, by its clock. */
+  long written;
+
   SimulatedNode(World world, int place) {
     this.world = world;
     this.place = place;
+    this.madeFor = place == 0 ? Role.PRIMARY : Role.REPLICA;
     this.id = World.owner(place).instanceId();
     this.speed = 0.99 + 0.02 * world.random.nextDouble();
     this.ports =
@@ -98,7 +126,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
             this,
             this::clock,
             () -> Instant.EPOCH,
-            () -> Long.toHexString(world.random.nextLong()));
+            this::nonce);
     this.transfer =
         new RoleTransfer(
             UNUSED,
@@ -150,8 +178,12 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
     }
   }
 
-  private long clock() {
+  long clock() {
     return (long) (world.now() * speed);
+  }
+
+  String nonce() {
+    return Long.toHexString(world.random.nextLong());
   }
 
   String id() {
@@ -186,10 +218,19 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   // Its agent.
 
   void start() {
+    rules = world.heals ? Optional.of(new SimulatedRules(world, this)) : Optional.empty();
+    rules.ifPresent(SimulatedRules::start);
     agent.after(Duration.ZERO, this::round);
   }
 
   private void round() {
+    if (rules.isPresent() && node.role().isEmpty()) {
+      rules.get().cancelsPromotion();
+      if (!rules.get().takesPart()) {
+        agent.after(PATIENCE, this::round);
+        return;
+      }
+    }
     CompletableFuture<Duration> unused =
         node.round()
             .whenComplete(
@@ -215,6 +256,8 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
       // What /run held is gone.
       runs = false;
       accepts = false;
+      crashed = world.heals;
+      fenced = false;
       writes = world.rules.writeLease(this::clock);
     }
     attended.clear();
@@ -246,11 +289,93 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
     node.isPromoted();
   }
 
+  // What the rules see and do.
+
+  void after(Duration pause, Runnable act) {
+    agent.after(pause, act);
+  }
+
+  RoleRecords records() {
+    return ports.records();
+  }
+
+  /** Replaces the role record, and tells whether that is confirmed. */
+  CompletableFuture<Boolean> writes(RoleRecord seen, RoleRecord next) {
+    return ask(World.ZONE, () -> true, () -> Optional.of(world.zone.swap(seen, next)))
+        .thenApply(now -> now.filter(stored -> Leader.isSameWrite(stored, next)).isPresent());
+  }
+
+  void sees(RoleRecord record) {
+    node.sees(record);
+    if (record.isOwnedBy(id) && record.state() == RoleState.PUBLISHED) {
+      node.isPromoted();
+    }
+  }
+
+  NodeSnapshot.Lease lease() {
+    return new NodeSnapshot.Lease(node.role(), node.candidates().size(), heartbeat, heard, false);
+  }
+
+  ServerState state() {
+    return crashed ? ServerState.CRASHED : runs ? ServerState.PRIMARY : ServerState.REPLICA;
+  }
+
+  Role madeFor() {
+    return madeFor;
+  }
+
+  boolean isFenced() {
+    return crashed && fenced;
+  }
+
+  /** Whether it is a replica that receives the changes of a primary. */
+  boolean streams() {
+    return state() == ServerState.REPLICA && find(primary).runs && find(primary).isConnected(this);
+  }
+
+  boolean follows(SimulatedNode owner) {
+    return !world.heals || (state() == ServerState.REPLICA && primary.equals(owner.id));
+  }
+
+  /** Turns to the published primary, if that answers. Its own data is rewound if need be. */
+  boolean follow(RoleRecord record) {
+    SimulatedNode owner = find(record.owner().instanceId());
+    if (record.state() != RoleState.PUBLISHED || !owner.isWriting() || !isConnected(owner)) {
+      return false;
+    }
+    madeFor = Role.REPLICA;
+    primary = owner.id;
+    startAsReplica();
+    receives(owner);
+    return true;
+  }
+
+  void startAsReplica() {
+    crashed = false;
+    fenced = false;
+  }
+
+  void startAsPrimary(RoleRecord record, boolean guarded) {
+    madeFor = Role.PRIMARY;
+    crashed = false;
+    unguarded = !guarded;
+    begin(record);
+  }
+
+  void kill(String how) {
+    engine.life++;
+    runs = false;
+    accepts = false;
+    crashed = world.heals;
+    world.tell(id + " " + how);
+  }
+
   // Its engine.
 
   @Override
   public Optional<TakeoverCause> illness() {
-    return Optional.of(TakeoverCause.HUNG).filter(any -> isIll());
+    boolean down = crashed && node.role().filter(role -> role.previous().isEmpty()).isPresent();
+    return Optional.of(TakeoverCause.HUNG).filter(any -> isIll() || down);
   }
 
   private boolean isIll() {
@@ -259,6 +384,10 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
 
   @Override
   public void run(RoleRecord record) {
+    rules.ifPresentOrElse(decides -> decides.ordersPromotion(record), () -> begin(record));
+  }
+
+  private void begin(RoleRecord record) {
     if (!runs) {
       runs = true;
       begins = clock() + world.between(0.3, 4);
@@ -289,7 +418,8 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   /** The watchdog looks four times a second. */
   private void watch() {
     boolean sleeps = world.rules.lack(Rule.WATCHDOG) && !agent.isAwake();
-    if (!writes.letsWrite(clock()) && !sleeps) {
+    unguarded &= !writes.letsWrite(clock());
+    if (!writes.letsWrite(clock()) && !sleeps && !unguarded) {
       engine.after(KILL, this::killed);
       return;
     }
@@ -302,12 +432,11 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   }
 
   private void killed() {
-    runs = false;
-    accepts = false;
-    world.tell(id + " is stopped by its watchdog");
+    fenced = true;
+    kill("is stopped by its watchdog");
   }
 
-  void writes(long more) {
+  void adds(long more) {
     has += more;
   }
 
@@ -362,14 +491,17 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   }
 
   void receives(SimulatedNode owner) {
-    if (owner.isConnected(this) && !runs && !isIll()) {
+    if (owner.isConnected(this) && !runs && !isIll() && follows(owner)) {
       timeline = owner.timeline;
       has = owner.has;
     }
   }
 
   private boolean isConnected(SimulatedNode other) {
-    return other != this && other.engine.isAwake() && !world.isCut(place, other.place);
+    return other != this
+        && other.engine.isAwake()
+        && !other.crashed
+        && !world.isCut(place, other.place);
   }
 
   // The other nodes.
@@ -378,7 +510,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   public Set<String> fit() {
     Set<String> fit = new LinkedHashSet<>();
     for (SimulatedNode other : world.nodes) {
-      if (isConnected(other) && has - other.copies(this) <= World.LAG) {
+      if (isConnected(other) && other.follows(this) && has - other.copies(this) <= World.LAG) {
         fit.add(other.id);
       }
     }
@@ -413,7 +545,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
   public Optional<Set<String>> connected() {
     return Optional.of(
         world.nodes.stream()
-            .filter(this::isConnected)
+            .filter(other -> isConnected(other) && other.follows(this))
             .map(SimulatedNode::id)
             .collect(Collectors.toCollection(LinkedHashSet::new)));
   }
@@ -435,7 +567,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
       }
     }
     return CompletableFuture.completedFuture(
-        isIll()
+        isIll() || crashed
             ? Precedence.NEVER
             : Precedence.of(world.rules.judged(lease), id, Optional.of(position()), others));
   }
@@ -460,7 +592,15 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> read() {
-    return ask(World.LEASES, () -> true, () -> Optional.of(world.leases.value()));
+    return ask(World.LEASES, () -> true, () -> Optional.of(world.leases.value()))
+        .thenApply(
+            now -> {
+              if (now.isPresent() && heartbeat.filter(now.get()::isSameWrite).isEmpty()) {
+                heartbeat = now;
+                heard = clock();
+              }
+              return now;
+            });
   }
 
   @Override
@@ -481,9 +621,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
       return ask(
           World.ZONE,
           () -> true,
-          () ->
-              Optional.of(
-                  world.random.nextInt(20) == 0 ? world.zone.before() : world.zone.value()));
+          () -> Optional.of(world.isOutdated() ? world.zone.before() : world.zone.value()));
     }
 
     @Override
@@ -492,13 +630,14 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Commi
           next.token().isEmpty()
               ? Step.DISARM
               : next.epoch() == seen.epoch() ? Step.ARM_RECORD : Step.TAKE_RECORD;
-      RoleRecord written = asWritten(seen, next);
+      RoleRecord stored = asWritten(seen, next);
+      written = clock();
       return write(
           step,
           World.ZONE,
           () -> {
             boolean before = Leader.isSameWrite(world.zone.value(), next);
-            RoleRecord now = world.zone.swap(seen, written);
+            RoleRecord now = world.zone.swap(seen, stored);
             if (!before && Leader.isSameWrite(now, next)) {
               world.tell(id + ": " + step + " " + next.token());
               if (step == Step.TAKE_RECORD) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *       failover-after}.
  * </ul>
  *
+ * <p>In a world that {@link #heals}, an engine that has died stays down until the real rules bring
+ * it back. There every node has to follow one primary in the end, with failover armed.
+ *
  * <p>Times are nanoseconds; data is counted in time of writing.
  */
 final class World {
@@ -39,6 +42,10 @@ final class World {
   private static final long THAW = 3 * SECOND / 10;
   private static final long FAULTS_END = 80 * SECOND;
   private static final long END = FAULTS_END + 3 * AFTER.toNanos();
+
+  /** The pause after failed attempts may have grown to 80 s. */
+  private static final long HEALED = FAULTS_END + 150 * SECOND;
+
   private static final double LOST = 0.02;
   private static final double LATE = 0.05;
 
@@ -111,6 +118,7 @@ final class World {
   }
 
   final Random random;
+  final boolean heals;
 
   /** How many replicas each commit waits for. */
   final int replicas;
@@ -141,20 +149,37 @@ final class World {
   private @Nullable Throwable failure;
 
   World(long seed, Optional<Rule> missing) {
-    this(seed, missing, missing, false);
+    this(seed, missing, missing, missing.map(Kind::of).orElse(Kind.PROTOCOL));
+  }
+
+  private enum Kind {
+    PROTOCOL,
+    HARMLESS,
+    HEALING;
+
+    static Kind of(Rule rule) {
+      return rule.needsRules() ? HEALING : PROTOCOL;
+    }
+  }
+
+  /** One in which the agent's real rules decide. */
+  static World healing(long seed) {
+    return new World(seed, Optional.empty(), Optional.empty(), Kind.HEALING);
   }
 
   /** The faults that are tried against the lack of a rule, with every rule in force. */
   static World keeping(long seed, Rule rule) {
-    return new World(seed, Optional.empty(), Optional.of(rule), false);
+    return new World(seed, Optional.empty(), Optional.of(rule), Kind.of(rule));
   }
 
   /** One in which nothing happens that a primary should be replaced for. */
   static World harmless(long seed) {
-    return new World(seed, Optional.empty(), Optional.empty(), true);
+    return new World(seed, Optional.empty(), Optional.empty(), Kind.HARMLESS);
   }
 
-  private World(long seed, Optional<Rule> missing, Optional<Rule> tried, boolean harmless) {
+  private World(long seed, Optional<Rule> missing, Optional<Rule> tried, Kind kind) {
+    boolean harmless = kind == Kind.HARMLESS;
+    heals = kind == Kind.HEALING;
     random = new Random(seed);
     late = new Random(~seed);
     replicas = Math.max(0, Math.floorMod(seed, 4) - 1);
@@ -164,6 +189,9 @@ final class World {
       nodes.add(new SimulatedNode(this, i));
     }
     nodes.forEach(SimulatedNode::start);
+    if (heals) {
+      nodes.get(0).startAsPrimary(zone.value(), false);
+    }
     replicate();
     List<FaultKind> all = new ArrayList<>(Arrays.asList(FaultKind.values()));
     Collections.shuffle(all, random);
@@ -237,7 +265,7 @@ final class World {
     for (int i = 0; i < count; i++) {
       at(between(15, 75), () -> fault(random.nextBoolean() ? owner() : anyNode()));
     }
-    if (random.nextDouble() < 0.3) {
+    if (random.nextDouble() < 0.3 && !heals) {
       SimulatedNode gone = anyNode();
       at(FAULTS_END, () -> gone.halt(true, FOREVER, true));
     }
@@ -246,7 +274,7 @@ final class World {
   /** Runs it to its end: what did not hold, if anything. */
   Optional<Throwable> run() {
     int writers = 0;
-    while (failure == null && !events.isEmpty() && events.peek().at() < END) {
+    while (failure == null && !events.isEmpty() && events.peek().at() < (heals ? HEALED : END)) {
       Event next = events.remove();
       writers = requireOnePrimary(next.at());
       now = next.at();
@@ -259,7 +287,31 @@ final class World {
     if (failure == null && writers == 0 && isSomebodyLeft()) {
       failure = new AssertionError("no primary");
     }
+    if (failure == null && heals && !isHealed()) {
+      failure = new AssertionError("a person is needed: " + zone.value() + ", " + leases.value());
+    }
     return Optional.ofNullable(failure);
+  }
+
+  private boolean isHealed() {
+    SimulatedNode owner = owner();
+    return owner.isWriting()
+        && zone.value().state() == RoleState.PUBLISHED
+        && zone.value().token().isPresent()
+        && nodes.stream()
+            .filter(node -> node != owner)
+            .allMatch(
+                node -> node.follows(owner) && leases.value().candidates().contains(node.id()));
+  }
+
+  /** Whether a reading of the zone shows the record before. Nothing heals while that goes on. */
+  boolean isOutdated() {
+    return random.nextInt(20) == 0 && (!heals || now < FAULTS_END);
+  }
+
+  /** Now and then while the faults last. */
+  boolean isUnlucky() {
+    return now < FAULTS_END && random.nextDouble() < LATE;
   }
 
   /** How many accept writes until the next event. */
@@ -375,7 +427,7 @@ final class World {
   private void replicate() {
     SimulatedNode owner = owner();
     if (owner.isWriting()) {
-      owner.writes(WRITTEN);
+      owner.adds(WRITTEN);
       stored = owner.has();
       nodes.stream()
           .filter(node -> replicas == 0 || late.nextInt(3) > 0)
@@ -429,7 +481,13 @@ final class World {
       case CUT_OFF -> cut(List.of(node), places(node), until);
       case STORES_OUT -> cut(nodes, new ArrayList<>(List.of(ZONE, LEASES)), until);
       case ENGINE_ILL -> node.isIllUntil(until);
-      case PROMOTED -> promote(node, until);
+      case PROMOTED -> {
+        if (heals) {
+          node.kill("crashes, and no person comes");
+        } else {
+          promote(node, until);
+        }
+      }
     }
   }
 

@@ -344,9 +344,18 @@ public final class LeaseLoop {
 
   /** Whether this agent would notice a dead primary. Any thread may call this. */
   public Health attendance() {
-    return seen.answered().filter(moment -> time.nanos() - moment < after.toNanos()).isPresent()
+    long now = time.nanos();
+    if (seen.answered().filter(moment -> now - moment < after.toNanos()).isEmpty()) {
+      return Health.no(
+          "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
+    }
+    boolean beats =
+        seen.last().filter(last -> last.version() > 0).isPresent()
+            && now - seen.changed() < after.multipliedBy(2).toNanos();
+    return beats || samples.isPublished()
         ? Health.yes("watches the heartbeat lease")
-        : Health.no("cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
+        : Health.no(
+            "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node");
   }
 
   /**

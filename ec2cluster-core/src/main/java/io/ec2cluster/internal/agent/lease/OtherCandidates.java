@@ -154,6 +154,12 @@ final class OtherCandidates implements Peers {
         .join();
     long after = part.context().settings().failoverAfter().toNanos();
     attended.values().removeIf(moment -> time.nanos() - moment > after);
+    // A frozen machine closes no connection, and commits would wait for it until it is found unfit.
+    members.doubt(
+        part.context().settings().synchronous().replicas() > 0
+            && instanceIds.stream()
+                .map(id -> Optional.ofNullable(attended.get(id)))
+                .anyMatch(heard -> heard.filter(at -> time.nanos() - at < after / 2).isEmpty()));
     return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
   }
 

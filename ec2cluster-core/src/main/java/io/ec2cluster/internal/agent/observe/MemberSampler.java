@@ -35,6 +35,7 @@ public final class MemberSampler {
   private final Time time;
   private Set<String> connected = Set.of();
   private long connectedSince;
+  private volatile boolean doubtful;
   private Optional<Long> looked = Optional.empty();
   private volatile Map<String, Member> fit = Map.of();
   private volatile Optional<Map<String, Member>> alive = Optional.empty();
@@ -56,6 +57,11 @@ public final class MemberSampler {
   /** The members that answered, fit or not; empty until they have been asked. */
   public Optional<Map<String, Member>> alive() {
     return alive;
+  }
+
+  /** While in doubt, the members are asked often. Any thread may call this. */
+  public void doubt(boolean now) {
+    doubtful = now;
   }
 
   /** Asks the members if that is due. */
@@ -102,7 +108,7 @@ public final class MemberSampler {
       connected = near;
       connectedSince = now;
     }
-    if (fit.keySet().containsAll(connected)) {
+    if (fit.keySet().containsAll(connected) && !doubtful) {
       return pace;
     }
     return Comparators.min(pace, now - connectedSince < UNFIT.toNanos() ? NEW : UNFIT);

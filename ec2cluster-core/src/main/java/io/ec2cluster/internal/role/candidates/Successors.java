@@ -50,6 +50,8 @@ public record Successors(List<Row> rows, Optional<String> first) {
   /** Asks every member, and the zone for who they are. */
   public static Successors of(OperationContext context, EngineNode node, RoleRecord record) {
     PoolMembers pool = PoolMembers.read(context, new Candidates(context).of(node));
+    // First, or what is written while a silent member is waited for would count as lag.
+    Optional<Position> primary = position(pool, node, record.owner());
     CandidateTable table =
         CandidateTable.of(
             node,
@@ -57,7 +59,6 @@ public record Successors(List<Row> rows, Optional<String> first) {
             Optional.of(pool.self()).filter(self -> pool.find(self).isPresent()),
             pool,
             record.dataIdentity());
-    Optional<Position> primary = position(pool, node, record.owner());
     DataSize bound = context.settings().failoverLag();
     List<Row> rows =
         pool.pool().stream()

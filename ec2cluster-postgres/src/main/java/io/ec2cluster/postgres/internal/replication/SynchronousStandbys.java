@@ -99,6 +99,10 @@ public final class SynchronousStandbys {
     Map<String, String> values = new LinkedHashMap<>(server.config().ownedValues());
     values.put(SETTING, names);
     server.config().write(values, Role.PRIMARY, server.settings().manage());
+    if (server.processes().postmaster().isEmpty()) {
+      // A promotion goes on after a crash, and starts the server next.
+      return;
+    }
     server.control().reload();
     try {
       step.await(

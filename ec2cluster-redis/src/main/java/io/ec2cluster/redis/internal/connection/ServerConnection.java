@@ -173,6 +173,11 @@ public final class ServerConnection implements AutoCloseable {
     if (isTlsMismatch(failure)) {
       return new ServerException(Kind.DENIED, who + reasons(failure) + Tls.HINT, failure);
     }
+    if (code.equals("BUSY")) {
+      // A script has run for longer than busy-reply-threshold, and no client is served until it
+      // ends.
+      return new ServerException(Kind.SILENT, who + message, failure);
+    }
     if (failure instanceof JedisConnectionException) {
       return new ServerException(Kind.SILENT, who + reasons(failure), failure);
     }
@@ -191,9 +196,7 @@ public final class ServerConnection implements AutoCloseable {
    * acceptCommonHandler).
    */
   private static boolean isBusy(String code, String message) {
-    return code.equals("LOADING")
-        || code.equals("BUSY")
-        || message.startsWith("ERR max number of clients");
+    return code.equals("LOADING") || message.startsWith("ERR max number of clients");
   }
 
   /** If the other end only closed the connection during the handshake, there is no mismatch. */

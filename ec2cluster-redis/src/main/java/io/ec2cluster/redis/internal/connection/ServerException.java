@@ -8,9 +8,9 @@ public final class ServerException extends Exception {
 
   /** Why a server did not do it. */
   public enum Kind {
-    /** The server cannot be reached or does not answer in time. */
+    /** The server cannot be reached, does not answer in time, or is stuck in a script. */
     SILENT,
-    /** The server is alive but busy: it loads its data, runs a script, or has too many clients. */
+    /** The server is alive but busy: it loads its data, or has too many clients. */
     BUSY,
     /** The server does not let this user in, or does not let it do this. */
     DENIED,

@@ -1,0 +1,32 @@
+package io.ec2cluster.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Settings with which no commit could ever end are refused. */
+class StrictCommitsTest {
+  private static final String POOL = ", replica-name: replica.example.org";
+
+  @Test
+  void strictCommitsNeedReplicasAndTheirPool() {
+    assertThat(parse("replicas: 1, strict: true", POOL))
+        .isEqualTo(new ClusterSettings.Synchronous(1, true));
+    assertThat(parse("replicas: 1", "").strict()).isFalse();
+    assertThatThrownBy(() -> parse("strict: true", POOL))
+        .hasMessageContainingAll("synchronous.strict", "expected replicas: 1 or more");
+    assertThatThrownBy(() -> parse("replicas: 1, strict: true", ""))
+        .hasMessageContaining("without dns.replica-name");
+  }
+
+  private static ClusterSettings.Synchronous parse(String synchronous, String pool) {
+    String text =
+        "cluster: maindb\nsynchronous: {%s}\ndns: {zone-id: Z1, primary-name: primary.example.org%s}"
+            .formatted(synchronous, pool);
+    return Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()))
+        .cluster()
+        .synchronous();
+  }
+}
