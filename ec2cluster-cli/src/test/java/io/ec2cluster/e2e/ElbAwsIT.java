@@ -78,7 +78,7 @@ class ElbAwsIT {
   void restartsAndIsRepairedAfterAKill(@TempDir Path folder) throws IOException {
     List<String> ids = fleet();
     configure(folder, ids.get(0), "");
-    try (Tool tool = new Tool(Files.createDirectories(folder.resolve("outputs")), environment)) {
+    try (Tool tool = new Tool(folder, environment)) {
       List<String> common = Tool.arguments(folder);
       run(tool, common, "elb", "coordination", "create").expect(0);
       assertThat(run(tool, common, "elb", "count").expect(0).output())
@@ -105,7 +105,7 @@ class ElbAwsIT {
     List<String> ids = fleet();
     group(ids);
     configure(folder, ids.get(0), "", "auto-scaling: standby");
-    try (Tool tool = new Tool(Files.createDirectories(folder.resolve("outputs")), environment)) {
+    try (Tool tool = new Tool(folder, environment)) {
       List<String> common = Tool.arguments(folder);
       run(tool, common, "elb", "coordination", "create").expect(0);
 
@@ -168,7 +168,7 @@ class ElbAwsIT {
       Map<String, String> all = new HashMap<>(environment);
       all.put("AWS_ENDPOINT_URL_SSM", systemsManager.endpoint().toString());
       Path here = folder.resolve(ids.get(0));
-      try (Tool tool = new Tool(Files.createDirectories(folder.resolve("outputs")), all)) {
+      try (Tool tool = new Tool(folder, all)) {
         run(tool, Tool.arguments(here), "elb", "coordination", "create").expect(0);
 
         run(tool, Tool.arguments(here), "elb", "roll", "web").expect(0);

@@ -51,8 +51,7 @@ final class EtcdRunNodes implements AutoCloseable {
   EtcdRunNodes(Path folder, List<Node> nodes) throws IOException {
     this.folder = folder;
     this.nodes = List.copyOf(nodes);
-    this.tool =
-        new Tool(Files.createDirectory(folder.resolve("outputs")), ProcessVitals.ENVIRONMENT);
+    this.tool = new Tool(folder, ProcessVitals.ENVIRONMENT);
     for (Node node : nodes) {
       describe(node);
     }

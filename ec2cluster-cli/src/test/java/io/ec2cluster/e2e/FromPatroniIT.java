@@ -45,7 +45,7 @@ class FromPatroniIT {
     try (PostgresNodes nodes =
             new PostgresNodes(BackEnd.localWithRemote().with("replication-user: ec2cluster", ""));
         PatroniNodes patroni = new PatroniNodes(nodes);
-        Tool tool = new Tool(Files.createDirectory(folder.resolve("outputs")), Map.of())) {
+        Tool tool = new Tool(folder, Map.of())) {
       Terminal terminal =
           Terminal.in(folder, tool, shown, Files.createDirectory(folder.resolve("programs")));
       Node first = nodes.node(11);

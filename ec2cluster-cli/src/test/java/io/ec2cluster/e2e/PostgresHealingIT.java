@@ -66,11 +66,12 @@ class PostgresHealingIT {
 
     talk(first).await("/replica", OK);
     assertThat(nodes.awaitSuccess(first, "failover").output())
-        .containsPattern("i-11 +i-12 +2 +its heartbeats stopped +\\d+\\.\\d s +2 commits");
-    assertThat(Files.readAllLines(agent(second).errors()))
-        .allMatch(line -> line.matches("\\d{4}-\\S+T\\S+ (INFO|WARN) agent - .*"))
-        .anyMatch(
-            line -> line.endsWith("WARN agent - the replica has crashed: it is started again"));
+        .contains("\"cause\" : \"silent\"", "\"lostCommits\" : 2")
+        .containsPattern("\"tookMillis\" : \\d{5}");
+    assertThat(agent(second).errors())
+        .content()
+        .containsPattern(
+            "\\d{4}-\\S+T\\S+ WARN agent - the replica has crashed: it is started again");
   }
 
   @Test

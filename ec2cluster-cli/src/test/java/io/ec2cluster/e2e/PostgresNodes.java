@@ -169,7 +169,7 @@ final class PostgresNodes implements LifeNodes<PostgresNodes.Node> {
         primary_conninfo = 'host=127.0.0.11,127.0.0.12,127.0.0.13 port=%d user=replicator target_session_attrs=read-write'
         """
             .formatted(port));
-    this.tool = new Tool(Files.createDirectory(folder.resolve("outputs")), backEnd.environment());
+    this.tool = new Tool(folder, backEnd.environment());
     RemoteShell.write(folder);
   }
 
@@ -202,7 +202,7 @@ final class PostgresNodes implements LifeNodes<PostgresNodes.Node> {
           data-directory: %3$s/data
           port: %4$d
           user: %5$s
-          start-timeout: 1m
+          %10$s
           initdb-args: [--encoding=UTF8, --locale=C.UTF-8, --no-sync]
           settings: {fsync: "off", jit: "off", shared_buffers: 16MB%9$s}
           %7$s
@@ -222,7 +222,8 @@ final class PostgresNodes implements LifeNodes<PostgresNodes.Node> {
                     .more()
                     .replace("FOLDER", folder.toString())
                     .replace("NUMBER", Integer.toString(number)),
-                backEnd.settings()));
+                backEnd.settings(),
+                backEnd.postgres().contains("start-timeout") ? "" : "start-timeout: 1m"));
     return node;
   }
 

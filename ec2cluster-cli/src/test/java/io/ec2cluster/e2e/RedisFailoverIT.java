@@ -134,8 +134,7 @@ class RedisFailoverIT {
       }
 
       talk(first).await("/replica", OK);
-      assertThat(nodes.awaitSuccess(first, "failover").output())
-          .contains("the server did not answer");
+      assertThat(nodes.awaitSuccess(first, "failover").output()).contains("\"cause\" : \"hung\"");
     }
   }
 

@@ -75,7 +75,7 @@ final class RedisNodes implements LifeNodes<RedisNodes.Node> {
     Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
     this.port = LoopbackPorts.free();
     this.user = serverUser();
-    this.tool = new Tool(Files.createDirectory(folder.resolve("outputs")), environment);
+    this.tool = new Tool(folder, environment);
     RemoteShell.write(folder);
   }
 

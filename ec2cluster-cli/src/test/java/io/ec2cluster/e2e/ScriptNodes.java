@@ -22,7 +22,7 @@ final class ScriptNodes implements AutoCloseable {
       throws IOException {
     this.folder = folder;
     this.backEnd = backEnd;
-    this.tool = new Tool(Files.createDirectories(folder.resolve("outputs")), environment);
+    this.tool = new Tool(folder, environment);
   }
 
   /** Over a directory in the folder. */

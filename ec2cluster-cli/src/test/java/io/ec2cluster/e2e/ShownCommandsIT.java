@@ -85,7 +85,7 @@ class ShownCommandsIT {
   @BeforeEach
   void openTerminal(@TempDir Path directory) throws IOException {
     folder = directory;
-    tool = new Tool(Files.createDirectory(directory.resolve("outputs")), Map.of());
+    tool = new Tool(directory, Map.of());
     Path programs = Files.createDirectory(directory.resolve("programs"));
     terminal = Terminal.in(PROJECT, tool, shown, programs);
   }

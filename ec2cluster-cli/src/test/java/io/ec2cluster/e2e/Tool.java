@@ -24,6 +24,7 @@ final class Tool implements AutoCloseable {
   private static final Path LAUNCHER = Path.of("bin", "ec2cluster").toAbsolutePath();
   private static final Path JAR = Path.of("target", "ec2cluster.jar").toAbsolutePath();
 
+  private final Path folder;
   private final Path outputs;
   private final Map<String, String> environment;
   private final List<Process> started = new ArrayList<>();
@@ -31,12 +32,13 @@ final class Tool implements AutoCloseable {
   /**
    * A command.
    *
-   * @param outputs an existing folder for what the processes say
+   * @param folder the test's own, which gets what the processes say. Watchdogs below it are ended
    * @param environment added to this process's environment, from which everything of AWS and of
    *     ec2cluster is removed
    */
-  Tool(Path outputs, Map<String, String> environment) {
-    this.outputs = outputs;
+  Tool(Path folder, Map<String, String> environment) throws IOException {
+    this.folder = folder;
+    this.outputs = Files.createDirectories(folder.resolve("outputs"));
     this.environment = Map.copyOf(environment);
   }
 
@@ -124,7 +126,7 @@ final class Tool implements AutoCloseable {
     for (Process process : started) {
       process.destroyForcibly().onExit().join();
     }
-    Watchdogs.below(outputs.resolveSibling("")).forEach(ProcessHandle::destroyForcibly);
+    Watchdogs.below(folder).forEach(ProcessHandle::destroyForcibly);
   }
 
   private ToolRun launch(List<String> command, Map<String, String> more) {

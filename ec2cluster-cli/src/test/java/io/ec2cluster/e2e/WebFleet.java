@@ -35,7 +35,7 @@ final class WebFleet implements AutoCloseable {
   private WebFleet(Path folder, int size) throws IOException {
     this.folder = folder;
     this.size = size;
-    this.tool = new Tool(Files.createDirectories(folder.resolve("outputs")), Map.of());
+    this.tool = new Tool(folder, Map.of());
     this.haproxy = new HaproxySocket(folder.resolve("haproxy.sock"));
   }
 
