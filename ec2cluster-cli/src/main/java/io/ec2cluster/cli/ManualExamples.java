@@ -53,6 +53,9 @@ final class ManualExamples {
               "leave",
               of("ec2cluster leave", "Take a replica out of the cluster."),
               of("ec2cluster leave --last", "Dissolve the cluster on its last node."))
+          .putAll(
+              "data",
+              of("ec2cluster data prune --dry-run", "Show which old data is due for deletion."))
           .putAll("engines", of("ec2cluster engines", "List what is installed."))
           .putAll(
               "config",

@@ -17,9 +17,8 @@ import java.util.stream.Stream;
 /** Calls the constructors of records and turns their exceptions into problems. */
 final class RecordConstruction {
   /** What {@link Duration#toString} writes. */
-  private static final Pattern JAVA_DURATION =
-      Pattern.compile(
-          "(?<![\\w'\"])PT(?=\\d)(\\d{1,12}H)?(\\d\\d?M)?(\\d\\d?(\\.\\d{1,9})?S)?(?!\\w)");
+  private static final String JAVA_DURATION =
+      "(?<![\\w'\"])PT(?=\\d)(\\d{1,12}H)?(\\d\\d?M)?(\\d\\d?(\\.\\d{1,9})?S)?(?!\\w)";
 
   private final Problems problems;
 
@@ -88,7 +87,7 @@ final class RecordConstruction {
 
   /** A constructor's message, with its durations as people write them. */
   private static String asWritten(IllegalArgumentException refusal) {
-    return JAVA_DURATION
+    return Pattern.compile(JAVA_DURATION)
         .matcher(String.valueOf(refusal.getMessage()))
         .replaceAll(found -> DurationText.format(Duration.parse(found.group())));
   }

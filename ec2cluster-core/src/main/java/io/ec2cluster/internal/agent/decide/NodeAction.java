@@ -41,7 +41,7 @@ public enum NodeAction {
   FORGET(5, 300),
   /** Adds this node's takeover to the list of takeovers. */
   RECORD_TAKEOVER(5, 300),
-  RUN_TASK(0, 0);
+  RUN_TASK(0.1, 30);
 
   private static final double MILLIS = 1000;
   private static final int MOST_DOUBLINGS = 20;

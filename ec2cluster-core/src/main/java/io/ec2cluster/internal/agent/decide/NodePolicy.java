@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param self this node's instance id
  * @param automatic whether {@code failover} is {@code automatic}
- * @param rejoins whether {@code rejoin} is {@code automatic}
+ * @param rejoins whether a former primary comes back by itself
  * @param failoverAfter the setting {@code failover-after}
  * @param sampleValid how long a sample of the server counts
  */

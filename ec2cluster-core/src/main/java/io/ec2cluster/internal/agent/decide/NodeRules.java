@@ -266,7 +266,8 @@ public final class NodeRules {
 
   private static Optional<String> replicaCrashed(Situation now) {
     return now.record()
-        .filter(record -> !record.isOwnedBy(now.self()) && hasCrashedAs(Role.REPLICA, now))
+        .filter(record -> !record.isOwnedBy(now.self()) && !now.lease().leads())
+        .filter(any -> hasCrashedAs(Role.REPLICA, now))
         .map(any -> "the replica has crashed: it is started again");
   }
 

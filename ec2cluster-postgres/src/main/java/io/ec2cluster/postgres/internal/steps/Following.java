@@ -1,12 +1,14 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.primitives.Ints;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.replication.Ancestry;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.RemovedLog;
 import io.ec2cluster.postgres.internal.replication.StandbyPlan;
 import io.ec2cluster.postgres.internal.replication.Standings;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -14,6 +16,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.DivergedException;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
@@ -85,6 +88,7 @@ public final class Following {
       return;
     }
     int timeline = requireAncestor(step);
+    requireLog();
     new SettingsSteps(server, Role.REPLICA, assignment, plan).write(step);
     takeUp(plan, step);
     Optional<String> host = plan.ownsConnection() ? plan.writtenHost() : Optional.empty();
@@ -126,6 +130,18 @@ public final class Following {
                         .formatted(at.text(), primary.timeline(), primary.position()));
               });
       return primary.timeline();
+    }
+  }
+
+  /** Without it the standby would be waited for in vain, while this node's lock is held. */
+  private void requireLog() throws InterruptedException {
+    PrimaryLocation primary = assignment.get().primary();
+    Optional<String> removed =
+        new RemovedLog(server)
+            .proof(new Member(primary.instanceId(), primary.address(), primary.port()));
+    if (removed.isPresent()) {
+      throw new RefusedException(
+          removed.get() + ": 'ec2cluster rejoin --reclone' here makes a fresh copy");
     }
   }
 

@@ -84,12 +84,14 @@ public final class ServerSettings {
 
   /** The user's own file may say 0, "never the primary", as under Sentinel. */
   private String priority() {
+    if (settings.replicaPriority() != USUAL_PRIORITY) {
+      return String.valueOf(settings.replicaPriority());
+    }
     return server.conf().without(server.layout().includeFile()).directives().stream()
-        .filter(line -> settings.replicaPriority() == USUAL_PRIORITY)
         .filter(line -> Set.of("replica-priority", "slave-priority").contains(line.name()))
         .flatMap(line -> line.arguments().stream())
         .reduce((earlier, later) -> later)
-        .orElse(String.valueOf(settings.replicaPriority()));
+        .orElse(String.valueOf(USUAL_PRIORITY));
   }
 
   /** The value of {@code replicaof} for a primary. It overrides every other line. */
