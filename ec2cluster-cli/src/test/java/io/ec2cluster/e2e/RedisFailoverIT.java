@@ -7,9 +7,6 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -127,12 +124,9 @@ class RedisFailoverIT {
       Node second = nodeWithAgent(nodes, 12);
       nodes.awaitSuccess(second, "failover");
 
-      try (Socket client = new Socket(InetAddress.getByName(first.address()), nodes.port())) {
-        String endless = "EVAL \"while true do end\" 0\r\n";
-        client.getOutputStream().write(endless.getBytes(StandardCharsets.US_ASCII));
-        talk(second).await("/primary", OK);
-      }
+      String unused = nodes.ask(first, "EVAL", "while true do end", "0");
 
+      talk(second).await("/primary", OK);
       talk(first).await("/replica", OK);
       assertThat(nodes.awaitSuccess(first, "failover").output()).contains("\"cause\" : \"hung\"");
     }

@@ -85,7 +85,7 @@ class AgentHandoverTest {
     nodes.swapRoles();
     offerTo("i-1");
 
-    nodes.watchOnce();
+    nodes.watchFor30Seconds();
 
     assertThat(nodes.first.running).contains(Role.PRIMARY);
   }
@@ -99,7 +99,7 @@ class AgentHandoverTest {
     nodes.first.promotes = true;
 
     nodes.restartAgent();
-    nodes.watchOnce();
+    nodes.watchFor30Seconds();
 
     assertThat(nodes.first.running).contains(Role.PRIMARY);
     assertThat(nodes.samples().isPublished(record())).isTrue();

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.internal.agent.decide.NodeSnapshot.Reading;
 import io.ec2cluster.internal.role.Demotion;
+import io.ec2cluster.internal.role.transfer.CandidatePart;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.util.OptionalLong;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param well whether it is a primary, or a replica that is fit for readers
  * @param wellAt when that was last so, or else when the agent started
  * @param ledAt when this node last had a write lease, or else when the agent started
+ * @param unofferedAt when the record last did not offer this node the role
  */
 public record NodeHistory(
     OptionalLong epoch,
@@ -31,11 +33,12 @@ public record NodeHistory(
     ImmutableSet<ServerState> roles,
     boolean well,
     long wellAt,
-    long ledAt) {
+    long ledAt,
+    long unofferedAt) {
 
   static NodeHistory empty(long now) {
     return new NodeHistory(
-        OptionalLong.empty(), 0, OptionalLong.empty(), 0, ImmutableSet.of(), false, now, now);
+        OptionalLong.empty(), 0, OptionalLong.empty(), 0, ImmutableSet.of(), false, now, now, now);
   }
 
   NodeHistory seeing(Situation now) {
@@ -57,7 +60,8 @@ public record NodeHistory(
         now.state().isUp() ? Sets.union(roles, Set.of(now.state())).immutableCopy() : roles,
         now.state() == ServerState.UNKNOWN ? well : now.isWell(),
         now.isWell() ? seen.now() : wellAt,
-        seen.lease().leads() ? seen.now() : ledAt);
+        seen.lease().leads() ? seen.now() : ledAt,
+        now.part() == CandidatePart.PROMOTE ? unofferedAt : seen.now());
   }
 
   /** A reading that has failed, or has found no record, proves nothing and ends the row. */

@@ -39,6 +39,11 @@ public final class NodeRules {
   /** Enough for an action that waits for nothing. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** A primary calls within this time of its offer. */
+  private static final Duration CALL = Duration.ofSeconds(2);
+
+  private static final String OFFERED = "handover: this node takes the role";
+
   private static final ImmutableList<Row> TABLE =
       ImmutableList.of(
           new Row(NodeAction.FENCE, NodeRules::strayPrimary),
@@ -182,21 +187,18 @@ public final class NodeRules {
 
   /** Anybody may call, so only the role record says what is to be done. */
   private static Optional<String> called(Situation now) {
-    return switch (now.isAskedFor(Request.ANSWER) ? part(now) : CandidatePart.NONE) {
+    return switch (now.isAskedFor(Request.ANSWER) ? now.part() : CandidatePart.NONE) {
       case NONE -> Optional.empty();
       case ACCEPT -> Optional.of("handover: this node is invited to take the role");
-      case PROMOTE -> offered(now);
+      case PROMOTE -> Optional.of(OFFERED);
     };
   }
 
+  /** A call goes first, because only its answer tells the primary why a promotion has failed. */
   private static Optional<String> offered(Situation now) {
-    return when(part(now) == CandidatePart.PROMOTE, "handover: this node takes the role");
-  }
-
-  private static CandidatePart part(Situation now) {
-    return now.policy().automatic()
-        ? CandidatePart.of(now.record(), now.self())
-        : CandidatePart.NONE;
+    return when(
+        now.part() == CandidatePart.PROMOTE && now.hasPassed(CALL, now.history().unofferedAt()),
+        OFFERED);
   }
 
   /** Failover is not armed while an invitation stands, so none may outlive its command. */

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.decide;
 
+import io.ec2cluster.internal.role.transfer.CandidatePart;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.time.Duration;
@@ -68,6 +69,11 @@ record Situation(NodePolicy policy, NodeSnapshot snapshot, NodeMemory memory) {
   Optional<RoleRecord> publishedElsewhere() {
     return record()
         .filter(record -> record.state() == RoleState.PUBLISHED && !record.isOwnedBy(self()));
+  }
+
+  /** What a handover expects of this node's agent. */
+  CandidatePart part() {
+    return policy.automatic() ? CandidatePart.of(record(), self()) : CandidatePart.NONE;
   }
 
   /** The epoch in which the server is the published primary, or a replica, now. */

@@ -99,7 +99,7 @@ class NodeRulesTest {
   void anOfferIsTakenWithoutACall() {
     assertThat(replica.reads(offered("i-2", "i-3")).next()).startsWith("never");
     assertThat(replica.reads(offered("i-2", "i-1")).next())
-        .isEqualTo("TAKE_OFFER after 1 s: handover: this node takes the role");
+        .isEqualTo("TAKE_OFFER after 2 s: handover: this node takes the role");
   }
 
   @Test
