@@ -9,6 +9,8 @@ import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -129,6 +131,38 @@ class RedisFailoverIT {
       talk(second).await("/primary", OK);
       talk(first).await("/replica", OK);
       assertThat(nodes.awaitSuccess(first, "failover").output()).contains("\"cause\" : \"hung\"");
+    }
+  }
+
+  /** Its files lack the last writes, and the old primary may have newer ones. */
+  @Test
+  @InRotation
+  void aSuccessorThatCrashesBeforeItIsPublishedGivesTheRoleBack() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      List<Node> both = List.of(nodes.node(11), nodes.node(12));
+      List<ToolRun> agents = new ArrayList<>();
+      for (Node node : both) {
+        Files.writeString(
+            nodes.failingOver(node, agentPort).folder().resolve("config.yaml"),
+            "hooks: {before-promote: [sleep, '5']}\n",
+            StandardOpenOption.APPEND);
+        nodes.run(node, "init").expect(0);
+        agents.add(nodes.start(node, "agent"));
+      }
+      Node second = both.get(1);
+      nodes.assertReplicates(both.get(0), List.of(second));
+      assertThat(nodes.ask(second, "SAVE")).isEqualTo("OK");
+      assertThat(nodes.ask(both.get(0), "SET", "later", "key")).isEqualTo("OK");
+      nodes.awaitSuccess(second, "failover");
+      nodes.die(both.get(0), agents.get(0));
+      agents.get(1).awaitSaid("takes over the role");
+
+      nodes.die(second, agents.get(1));
+      nodes.start(second, "agent").awaitSaid("no longer shows the data that it had");
+
+      talk(second).await("/health", OK);
+      assertThat(nodes.isPrimary(second)).isFalse();
+      assertThat(nodes.run(second, "lease", "check").expect(10).output()).contains("names i-11");
     }
   }
 

@@ -83,7 +83,7 @@ public record Heartbeat(
         Optional.empty());
   }
 
-  /** The next grant, which names no candidates yet. */
+  /** The next grant, which names no candidates yet. For the same holder the floor stays. */
   public Heartbeat granted(String newHolder, Duration newAfter, Instant now, String newNonce) {
     return new Heartbeat(
         version + 1,
@@ -96,7 +96,7 @@ public record Heartbeat(
         0,
         Map.of(),
         paused,
-        Optional.empty(),
+        floor.filter(any -> isHeldBy(newHolder)),
         Optional.empty());
   }
 

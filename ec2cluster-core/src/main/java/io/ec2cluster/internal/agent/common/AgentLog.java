@@ -87,10 +87,12 @@ public final class AgentLog {
     @Override
     public void stepEnded(Report.StepReport step) {
       boolean finalizer = cleansUp && step.outcome() == StepOutcome.DONE;
-      if (step.outcome() == StepOutcome.ALREADY_SO || finalizer) {
+      // A task that cannot do its step says so once.
+      boolean repeated = step.outcome() == StepOutcome.NOT_DONE && step.name().equals(last);
+      if (step.outcome() == StepOutcome.ALREADY_SO || finalizer || repeated) {
         return;
       }
-      last = "";
+      last = step.outcome() == StepOutcome.NOT_DONE ? step.name() : "";
       LOG.info(
           "{}: {} ({} ms){}",
           Ascii.toLowerCase(step.outcome().name()).replace('_', ' '),

@@ -322,6 +322,8 @@ public final class LeaseLoop {
         nonce.flatMap(any -> others.pool()),
         followers,
         others.own().filter(any -> hasSuccessor),
+        // Where commits wait for replicas, the candidates' answers have decided instead.
+        seen.last().flatMap(Heartbeat::floor).filter(any -> awaited.replicas() == 0),
         promotion.isRequested(),
         this::promoting,
         this::promoted);

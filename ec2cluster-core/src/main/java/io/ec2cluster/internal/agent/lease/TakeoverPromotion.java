@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.lease;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
@@ -9,6 +10,7 @@ import io.ec2cluster.internal.agent.common.Cancellation;
 import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.internal.role.transfer.TakenRole;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -134,11 +136,23 @@ final class TakeoverPromotion {
       log.warn("takeover", "cancelled: " + report.message());
     } else {
       log.warn("takeover", "not done, tried again: " + report.message());
+      if (report.outcome() == Outcome.REFUSED) {
+        note(report.message());
+      }
       if (clock.nanos() - first >= RETRIES.toNanos() && isReplica()) {
         giveUp(taken);
       }
     }
     return !isDue();
+  }
+
+  /** Lets {@code status} say why there is no primary. */
+  private void note(String obstacle) {
+    try {
+      new RoleMemory(part.context()).isStuck(obstacle);
+    } catch (EnvironmentException unwritable) {
+      log.warn("state directory", String.valueOf(unwritable.getMessage()));
+    }
   }
 
   private synchronized void finish(Optional<String> taken) {

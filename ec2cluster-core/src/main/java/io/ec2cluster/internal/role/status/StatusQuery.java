@@ -95,7 +95,7 @@ public final class StatusQuery {
     List<String> problems =
         Stream.of(
                 findings.problems().stream(),
-                obstacle(probe).stream(),
+                obstacle(probe, view).stream(),
                 FailoverReadiness.problem(context, view.record()).stream())
             .flatMap(found -> found)
             .toList();
@@ -123,10 +123,14 @@ public final class StatusQuery {
   }
 
   /** Why the agent has not brought this node's engine back. */
-  private Optional<String> obstacle(Probe probe) {
+  private Optional<String> obstacle(Probe probe, RoleView view) {
+    boolean claimed =
+        view.record()
+            .filter(own -> own.isOwnedBy(self) && own.state() == RoleState.CLAIMED)
+            .isPresent();
     try {
       return Optional.of(new RoleMemory(context))
-          .filter(any -> probe.running() != Probe.Running.YES)
+          .filter(any -> claimed || probe.running() != Probe.Running.YES)
           .flatMap(RoleMemory::obstacle)
           .map("the agent cannot bring this node's engine back: %s"::formatted);
     } catch (EnvironmentException unreadable) {

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.Change;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.candidates.DataFloor;
 import io.ec2cluster.internal.role.candidates.Fence;
 import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
 import io.ec2cluster.internal.role.candidates.PromotionCheck;
@@ -27,6 +28,7 @@ import io.ec2cluster.role.Tenure;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The plan of {@code promote}: prove that the old primary is gone → take the record → check the old
@@ -61,6 +64,7 @@ public final class PromotePlan {
   private Optional<Ground> ground = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
   private boolean promotionBegun;
+  private boolean hasEnough;
 
   /** How far this node's data went when it was chosen. */
   private Optional<Position> compared = Optional.empty();
@@ -409,10 +413,25 @@ public final class PromotePlan {
     return RoleSteps.before(
         promotion,
         () -> {
-          compared.filter(any -> !promotionBegun).ifPresent(this::requireData);
+          if (compared.isPresent() && !promotionBegun) {
+            requireData(compared.get());
+          } else if (!hasEnough) {
+            taken
+                .flatMap(TakenRole::floor)
+                .ifPresent(floor -> new DataFloor(node, floor).require(this::others));
+          }
+          hasEnough = true;
           taken.ifPresent(role -> role.promoting().run());
           promotionBegun = true;
         });
+  }
+
+  /** The old primary and the members of the pool. */
+  private List<Member> others() {
+    return Stream.concat(
+            ground().verdict().next().previous().map(old -> PoolMembers.of(old.owner())).stream(),
+            ground().roster().others().stream())
+        .toList();
   }
 
   /** The init system may have started a crashed engine again since, from older files. */

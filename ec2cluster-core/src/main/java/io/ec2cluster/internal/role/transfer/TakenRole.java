@@ -15,6 +15,7 @@ import java.util.Set;
  * @param awaited the replicas that commits wait for from the first one; empty if for none
  * @param compared how far this node's data went when it was compared with the other candidates;
  *     empty if none of them could take its place
+ * @param floor the position that the heartbeat lease demands of a candidate, if it demands one
  * @param requested whether an earlier attempt may have asked the engine to promote itself, which
  *     cannot be taken back
  * @param promoting called before each step that promotes the engine; throws to forbid it
@@ -25,6 +26,7 @@ public record TakenRole(
     Optional<PoolMembers> members,
     Optional<Set<String>> awaited,
     Optional<Position> compared,
+    Optional<Position> floor,
     boolean requested,
     Runnable promoting,
     Runnable promoted) {}
