@@ -86,7 +86,7 @@ final class Worker {
   private void round() throws InterruptedException {
     try {
       loop.round().run();
-      log.isWell(thread.getName());
+      log.recovered(thread.getName());
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (RuntimeException failed) {

@@ -230,7 +230,7 @@ final class LeavePlan {
         .description("Let 'ec2cluster status' no longer expect this node")
         .action(
             step -> {
-              new RoleMemory(context).hasLeft();
+              new RoleMemory(context).clear();
               context.cloud().leave(context.cluster());
             });
   }

@@ -132,7 +132,7 @@ final class Healing {
     report.notes().forEach(note -> log.info(subject + ": " + note));
     Result result = Results.logged(subject, report, log);
     if (result == Result.REFUSED || result == Result.FAILED) {
-      new RoleMemory(part.context()).isStuck(report.message());
+      new RoleMemory(part.context()).noteObstacle(report.message());
     }
     return result;
   }

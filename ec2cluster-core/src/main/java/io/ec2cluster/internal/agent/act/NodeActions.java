@@ -128,7 +128,6 @@ public final class NodeActions {
   private Result follow() {
     return tasks
         .runNow(RoleOperations.POOL_CHECK)
-        .map(Results::of)
         .orElseGet(
             () -> Results.logged("follow", part.run(HealingPlans.follow(part.engine())), log));
   }

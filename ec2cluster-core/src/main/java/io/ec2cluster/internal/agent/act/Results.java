@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 final class Results {
   private Results() {}
 
-  static Result of(Outcome outcome) {
+  private static Result of(Outcome outcome) {
     return switch (outcome) {
       case DONE -> Result.DONE;
       case REFUSED -> Result.REFUSED;
@@ -33,7 +33,7 @@ final class Results {
   static Result logged(String subject, Report report, AgentLog log) {
     Result result = of(report.outcome());
     if (result == Result.DONE) {
-      log.isWell(subject);
+      log.recovered(subject);
     } else if (result != Result.POSTPONED) {
       log.warn(subject, "not done, tried again: " + report.message());
     }

@@ -1,12 +1,12 @@
 package io.ec2cluster.internal.agent.act;
 
 import com.google.common.collect.Comparators;
-import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.AgentPart;
+import io.ec2cluster.internal.agent.decide.NodeAction.Result;
 import io.ec2cluster.role.Role;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +119,7 @@ public final class TaskSchedule {
         .ifPresent(
             entry -> {
               if (entry.task.role().map(runsAs::test).orElse(true)) {
-                Outcome unused = run(entry);
+                Result unused = run(entry);
               } else {
                 entry.next = time.nanos() + pause(entry).toNanos();
               }
@@ -127,29 +127,28 @@ public final class TaskSchedule {
   }
 
   /** Runs a task ahead of its time; empty if it is not scheduled. */
-  Optional<Outcome> runNow(String id) {
+  Optional<Result> runNow(String id) {
     return entries.stream().filter(entry -> entry.id().equals(id)).findFirst().map(this::run);
   }
 
-  private Outcome run(Entry entry) {
+  private Result run(Entry entry) {
     Report report = part.run(part.change(entry.id()), entry.task.options());
     String subject = part.id() + ", " + entry.id();
-    if (report.outcome() == Outcome.DONE) {
+    Result result = Results.logged(subject, report, log);
+    if (result == Result.DONE) {
       entry.failures = 0;
       entry.done.incrementAndGet();
       entry.lastDone = Optional.of(time.now());
-      log.isWell(subject);
       report.notes().stream()
           .filter(note -> !entry.told.contains(note))
           .forEach(note -> log.info(subject + ": " + note));
       entry.told = report.notes();
-    } else if (report.outcome() != Outcome.INTERRUPTED) {
+    } else if (result != Result.POSTPONED) {
       entry.failures++;
       entry.failed.incrementAndGet();
-      log.warn(subject, "not done, tried again: " + report.message());
     }
     entry.next = time.nanos() + pause(entry).toNanos();
-    return report.outcome();
+    return result;
   }
 
   private Duration pause(Entry entry) {

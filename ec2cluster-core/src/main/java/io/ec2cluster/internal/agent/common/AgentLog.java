@@ -54,7 +54,7 @@ public final class AgentLog {
   }
 
   /** Reports that a subject is well again, if a problem was reported before. */
-  public void isWell(String subject) {
+  public void recovered(String subject) {
     if (told.remove(subject) != null) {
       info(subject + ": well again");
     }

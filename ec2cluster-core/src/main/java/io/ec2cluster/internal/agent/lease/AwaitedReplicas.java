@@ -79,7 +79,7 @@ final class AwaitedReplicas implements Commits {
   }
 
   /** Called when this node's server has become the primary. */
-  void hasNewPrimary() {
+  void markPromoted() {
     promotedAt = Optional.of(time.nanos());
   }
 
@@ -141,7 +141,7 @@ final class AwaitedReplicas implements Commits {
   private boolean isInForce(Set<String> instanceIds) {
     Report report = part.run(RoleOperations.synchronise(part.engine(), instanceIds));
     if (report.outcome() == Outcome.DONE) {
-      log.isWell(TOPIC);
+      log.recovered(TOPIC);
       report.notes().forEach(note -> log.warn(TOPIC + ": " + note));
       count(instanceIds.isEmpty() && !part.context().settings().synchronous().strict());
       return true;

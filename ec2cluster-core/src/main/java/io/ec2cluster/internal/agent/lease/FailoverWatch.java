@@ -65,7 +65,7 @@ public final class FailoverWatch {
         .ifPresentOrElse(
             why ->
                 log.warn(HEARTBEAT, "no answer (nobody would take over because of this): " + why),
-            () -> log.isWell(HEARTBEAT));
+            () -> log.recovered(HEARTBEAT));
   }
 
   /** The agent ends, and the engine goes on. */

@@ -153,7 +153,7 @@ public final class LeaseLoop {
     Duration pause = node.round().join();
     seen.problem()
         .ifPresentOrElse(
-            why -> log.warn(HEARTBEAT, "no answer: " + why), () -> log.isWell(HEARTBEAT));
+            why -> log.warn(HEARTBEAT, "no answer: " + why), () -> log.recovered(HEARTBEAT));
     publish();
     if (node.role().isEmpty()) {
       seen.last().ifPresent(this::lookOut);
@@ -259,7 +259,7 @@ public final class LeaseLoop {
       if (lease.hasEnded(clock.nanos()) && !new Watchdog(lease, List.of()).runs()) {
         lease.retire();
       }
-      log.isWell(WRITES);
+      log.recovered(WRITES);
     } else if (state.isPresent() && lease.hasEnded(clock.nanos())) {
       log.warn(WRITES, "over: %s may not accept writes here, and is stopped".formatted(part.id()));
     }
@@ -338,7 +338,7 @@ public final class LeaseLoop {
 
   /** Called when the server has become the primary, and again when that is published. */
   private void promoted() {
-    awaited.hasNewPrimary();
+    awaited.markPromoted();
     notes.succeeds();
     sampler.sample();
     samples.wantReading();

@@ -219,7 +219,7 @@ final class OtherCandidates implements Peers {
   }
 
   private boolean isYes(String subject, AgentClient.Reply reply) {
-    reply.whyNot().ifPresentOrElse(why -> log.warn(subject, why), () -> log.isWell(subject));
+    reply.whyNot().ifPresentOrElse(why -> log.warn(subject, why), () -> log.recovered(subject));
     return reply.whyNot().isEmpty();
   }
 

@@ -172,7 +172,7 @@ final class QuickRoleRecord implements RoleRecords {
     try {
       last = calls.within(timeout(), call);
       answer = last.record().filter(counts);
-      log.isWell(SUBJECT);
+      log.recovered(SUBJECT);
     } catch (Ec2ClusterException unanswered) {
       log.warn(SUBJECT, "no answer: " + unanswered.getMessage());
     }

@@ -129,7 +129,7 @@ final class TakeoverPromotion {
         cancellation.run(() -> part.run(RoleOperations.afterTakeover(part.engine(), role)));
     if (report.outcome() == Outcome.DONE) {
       finish(taken);
-      log.isWell("takeover");
+      log.recovered("takeover");
       log.info("takeover: " + report.conclusion().orElse("done"));
       role.promoted().run();
     } else if (report.outcome() == Outcome.INTERRUPTED) {
@@ -149,7 +149,7 @@ final class TakeoverPromotion {
   /** Lets {@code status} say why there is no primary. */
   private void note(String obstacle) {
     try {
-      new RoleMemory(part.context()).isStuck(obstacle);
+      new RoleMemory(part.context()).noteObstacle(obstacle);
     } catch (EnvironmentException unwritable) {
       log.warn("state directory", String.valueOf(unwritable.getMessage()));
     }

@@ -43,7 +43,7 @@ final class WriteGuard {
     }
     try {
       watchdog.get().start();
-      log.isWell(WATCHDOG);
+      log.recovered(WATCHDOG);
       return true;
     } catch (EnvironmentException notStarted) {
       log.warn(WATCHDOG, String.valueOf(notStarted.getMessage()));

@@ -75,7 +75,7 @@ public final class RecordSampler {
     try {
       calls.sees(call, samples.readRecord(part.context()), time.nanos());
       samples.changed().raise();
-      log.isWell(RECORD);
+      log.recovered(RECORD);
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (Ec2ClusterException failed) {

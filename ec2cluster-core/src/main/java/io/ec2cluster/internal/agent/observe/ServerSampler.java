@@ -112,7 +112,7 @@ public final class ServerSampler {
       keepFailure(failed, state, begun);
     } finally {
       if (state != ServerState.UNRESPONSIVE) {
-        term.isAnswered();
+        term.markAnswered();
       }
     }
     if (state.isUp() || samples.seen().filter(ServerSampler::runsWithoutRole).isPresent()) {
@@ -120,7 +120,7 @@ public final class ServerSampler {
     } else if (state == ServerState.STOPPED
         && !term.isLeaving()
         && !MachineShutdown.isUnderWay(part.context())) {
-      term.isStopped();
+      term.markStopped();
     }
   }
 
@@ -132,7 +132,7 @@ public final class ServerSampler {
     if (samples.lastState() == ServerState.REPLICA
         && node.standing().role().equals(Optional.of(Role.REPLICA))) {
       // It is still to be promoted. Its probe asks the old primary, and a dead machine is silent.
-      term.isAnswered();
+      term.markAnswered();
       if (samples.lookWithin(settings.agent().every(), begun).isPresent()) {
         return ServerState.UNKNOWN;
       }
@@ -160,9 +160,9 @@ public final class ServerSampler {
           own.isPrimary()
               ? ConnectedReplicas.of(own.position(), node.followers(), most)
               : ConnectedReplicas.NONE);
-      log.isWell(REPLICAS);
+      log.recovered(REPLICAS);
     } catch (EnvironmentException notAsked) {
-      term.hasMovedOn(own.position(), most);
+      term.moveOn(own.position(), most);
       log.warn(REPLICAS, "not known, so nothing changes for them: " + notAsked.getMessage());
     }
   }
@@ -227,7 +227,7 @@ public final class ServerSampler {
       RoleMemory memory = new RoleMemory(part.context());
       NodeSnapshot.Notes notes =
           new NodeSnapshot.Notes(memory.epoch(), memory.isDemoted(), memory.obstacle().isPresent());
-      log.isWell(NOTES);
+      log.recovered(NOTES);
       return notes;
     } catch (EnvironmentException unreadable) {
       log.warn(NOTES, String.valueOf(unreadable.getMessage()));

@@ -61,7 +61,7 @@ public final class Term {
     unanswered = unanswered.or(() -> Optional.of(now));
   }
 
-  void isAnswered() {
+  void markAnswered() {
     unanswered = Optional.empty();
   }
 
@@ -77,12 +77,12 @@ public final class Term {
     alone = now.near().isEmpty();
   }
 
-  void hasMovedOn(Optional<Position> primary, long mostLag) {
+  void moveOn(Optional<Position> primary, long mostLag) {
     replicas = replicas.map(known -> known.behind(primary, mostLag));
   }
 
   /** Somebody has stopped the server, and nobody shall take over because of that. */
-  void isStopped() {
+  void markStopped() {
     untold = false;
     replicas = Optional.of(ConnectedReplicas.NONE);
   }

@@ -56,7 +56,7 @@ public final class RoleMemory {
   }
 
   /** Remembers why an attempt to bring the engine back has failed. */
-  public void isStuck(String why) {
+  public void noteObstacle(String why) {
     obstacle.write(why + "\n");
   }
 
@@ -66,7 +66,7 @@ public final class RoleMemory {
   }
 
   /** Forgets everything, so that the agent does not bring back a node that has left. */
-  public void hasLeft() {
+  public void clear() {
     isBack();
     if (epoch.find().isPresent()) {
       epoch.delete();
