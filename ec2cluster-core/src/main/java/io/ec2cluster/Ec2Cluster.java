@@ -19,6 +19,7 @@ import io.ec2cluster.internal.node.BackEnds;
 import io.ec2cluster.internal.node.CoordinationOperations;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.process.KeptPrograms;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.metadata.MetadataFile;
@@ -202,17 +203,18 @@ public final class Ec2Cluster implements AutoCloseable {
    * @throws InterruptedOperationException if the thread was interrupted; its interrupt flag is set
    */
   public void agent(List<String> engines) {
-    List<AgentPart> parts = engines.stream().map(catalog::get).map(this::lookedAfter).toList();
-    try {
+    try (KeptPrograms commands = new KeptPrograms(surroundings.commands())) {
+      OperationInputs logging = Agent.logging(surroundings, commands);
+      List<AgentPart> parts =
+          engines.stream().map(catalog::get).map(module -> lookedAfter(module, logging)).toList();
       new Agent(settings, parts, surroundings, environment).run();
     } catch (InterruptedException interrupted) {
       throw interrupted("agent", interrupted);
     }
   }
 
-  private AgentPart lookedAfter(EngineModule module) {
+  private AgentPart lookedAfter(EngineModule module, OperationInputs logging) {
     Record own = settingsOf(module);
-    OperationInputs logging = Agent.logging(surroundings);
     return new AgentPart(
         module,
         operations(catalog, module.id()),

@@ -8,6 +8,7 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,6 +129,39 @@ class PostgresHealingIT {
     nodes.thaw(second, agent(second));
     talk(first).awaitMetric("ec2cluster_asynchronous_fallbacks_total", "", 1);
     agent(first).awaitSaid("commits are confirmed without one");
+  }
+
+  @Test
+  void aPrimaryWhoseLoginsAreSlowIsNotKilled() throws IOException {
+    startCluster();
+    String started = nodes.sql(first, "SELECT pg_postmaster_start_time()");
+    nodes.sql(first, "ALTER SYSTEM SET pre_auth_delay = 8");
+    nodes.sql(first, "SELECT pg_reload_conf()");
+
+    // Each takes longer than a server may hang.
+    nodes.sql(first, "SELECT 1");
+    nodes.sql(first, "SELECT 1");
+
+    assertThat(nodes.sql(first, "SELECT pg_postmaster_start_time()")).isEqualTo(started);
+    assertThat(talk(second).metric("ec2cluster_takeovers_total", "")).isZero();
+  }
+
+  @Test
+  void aReplicaWithDamagedDataGetsAFreshCopy() throws IOException {
+    startCluster();
+    talk(second).await("/replica", OK);
+    nodes.freeze(second);
+    try (Stream<Path> log = Files.list(second.folder().resolve("data").resolve("pg_wal"))) {
+      for (Path file : log.filter(Files::isRegularFile).toList()) {
+        Files.delete(file);
+      }
+    }
+
+    nodes.kill(second);
+
+    agent(second).awaitSaid("the replica does not start: its data is kept aside");
+    agent(second).awaitSaid("postgres is a replica again");
+    nodes.assertReplicates(first, List.of(second));
   }
 
   private void configure(String line) throws IOException {

@@ -67,6 +67,13 @@ final class Application implements AutoCloseable {
     write(node, List.of(node.address()));
   }
 
+  /** The same, unless it writes there already. */
+  void keepWritingBeside(Host node) {
+    if (!node.attempt("test -e /run/application.pid").succeeded()) {
+      writeBeside(node);
+    }
+  }
+
   private void write(Host host, List<String> targets) {
     writers.add(host);
     host.write("/root/application.py", Shell.resource("application.py"));

@@ -10,6 +10,8 @@ import java.util.List;
  * @param name the cluster's name
  */
 record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
+  private static final int LAST_LINES = 12;
+
   String primaryName() {
     return "primary.%s.%s".formatted(name, Vpc.ZONE);
   }
@@ -27,27 +29,43 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
 
   /** Waits until the name leads to another node than these, and returns it. */
   Host awaitSuccessorOf(Host... old) {
-    Await.until(() -> assertThat(primary()).isNotIn(List.of(old)));
+    await(() -> assertThat(primary()).isNotIn(List.of(old)));
     return primary();
   }
 
   /** Waits until {@code failover show} says that somebody would take over; returns the primary. */
   Host awaitFailover() {
-    Await.until(() -> primary().run("ec2cluster failover show"));
+    await(() -> primary().run("ec2cluster failover show"));
     return primary();
   }
 
   /** Waits until all other nodes follow the primary and could take over; returns the primary. */
   Host awaitAll() {
-    Await.until(
+    await(
         () -> {
-          assertThat(agent(primary(), "metrics"))
-              .containsPattern("(?m)^ec2cluster_failover_candidates\\S* " + (nodes.size() - 1));
+          assertThat(agent(primary(), "metrics | grep ^ec2cluster_failover_candidates"))
+              .endsWith(" " + (nodes.size() - 1));
           nodesBut(primary()).forEach(replica -> agent(replica, "replica"));
           nodes.forEach(node -> node.run("systemctl is-active ec2cluster-init.service"));
           primary().run("ec2cluster status && ec2cluster failover show");
         });
     return primary();
+  }
+
+  /** Waits, and fails with what ec2cluster has said last on each node. */
+  private void await(Runnable assertions) {
+    try {
+      Await.until(assertions);
+    } catch (AssertionError never) {
+      StringBuilder message = new StringBuilder(String.valueOf(never.getMessage()));
+      for (Host node : nodes) {
+        List<String> lines = node.log().lines().filter(at -> at.contains(" ec2cluster[")).toList();
+        lines
+            .subList(Math.max(0, lines.size() - LAST_LINES), lines.size())
+            .forEach(line -> message.append('\n').append(line));
+      }
+      throw new AssertionError(message.toString(), never);
+    }
   }
 
   private static String agent(Host node, String path) {
@@ -62,6 +80,11 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
           node.write("/root/more.yaml", lines);
           node.run("cat /root/more.yaml >>" + Manual.CONFIGURATION);
         });
+  }
+
+  /** Kills a node's server if there is one. */
+  void killServerIfRunning(Host node) {
+    node.run("systemctl kill --kill-whom=main --signal=KILL %s || true".formatted(engine.unit));
   }
 
   /** Kills a node's server, as the kernel does when memory is short. */

@@ -3,6 +3,7 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.hosts.Application.Row;
+import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Postgres by the manual. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresManualIT extends ByManual {
+  private static final String REWINDING = "/var/lib/postgresql/15/main.ec2cluster-rewinding";
+
   PostgresManualIT() {
     super(Engine.POSTGRES, "maindb");
   }
@@ -46,6 +49,45 @@ class PostgresManualIT extends ByManual {
     }
   }
 
+  @Test
+  @InRotation(share = 3)
+  void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
+    rejoinAndLoseTheSuccessor("while [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
+  }
+
+  @Test
+  @InRotation(share = 4)
+  void aFormerPrimaryComesBackThoughItsSuccessorDiesDuringTheRewind() {
+    rejoinAndLoseTheSuccessor("sleep 0.5");
+  }
+
+  /** The third node takes over without the last log of the primary that the rewind has read. */
+  private void rejoinAndLoseTheSuccessor(String moment) {
+    Network network = cluster.vpc().network();
+    Host first = cluster.awaitAll();
+    cluster.nodesBut(first).forEach(node -> network.cut(first.address(), node.address()));
+    application.awaitWriteTo(first);
+    cluster.killServer(first);
+    Host second = cluster.awaitSuccessorOf(first);
+    Host third = cluster.nodesBut(first).get(1 - cluster.nodesBut(first).indexOf(second));
+    assertThat(cluster.awaitFailover()).isEqualTo(second);
+    cluster.nodesBut(first).forEach(node -> network.mend(first.address(), node.address()));
+
+    first.run("until [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
+    network.cut(second.address(), third.address());
+    first.run(moment);
+    second.cutPower();
+    network.mend(second.address(), third.address());
+    Host last = cluster.awaitSuccessorOf(second);
+    second.boot();
+
+    assertThat(cluster.awaitAll()).isEqualTo(last);
+    List<Row> all = application.rows();
+    List<Row> lost = application.missingOn(last, all);
+    Await.until(() -> assertThat(application.missingOn(first, all)).isEqualTo(lost));
+    application.assertNeverTwoWriters();
+  }
+
   /** Last, because commits wait for replicas from here on. */
   @Test
   @Order(Integer.MAX_VALUE)
@@ -61,12 +103,13 @@ class PostgresManualIT extends ByManual {
     Host ahead = cluster.nodesBut(first).get(0);
     Host behind = cluster.nodesBut(first).get(1);
     long synchronous = System.nanoTime();
-    delayReplay(ahead, "1h");
     application.awaitWriteTo(first);
     cluster.vpc().network().cut(first.address(), behind.address());
     application.awaitWriteTo(first);
 
     first.freeze();
+    // In force from its boot on. Earlier, it would no longer be a candidate.
+    sql(ahead, "ALTER SYSTEM SET recovery_min_apply_delay = '1h'");
     ahead.cutPower();
     first.cutPower();
     cluster.vpc().network().mend(first.address(), behind.address());
@@ -74,7 +117,9 @@ class PostgresManualIT extends ByManual {
     Await.until(() -> sql(ahead, "SELECT 1"));
     // Longer than the lease, and than a candidate pauses between two comparisons.
     TimeUnit.SECONDS.sleep(15);
-    delayReplay(ahead, "0");
+    assertThat(sql(ahead, "SELECT pg_last_wal_receive_lsn()")).as("it still replays").isEmpty();
+    sql(ahead, "ALTER SYSTEM RESET recovery_min_apply_delay");
+    sql(ahead, "SELECT pg_reload_conf()");
 
     Host second = cluster.awaitSuccessorOf(first);
     List<Row> confirmed =
@@ -89,11 +134,6 @@ class PostgresManualIT extends ByManual {
   /** An agent may hold the node's lock for a moment. */
   private void init() {
     Await.each(cluster.nodes(), node -> Await.until(() -> node.run("ec2cluster init")));
-  }
-
-  private static void delayReplay(Host replica, String delay) {
-    sql(replica, "ALTER SYSTEM SET recovery_min_apply_delay = '%s'".formatted(delay));
-    sql(replica, "SELECT pg_reload_conf()");
   }
 
   private static String sql(Host node, String text) {

@@ -16,6 +16,7 @@ import software.amazon.awssdk.services.ssm.model.ParameterType;
 /** A stack of one of the templates, made by moto, whose instances are hosts. */
 final class Stack {
   static final String NAME = "maindb";
+  static final String APPLICATION_PASSWORD = "of-the-application";
 
   private static final String BUCKET = "programs";
 
@@ -64,7 +65,7 @@ final class Stack {
       ssm.putParameter(
           request -> request.name(parameter).type(ParameterType.SECURE_STRING).value("of-members"));
     }
-    createSecret(vpc, NAME + "/app", "of-the-application");
+    createSecret(vpc, NAME + "/app", APPLICATION_PASSWORD);
     Map<String, String> parameters = new HashMap<>();
     parameters.put("ClusterName", NAME);
     parameters.put("HostedZone", Vpc.ZONE);

@@ -10,4 +10,15 @@ public interface Commands {
    *     executable, no such user)
    */
   CommandResult run(Command command) throws InterruptedException;
+
+  /**
+   * Asks a program that answers one input after the other, such as a database's client. The agent
+   * keeps it running for the next question with the same arguments and environment, so the input
+   * must change nothing. By default this is {@link #run}.
+   *
+   * @param echo the input that makes the program print the rest of that line
+   */
+  default CommandResult ask(Command command, String echo) throws InterruptedException {
+    return run(command);
+  }
 }

@@ -254,6 +254,14 @@ public interface EngineNode {
   }
 
   /**
+   * Whether the running primary is writing its log to disk at this moment. If that lasts while its
+   * position stands still, the disk has stalled and a replica takes over. False by default.
+   */
+  default boolean awaitsDisk() {
+    return false;
+  }
+
+  /**
    * Why this running replica can never catch up with a primary, for example because that has
    * removed the log which it needs. Empty unless this is proven, which is the default. With {@code
    * failover: automatic} the agent then gives it a fresh copy, by {@link #rejoin}.

@@ -227,6 +227,11 @@ final class PostgresNode implements EngineNode {
   }
 
   @Override
+  public boolean awaitsDisk() {
+    return Interruptible.ask(() -> new ServerProbe(server.get()).awaitsDisk());
+  }
+
+  @Override
   public Optional<String> needsCopy(Member primary) {
     return Interruptible.ask(() -> new RemovedLog(server.get()).proof(primary));
   }

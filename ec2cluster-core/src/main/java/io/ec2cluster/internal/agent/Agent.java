@@ -18,6 +18,7 @@ import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.write.Durations;
 import io.ec2cluster.role.PoolCheckOptions;
+import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
@@ -74,11 +75,11 @@ public final class Agent {
   }
 
   /** The inputs for the changes of the agent's engines, whose steps go to the agent's log. */
-  public static OperationInputs logging(OperationInputs surroundings) {
+  public static OperationInputs logging(OperationInputs surroundings, Commands commands) {
     return new OperationInputs(
         surroundings.time(),
         surroundings.random(),
-        surroundings.commands(),
+        commands,
         new AgentLog(surroundings.listener()).steps(),
         surroundings.program());
   }

@@ -9,6 +9,7 @@ public enum TakeoverCause {
   SILENT("its heartbeats stopped"),
   CRASHED("the server crashed"),
   HUNG("the server did not answer"),
+  DISK_STALLED("the server's disk stalled"),
   SHUTDOWN("the machine was shut down"),
   PROMOTION_FAILED("the promotion failed");
 

@@ -68,6 +68,14 @@ record Launch(
         arguments.build(), environment, elsewhere ? Path.of("/") : directory, account);
   }
 
+  /** What starts it, with pipes as its streams. */
+  ProcessBuilder builder() {
+    ProcessBuilder builder = new ProcessBuilder(arguments).directory(directory.toFile());
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    return builder;
+  }
+
   private static boolean isWithheld(Command command, String name) {
     return command.withheld().stream().anyMatch(name::startsWith);
   }

@@ -61,8 +61,7 @@ public final class ProcessCommands implements Commands {
     if (Thread.interrupted()) {
       throw new InterruptedException("interrupted before " + command.arguments());
     }
-    Launch launch = Launch.of(command, environment, otherAccount(command));
-    LOG.debug("run {} in {}", launch.arguments(), launch.directory());
+    Launch launch = prepare(command);
     try (OutputFile output = OutputFile.create();
         OutputFile errors = OutputFile.create()) {
       Stopwatch watch = Stopwatch.createStarted();
@@ -82,6 +81,12 @@ public final class ProcessCommands implements Commands {
       }
       return result;
     }
+  }
+
+  Launch prepare(Command command) throws InterruptedException {
+    Launch launch = Launch.of(command, environment, otherAccount(command));
+    LOG.debug("run {} in {}", launch.arguments(), launch.directory());
+    return launch;
   }
 
   /** The account of the command's user, if it is not this process's own. */
@@ -121,15 +126,10 @@ public final class ProcessCommands implements Commands {
   private static Process start(
       Command command, Launch launch, OutputFile output, OutputFile errors) {
     ProcessBuilder builder =
-        new ProcessBuilder(launch.arguments())
-            .directory(launch.directory().toFile())
-            .redirectOutput(output.redirect())
-            .redirectError(errors.redirect());
+        launch.builder().redirectOutput(output.redirect()).redirectError(errors.redirect());
     if (command.input().isEmpty()) {
       builder.redirectInput(new File("/dev/null"));
     }
-    builder.environment().clear();
-    builder.environment().putAll(launch.environment());
     try {
       if (launch.account().isPresent()) {
         output.giveTo(launch.account().get());

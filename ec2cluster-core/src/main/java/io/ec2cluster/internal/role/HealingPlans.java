@@ -95,12 +95,15 @@ public final class HealingPlans {
         context -> RoleOperations.promote(engine, context, PromoteOptions.plain()));
   }
 
-  /** Brings a stopped server back as a replica. Old data is kept aside, and never discarded. */
+  /**
+   * Brings a server that is stopped, or does not answer, back as a replica. Old data is kept aside,
+   * and never discarded.
+   */
   public static Change<NoSettings> rejoin(RoleEngine engine, boolean reclone) {
     return change(
         "rejoin",
         "Bring a stopped server back as a replica",
-        context -> isDown(engine.node(context)),
+        context -> engine.node(context).probe().running() != Probe.Running.YES,
         context -> RoleOperations.rejoin(engine, context, new RejoinOptions(reclone, false)));
   }
 

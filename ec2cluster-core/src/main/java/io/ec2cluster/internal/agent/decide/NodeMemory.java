@@ -39,15 +39,20 @@ public record NodeMemory(
    *
    * @param epoch that of the role record when it began
    */
-  public record Running(NodeAction action, String reason, long begun, long epoch) {}
+  public record Running(NodeAction action, String reason, long begun, long epoch) {
+    /** Whether it began under the primary of an earlier epoch than this one. */
+    boolean isBefore(long later) {
+      return epoch > 0 && epoch < later;
+    }
+  }
 
   /**
    * The attempts of an action that have not helped.
    *
    * @param next when it may be chosen again
-   * @param refused whether the last one was refused
+   * @param last how the last one has ended
    */
-  record Attempts(int count, long next, boolean refused) {}
+  record Attempts(int count, long next, Result last) {}
 
   /** The memory of an agent that starts now. */
   public static NodeMemory empty(long now) {
@@ -60,7 +65,9 @@ public record NodeMemory(
     Running ended = running.orElseThrow();
     NodeAction action = ended.action();
     Map<NodeAction, Attempts> next = new HashMap<>(attempts);
-    next.put(action.countsAs(), attempt(action, result, now));
+    // What has failed with a former primary says nothing about the present one.
+    boolean outdated = action.isMaintenance() && ended.isBefore(history.published());
+    next.put(action.countsAs(), attempt(action, outdated ? Result.POSTPONED : result, now));
     if (action == NodeAction.ANSWER && result != Result.DONE) {
       // The primary takes its offer back meanwhile.
       next.put(NodeAction.TAKE_OFFER, attempt(NodeAction.TAKE_OFFER, Result.FAILED, now));
@@ -81,16 +88,16 @@ public record NodeMemory(
   }
 
   private Attempts attempt(NodeAction action, Result result, long now) {
-    Attempts before = attempts.getOrDefault(action.countsAs(), new Attempts(0, now, false));
+    Attempts before = attemptsOf(action);
     long shortly = now + Comparators.min(SHORTLY, action.pause(1)).toNanos();
     if (result == Result.POSTPONED) {
-      return new Attempts(before.count(), shortly, before.refused());
+      return new Attempts(before.count(), shortly, before.last());
     }
     if (result == Result.DONE && !action.isTreatment()) {
-      return new Attempts(0, shortly, false);
+      return new Attempts(0, shortly, result);
     }
     int count = before.count() + 1;
-    return new Attempts(count, now + action.pause(count).toNanos(), result == Result.REFUSED);
+    return new Attempts(count, now + action.pause(count).toNanos(), result);
   }
 
   /** The memory with what a snapshot adds. Attempts are forgotten once things have changed. */
@@ -126,14 +133,10 @@ public record NodeMemory(
   }
 
   boolean mayTry(NodeAction action, long now) {
-    return attemptsOf(action).filter(last -> now - last.next() < 0).isEmpty();
+    return !attempts.containsKey(action.countsAs()) || now - attemptsOf(action).next() >= 0;
   }
 
-  boolean wasRefused(NodeAction action) {
-    return attemptsOf(action).filter(Attempts::refused).isPresent();
-  }
-
-  private Optional<Attempts> attemptsOf(NodeAction action) {
-    return Optional.ofNullable(attempts.get(action.countsAs()));
+  Attempts attemptsOf(NodeAction action) {
+    return attempts.getOrDefault(action.countsAs(), new Attempts(0, 0, Result.DONE));
   }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.decide;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.internal.agent.decide.NodeAction.Result;
 import io.ec2cluster.internal.agent.decide.NodeSnapshot.Request;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.transfer.CandidatePart;
@@ -42,6 +43,9 @@ public final class NodeRules {
   /** A primary calls within this time of its offer. */
   private static final Duration CALL = Duration.ofSeconds(2);
 
+  /** After so many attempts with the data that is here, a fresh copy is tried once. */
+  private static final int ATTEMPTS = 3;
+
   private static final String OFFERED = "handover: this node takes the role";
 
   private static final ImmutableList<Row> TABLE =
@@ -56,7 +60,9 @@ public final class NodeRules {
           new Row(NodeAction.SYNCHRONISE, NodeRules::awaitsOthers),
           new Row(NodeAction.RESUME, NodeRules::promotionCutOff),
           new Row(NodeAction.COPY, NodeRules::cannotRejoin),
+          new Row(NodeAction.COPY, NodeRules::neverStarts),
           new Row(NodeAction.REJOIN, NodeRules::replaced),
+          new Row(NodeAction.REJOIN, NodeRules::stranded),
           new Row(NodeAction.START, NodeRules::primaryDown),
           new Row(NodeAction.START, NodeRules::replicaCrashed),
           new Row(NodeAction.FOLLOW, NodeRules::newPrimary),
@@ -129,8 +135,7 @@ public final class NodeRules {
   /** It may be waiting for a primary that has been replaced. */
   private static boolean isOutdated(NodeMemory.Running running, Situation now) {
     return running.action().isMaintenance()
-        && running.epoch() > 0
-        && now.history().published() > running.epoch()
+        && running.isBefore(now.history().published())
         && now.hasPassed(GRACE, running.begun());
   }
 
@@ -230,9 +235,35 @@ public final class NodeRules {
   }
 
   private static Optional<String> cannotRejoin(Situation now) {
+    NodeMemory.Attempts rejoins = now.memory().attemptsOf(NodeAction.REJOIN);
     return replaced(now)
-        .filter(any -> now.policy().automatic() && now.memory().wasRefused(NodeAction.REJOIN))
+        .filter(any -> now.policy().automatic())
+        .filter(any -> rejoins.last() == Result.REFUSED || rejoins.count() == ATTEMPTS)
         .map(any -> "the data here cannot follow the primary: it is kept aside for a fresh copy");
+  }
+
+  /** The copy notes a demotion, so a fault that is not the data's leads to no second one. */
+  private static Optional<String> neverStarts(Situation now) {
+    NodeMemory.Attempts starts = now.memory().attemptsOf(NodeAction.START);
+    return now.publishedElsewhere()
+        .filter(any -> hasCrashedAs(Role.REPLICA, now) && !now.server().notes().demoted())
+        .filter(any -> starts.last() == Result.FAILED && starts.count() >= ATTEMPTS)
+        .map(any -> "the replica does not start: its data is kept aside for a fresh copy");
+  }
+
+  /**
+   * A copy, or rewound data, needs more log before its server answers, and waits for ever if that
+   * primary has died. A long recovery looks the same, so this is tried once for each primary.
+   */
+  private static Optional<String> stranded(Situation now) {
+    return now.publishedElsewhere()
+        .filter(any -> now.heals() && now.state().isSilent() && now.hasLasted(RECONNECT))
+        .filter(record -> record.epoch() > now.history().epoch().orElse(record.epoch()))
+        .filter(any -> now.memory().attemptsOf(NodeAction.REJOIN).count() == 0)
+        .map(
+            record ->
+                "the server has not answered since %s is the primary: it rejoins"
+                    .formatted(record.owner()));
   }
 
   /** Only a server that ec2cluster has stopped, or that has crashed, is brought back. */

@@ -31,4 +31,9 @@ public enum ServerState {
   public boolean hasFailed() {
     return this == CRASHED || this == UNREADABLE;
   }
+
+  /** Whether processes of it run, and do not answer. */
+  boolean isSilent() {
+    return this == STARTING || this == UNRESPONSIVE;
+  }
 }

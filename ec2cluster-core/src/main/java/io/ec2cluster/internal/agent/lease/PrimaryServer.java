@@ -71,6 +71,9 @@ final class PrimaryServer implements PrimaryEngine {
     if (crashed && now - term.begun() >= RESTART.toNanos()) {
       return Optional.of(TakeoverCause.CRASHED);
     }
+    if (term.disk().hasStalled()) {
+      return Optional.of(TakeoverCause.DISK_STALLED);
+    }
     return term.unanswered()
         .filter(since -> now - since >= silence.toNanos())
         .map(any -> TakeoverCause.HUNG);

@@ -139,10 +139,9 @@ public final class ServerSampler {
     }
     NodeLook look = NodeLook.at(part.context(), node);
     ServerState state = state(node, look);
-    if (look.probe().running() == Probe.Running.UNKNOWN) {
-      // One that refuses starts or stops, and is not frozen.
-      boolean silent = node.standing().answer() == Standing.Answer.NO;
-      state = silent ? ServerState.UNRESPONSIVE : ServerState.STARTING;
+    // One that refuses starts or stops, and is not frozen.
+    if (state == ServerState.STARTING && node.standing().answer() == Standing.Answer.NO) {
+      state = ServerState.UNRESPONSIVE;
     }
     keep(node, look, state, begun);
     return state;
@@ -160,6 +159,7 @@ public final class ServerSampler {
           own.isPrimary()
               ? ConnectedReplicas.of(own.position(), node.followers(), most)
               : ConnectedReplicas.NONE);
+      term.disk().sees(own.position(), node::awaitsDisk, time.nanos());
       log.recovered(REPLICAS);
     } catch (EnvironmentException notAsked) {
       term.moveOn(own.position(), most);
@@ -169,7 +169,7 @@ public final class ServerSampler {
 
   private static ServerState state(EngineNode node, NodeLook look) {
     return switch (look.probe().running()) {
-      case UNKNOWN -> ServerState.UNKNOWN;
+      case UNKNOWN -> ServerState.STARTING;
       case NO -> end(node);
       case YES ->
           look.role()

@@ -15,6 +15,7 @@ public final class Term {
   private volatile Optional<ConnectedReplicas> replicas = Optional.empty();
   private volatile boolean untold;
   private volatile Optional<Long> unanswered = Optional.empty();
+  private final DiskWatch disk = new DiskWatch();
   private volatile boolean leaving;
   private boolean alone;
 
@@ -45,6 +46,10 @@ public final class Term {
   /** Since when a question to the server has been waiting for its answer. */
   public Optional<Long> unanswered() {
     return unanswered;
+  }
+
+  public DiskWatch disk() {
+    return disk;
   }
 
   /** Whether the machine is being shut down, so that a candidate shall take over. */

@@ -265,7 +265,7 @@ public final class RoleSteps {
 
   /** Starts and verifies a replica, and adds it to the pool. */
   public void startReplica(Plan.Builder plan, Supplier<Assignment> assignment, Duration deadline) {
-    plan.steps(start(Role.REPLICA, assignment))
+    plan.steps(FollowerStep.around(start(Role.REPLICA, assignment), context, assignment))
         .steps(FollowerStep.around(node.verify(Role.REPLICA, assignment), context, assignment));
     joinPool(plan, assignment, deadline);
     become(plan, Role.REPLICA);

@@ -163,6 +163,62 @@ class NodeRulesTest {
   }
 
   @Test
+  void aRejoinThatFailsAgainAndAgainLeadsToOneCopy() {
+    fence(primary).reads(publishedBy("i-2", 2));
+
+    assertThat(actionsThatFail(primary, 6))
+        .containsExactly("REJOIN", "REJOIN", "REJOIN", "COPY", "REJOIN", "REJOIN");
+  }
+
+  @Test
+  void aReplicaThatNeverStartsIsCopiedOnce() {
+    replica.is(ServerState.CRASHED);
+    assertThat(actionsThatFail(replica, 4)).containsExactly("START", "START", "START", "COPY");
+
+    replica.notes = new Notes(OptionalLong.of(1), true, false);
+
+    assertThat(replica.next()).startsWith("REJOIN");
+  }
+
+  @Test
+  void aReplicaThatStartsAndCrashesAgainIsNotCopied() {
+    replica.is(ServerState.CRASHED);
+    for (int crash = 0; crash < 6; crash++) {
+      assertThat(replica.next()).startsWith("START");
+      replica.ends(Result.DONE);
+    }
+  }
+
+  @Test
+  void aServerThatWaitsForTheLogOfAReplacedPrimaryRejoinsTheNewOne() {
+    assertThat(fence(primary).reads(publishedBy("i-2", 2)).next()).startsWith("REJOIN");
+    primary.is(ServerState.STARTING).reads(publishedBy("i-3", 3)).decide();
+    primary.ends(Result.FAILED);
+
+    assertThat(primary.next())
+        .isEqualTo(
+            "REJOIN after 9 s: the server has not answered since i-3 (10.0.0.3:5432) is the primary: it rejoins");
+  }
+
+  @Test
+  void aLongRecoveryIsInterruptedOnlyOnceAndOnlyForANewPrimary() {
+    assertThat(replica.is(ServerState.STARTING).next()).startsWith("never");
+
+    assertThat(replica.reads(publishedBy("i-3", 2)).next()).startsWith("REJOIN");
+    replica.ends(Result.FAILED);
+    assertThat(replica.next()).startsWith("never");
+  }
+
+  private static List<String> actionsThatFail(RuledNode node, int count) {
+    List<String> actions = new ArrayList<>();
+    while (actions.size() < count) {
+      actions.add(node.next().replaceFirst(" .*", ""));
+      node.ends(Result.FAILED);
+    }
+    return actions;
+  }
+
+  @Test
   void aCrashedFormerPrimaryRejoinsAfterInitHadItsTurn() {
     primary.leads = false;
     primary.reads(publishedBy("i-2", 2)).is(ServerState.CRASHED).restartAgent();

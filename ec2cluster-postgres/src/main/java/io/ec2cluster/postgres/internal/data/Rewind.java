@@ -44,6 +44,11 @@ public final class Rewind {
    */
   private final Path complete;
 
+  /** Names the instance whose pages an unfinished rewind has begun to copy. */
+  private final Path begunWith;
+
+  private final String primary;
+
   /**
    * Creates it.
    *
@@ -57,6 +62,8 @@ public final class Rewind {
     this.data = server.data().path();
     this.place = DataDirectory.rewinding(data);
     this.complete = data.resolveSibling(data.getFileName() + ".ec2cluster-rewound");
+    this.begunWith = data.resolveSibling(data.getFileName() + ".ec2cluster-source");
+    this.primary = primary.instanceId();
   }
 
   /** Whether an earlier run was interrupted. */
@@ -124,6 +131,7 @@ public final class Rewind {
 
   private void begin() {
     OwnedFiles.deleteTree(complete);
+    server.files().write(begunWith, primary);
     OwnedFiles.rename(data, place);
     server.files().createDirectory(data);
   }
@@ -142,12 +150,19 @@ public final class Rewind {
     if (gone.isEmpty()) {
       OwnedFiles.rename(place, data);
       OwnedFiles.deleteTree(complete);
+      OwnedFiles.deleteTree(begunWith);
       step.note("rewound " + data + "; its configuration files are the primary's now");
     }
     return gone;
   }
 
   private Optional<String> rewind(StepContext step) throws InterruptedException {
+    String earlier = OwnedFiles.read(begunWith).strip();
+    if (!earlier.isEmpty() && !earlier.equals(primary)) {
+      // pg_rewind copies only the pages that this data's own log names, and what files have grown
+      // by.
+      return Optional.of("it was begun with " + earlier + ", whose last changes may be in it now");
+    }
     Optional<String> refusal = source.awaitReady(step);
     step.progress("rewinding " + place);
     return refusal.isPresent() ? refusal : obstacle(program.run(place, false));

@@ -25,6 +25,7 @@ import java.util.Optional;
  *     replays the log on its disk, and its received position is NULL until then (documentation,
  *     "Standby Server Operation", {@code pg_last_wal_receive_lsn}): it may have more than it
  *     reports
+ * @param delayed whether a standby applies changes late on purpose
  */
 record CandidateFacts(
     boolean inRecovery,
@@ -34,7 +35,8 @@ record CandidateFacts(
     boolean replayPaused,
     Optional<Duration> delay,
     List<String> targets,
-    boolean replaysOwnLog) {
+    boolean replaysOwnLog,
+    boolean delayed) {
   /** CASE avoids calling functions of a primary in recovery, where they fail. */
   static final String QUESTION =
       """
@@ -59,7 +61,8 @@ record CandidateFacts(
              (SELECT string_agg(name, ' ' ORDER BY name) FROM pg_settings
               WHERE name IN ('recovery_target', 'recovery_target_time', 'recovery_target_xid',
                              'recovery_target_name', 'recovery_target_lsn') AND setting <> ''),
-             recovers AND pg_last_wal_receive_lsn() IS NULL
+             recovers AND pg_last_wal_receive_lsn() IS NULL,
+             recovers AND coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0'
       FROM (SELECT pg_is_in_recovery() AS recovers) AS now
       """;
 
@@ -79,11 +82,21 @@ record CandidateFacts(
         Optional.ofNullable(Longs.tryParse(row.get(5)))
             .map(millis -> Duration.ofMillis(Math.max(0, millis))),
         Splitter.on(' ').omitEmptyStrings().splitToList(row.get(6)),
-        row.get(7).equals("t"));
+        row.get(7).equals("t"),
+        row.get(8).equals("t"));
   }
 
   /** Why this server must not be promoted; empty if it may be. */
   Optional<String> unfit() {
+    return problem()
+        .or(
+            () ->
+                Optional.of("its replay is delayed on purpose: set recovery_min_apply_delay to 0")
+                    .filter(any -> delayed));
+  }
+
+  /** What keeps this standby from following its primary. */
+  Optional<String> problem() {
     if (inRecovery && replayPaused) {
       return Optional.of(
           "its replay is paused: resume it with SELECT pg_wal_replay_resume(), or, if its log says"

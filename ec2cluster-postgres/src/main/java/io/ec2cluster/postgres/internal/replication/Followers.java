@@ -74,7 +74,7 @@ public final class Followers {
    */
   public List<Follower> list() throws InterruptedException {
     return server.processes().postmaster().isPresent()
-        ? server.sql().rows(QUESTION).stream().map(Followers::follower).toList()
+        ? server.sql().lookUp(QUESTION).stream().map(Followers::follower).toList()
         : List.of();
   }
 
@@ -83,7 +83,7 @@ public final class Followers {
     if (isHere(primary)) {
       return server
           .sql()
-          .ask(QUESTION)
+          .look(QUESTION)
           .answer()
           .map(
               rows ->

@@ -26,6 +26,13 @@ public final class ServerProbe {
   /** Longer, because a replica whose lag is not known leaves the pool. */
   private static final Duration FITNESS_TIMEOUT = Duration.ofSeconds(4);
 
+  /** Documentation, "Wait Events of Type IO". Version 17 spells WALWrite as WalWrite. */
+  private static final String WRITING_LOG =
+      """
+      SELECT pid FROM pg_stat_activity
+      WHERE wait_event_type = 'IO' AND wait_event ~* '^wal(init)?(write|sync)$';
+      """;
+
   private final Server server;
 
   public ServerProbe(Server server) {
@@ -33,8 +40,7 @@ public final class ServerProbe {
   }
 
   public Probe probe() throws InterruptedException {
-    List<Long> processes = server.processes().all();
-    if (processes.isEmpty()) {
+    if (!server.processes().any()) {
       return Probe.of(Probe.Running.NO, "no server runs in " + server.layout().dataDirectory());
     }
     Reply<ServerState> reply = ServerState.reply(server);
@@ -63,7 +69,7 @@ public final class ServerProbe {
                     Optional.empty(),
                     pid,
                     OptionalLong.empty(),
-                    "processes " + processes + " of a server that does not answer"));
+                    "processes " + server.processes().all() + " of a server that does not answer"));
   }
 
   private Probe answered(ServerState state, OptionalLong pid) {
@@ -91,6 +97,11 @@ public final class ServerProbe {
             + (lag.isPresent() ? ", " + lag.getAsLong() + " bytes behind" : "")
             + kept("changes that it had alone", DataDirectory.LOST)
             + kept("its old data", DataDirectory.OLD));
+  }
+
+  /** Whether one of the server's processes is writing or syncing its log at this moment. */
+  public boolean awaitsDisk() throws InterruptedException {
+    return !server.sql().lookUp(WRITING_LOG).isEmpty();
   }
 
   /** What a person may still want to look at, and has to delete. */

@@ -41,11 +41,10 @@ public final class Standings {
 
   /** This node's own server. */
   public Standing own() throws InterruptedException {
-    List<Long> processes = server.processes().all();
-    if (processes.isEmpty()) {
+    if (!server.processes().any()) {
       return stopped();
     }
-    Reply<List<List<String>>> reply = server.sql().ask(CandidateFacts.QUESTION + ";");
+    Reply<List<List<String>>> reply = server.sql().look(CandidateFacts.QUESTION + ";");
     if (reply.answer().isPresent()) {
       return running(CandidateFacts.of(reply.answer().get().get(0)));
     }
@@ -61,7 +60,7 @@ public final class Standings {
         : Standing.silent(
             ("processes %s of a server in %s that does not answer: it starts or stops, or is "
                     + "not consistent yet")
-                .formatted(processes, server.data().path()));
+                .formatted(server.processes().all(), server.data().path()));
   }
 
   /** From version 12 on a full server still admits replication connections (release notes). */
@@ -100,7 +99,7 @@ public final class Standings {
                   .filter(any -> doubt.isEmpty()),
               vitals.flatMap(CandidateFacts::delay),
               vitals.flatMap(CandidateFacts::unfit),
-              vitals.flatMap(CandidateFacts::unfit),
+              vitals.flatMap(CandidateFacts::problem),
               member + doubt.map(why -> ", which " + why + ",").orElse("")));
     } catch (SQLException failure) {
       return SqlFailure.reply(failure, member.toString());
@@ -141,7 +140,10 @@ public final class Standings {
         position,
         vitals.delay(),
         unfit,
-        lacking.map(why -> "its replay is paused: " + why).or(() -> unfit),
+        lacking
+            .map(why -> "its replay is paused: " + why)
+            .or(vitals::problem)
+            .or(this::recoveryConfTarget),
         "the server of " + server.data().path());
   }
 

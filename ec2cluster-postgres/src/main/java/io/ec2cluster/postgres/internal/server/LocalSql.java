@@ -62,7 +62,10 @@ public final class LocalSql {
   }
 
   public List<List<String>> rows(String sql) throws InterruptedException {
-    CommandResult result = psql(sql);
+    return required(psql(sql));
+  }
+
+  private List<List<String>> required(CommandResult result) {
     if (!result.succeeded()) {
       throw failed(result);
     }
@@ -74,7 +77,30 @@ public final class LocalSql {
    * server that refuses, for want of connections or of rights, is alive.
    */
   public Reply<List<List<String>>> ask(String sql) throws InterruptedException {
-    CommandResult result = psql(sql);
+    return reply(psql(sql));
+  }
+
+  /**
+   * Asks a short question that changes nothing. The agent does so in a session that stays open,
+   * which also answers while logins are slow or the server is full.
+   */
+  public Reply<List<List<String>>> look(String sql) throws InterruptedException {
+    return reply(inSession(sql));
+  }
+
+  /** Like {@link #look}, and fails without an answer. */
+  public List<List<String>> lookUp(String sql) throws InterruptedException {
+    return required(inSession(sql));
+  }
+
+  /** An open session would not show that the postmaster is frozen, or that it stops. */
+  private CommandResult inSession(String sql) throws InterruptedException {
+    Optional<PostmasterFile> server =
+        processes.postmaster().filter(file -> file.isUp() && !processes.isFrozen(file.pid()));
+    return server.isPresent() ? programs.ask(command(server.get(), sql), "\\echo") : psql(sql);
+  }
+
+  private Reply<List<List<String>>> reply(CommandResult result) {
     if (result.succeeded()) {
       return new Reply.Answer<>(rows(result));
     }
@@ -129,22 +155,24 @@ public final class LocalSql {
       return new CommandResult(
           1, false, "", "no server runs in " + layout.dataDirectory(), Duration.ZERO);
     }
-    Command command =
-        programs
-            .command("psql", arguments(server.get()))
-            .withEnvironment(
-                Map.of(
-                    "PGCONNECT_TIMEOUT",
-                    String.valueOf(timeout.toSeconds()),
-                    "PGCLIENTENCODING",
-                    "UTF8",
-                    "PGREQUIREPEER",
-                    layout.user(),
-                    "PGOPTIONS",
-                    options(layout.version())))
-            .withInput(sql)
-            .within(timeout);
-    return programs.run(command);
+    return programs.run(command(server.get(), sql));
+  }
+
+  private Command command(PostmasterFile server, String sql) {
+    return programs
+        .command("psql", arguments(server))
+        .withEnvironment(
+            Map.of(
+                "PGCONNECT_TIMEOUT",
+                String.valueOf(timeout.toSeconds()),
+                "PGCLIENTENCODING",
+                "UTF8",
+                "PGREQUIREPEER",
+                layout.user(),
+                "PGOPTIONS",
+                options(layout.version())))
+        .withInput(sql)
+        .within(timeout);
   }
 
   private List<String> arguments(PostmasterFile server) {

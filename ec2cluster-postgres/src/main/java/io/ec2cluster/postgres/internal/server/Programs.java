@@ -49,6 +49,11 @@ public final class Programs {
     return commands.run(command);
   }
 
+  /** See {@link Commands#ask}. */
+  CommandResult ask(Command command, String echo) throws InterruptedException {
+    return commands.ask(command, echo);
+  }
+
   /** Runs a program that must succeed. */
   public CommandResult require(Command command, String purpose) throws InterruptedException {
     CommandResult result = run(command);

@@ -60,11 +60,23 @@ public final class ServerProcesses {
     return List.copyOf(pids);
   }
 
+  /** Whether {@link #all} is not empty. That takes long on a machine with many processes. */
+  public boolean any() {
+    return recorded().isPresent() || !all().isEmpty();
+  }
+
+  /** Whether a signal has stopped a process: its state is T (proc(5), /proc/pid/stat). */
+  boolean isFrozen(long pid) {
+    return read(pid, "stat").contains(") T ");
+  }
+
   private static String commandLine(long pid) {
+    return read(pid, "cmdline").replace('\0', ' ').strip();
+  }
+
+  private static String read(long pid, String file) {
     try {
-      return new String(Files.readAllBytes(PROC.resolve(pid + "/cmdline")), StandardCharsets.UTF_8)
-          .replace('\0', ' ')
-          .strip();
+      return new String(Files.readAllBytes(PROC.resolve(pid + "/" + file)), StandardCharsets.UTF_8);
     } catch (IOException ended) {
       return "";
     }

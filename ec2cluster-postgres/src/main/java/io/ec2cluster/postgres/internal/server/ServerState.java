@@ -56,12 +56,15 @@ public record ServerState(
 
   /** Asks the server; empty if it does not answer or refuses. */
   public static Optional<ServerState> ask(Server server) throws InterruptedException {
-    return reply(server).answer();
+    return server.sql().ask(QUESTION).map(rows -> of(rows.get(0))).answer();
   }
 
-  /** Asks the server. The reply tells a refusal from silence. */
+  /**
+   * Asks the server for a probe. The reply tells a refusal from silence. An open session may
+   * answer, which reads changed settings later than the server does: see {@link #ask} for those.
+   */
   public static Reply<ServerState> reply(Server server) throws InterruptedException {
-    return server.sql().ask(QUESTION).map(rows -> of(rows.get(0)));
+    return server.sql().look(QUESTION).map(rows -> of(rows.get(0)));
   }
 
   private static ServerState of(List<String> row) {

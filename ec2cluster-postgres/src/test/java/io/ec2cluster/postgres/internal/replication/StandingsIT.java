@@ -88,6 +88,23 @@ class StandingsIT {
   }
 
   @Test
+  void aDelayedReplicaIsUnfitAndHasNoProblem() {
+    cluster.stop(replica, "fast");
+    cluster.append(replica, "postgresql.conf", "recovery_min_apply_delay = '1h'\n");
+    cluster.start(replica);
+
+    Standing own = cluster.engine(replica).standing();
+    Standing asked = cluster.engine(primary).standingOf(member(replica));
+
+    assertThat(List.of(own, asked))
+        .allSatisfy(
+            standing -> {
+              assertThat(standing.unfit().orElse("")).contains("recovery_min_apply_delay");
+              assertThat(standing.problem()).isEmpty();
+            });
+  }
+
+  @Test
   void recoveryTargetIsUnfit() {
     cluster.stop(replica, "fast");
     cluster.append(replica, "postgresql.conf", "recovery_target_xid = '99999999'\n");

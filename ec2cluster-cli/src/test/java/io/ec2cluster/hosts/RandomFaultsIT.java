@@ -1,0 +1,126 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.hosts.Application.Row;
+import io.ec2cluster.testing.standin.InRotation;
+import io.ec2cluster.testing.standin.Share;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Clusters from the templates meet random faults while an application writes. After each schedule
+ * all nodes have to be back without a person, with the same data. The system property {@code
+ * ec2cluster.test.schedules} says how many each cluster meets.
+ */
+@OnHosts
+@Timeout(value = 12, unit = TimeUnit.HOURS)
+class RandomFaultsIT {
+  private static final int SCHEDULES = Integer.getInteger("ec2cluster.test.schedules", 2);
+
+  /** Rows this old have long reached a replica that is connected. */
+  private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
+
+  @Test
+  @InRotation(share = 0)
+  void threePostgresNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.POSTGRES, 3, false);
+  }
+
+  @Test
+  @InRotation(share = 1)
+  void twoPostgresNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.POSTGRES, 2, false);
+  }
+
+  @Test
+  @InRotation(share = 3)
+  void threeSynchronousPostgresNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.POSTGRES, 3, true);
+  }
+
+  @Test
+  @InRotation(share = 4)
+  void twoSynchronousPostgresNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.POSTGRES, 2, true);
+  }
+
+  @Test
+  @InRotation(share = 5)
+  void threeRedisNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.REDIS, 3, false);
+  }
+
+  @Test
+  @InRotation(share = 0)
+  void twoRedisNodes() throws IOException, InterruptedException {
+    meetFaults(Engine.REDIS, 2, false);
+  }
+
+  private static void meetFaults(Engine engine, int nodes, boolean synchronous)
+      throws IOException, InterruptedException {
+    String name = "%s-%d%s".formatted(engine.id, nodes, synchronous ? "-synchronous" : "");
+    try (Vpc vpc = new Vpc("random-" + name)) {
+      Stack stack =
+          Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", Integer.toString(nodes)));
+      Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
+      if (synchronous) {
+        cluster.configure("synchronous: {replicas: 1, strict: true}\n");
+        Await.each(cluster.nodes(), node -> Await.until(() -> node.run("ec2cluster init")));
+        Await.until(
+            () -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
+      }
+      try (Application application =
+          new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
+        List<Row> lost = List.of();
+        for (long seed = Share.seed(); seed < Share.seed() + SCHEDULES; seed++) {
+          System.out.printf("%s, seed %d: ", name, seed);
+          lost =
+              meet(new FaultSchedule(cluster, seed + name.hashCode()), cluster, application, lost);
+          assertThat(synchronous ? lost : List.<Row>of()).as("confirmed, and lost").isEmpty();
+        }
+      }
+    }
+  }
+
+  /** Returns all rows that are lost by now. */
+  private static List<Row> meet(
+      FaultSchedule schedule, Cluster cluster, Application application, List<Row> lostBefore) {
+    application.awaitWriteTo(cluster.awaitAll());
+    cluster.nodes().forEach(application::keepWritingBeside);
+    long begun = System.nanoTime();
+
+    System.out.print(schedule.run());
+
+    long over = System.nanoTime();
+    Host primary = awaitRest(cluster);
+    application.awaitWriteTo(primary);
+    List<Row> all = application.rows();
+    List<Row> lost = application.missingOn(primary, all);
+    System.out.printf(
+        "; whole after %d s, %d rows lost%n",
+        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - over), lost.size() - lostBefore.size());
+    assertThat(lost)
+        .as("lost, though written well before the faults")
+        .allMatch(row -> lostBefore.contains(row) || begun - row.told() < IN_FLIGHT.toNanos());
+    for (Host replica : cluster.nodesBut(primary)) {
+      Await.until(() -> assertThat(application.missingOn(replica, all)).isEqualTo(lost));
+    }
+    application.assertNeverTwoWriters();
+    return lost;
+  }
+
+  /** A handover may still be on its way, and a crash may not be noticed yet. */
+  private static Host awaitRest(Cluster cluster) {
+    Uninterruptibles.sleepUninterruptibly(IN_FLIGHT);
+    Await.until(
+        () -> cluster.nodes().forEach(node -> node.run("! systemctl is-active handover.service")));
+    return cluster.awaitAll();
+  }
+}
