@@ -33,7 +33,7 @@ final class FollowSteps {
    * Adds them to a plan.
    *
    * @param record names the published primary
-   * @param unfit whether the replica is not fit for readers, as when its primary is dead
+   * @param unfit false if the replica is known to be fit for readers, so that its primary lives
    * @return false if there is no primary to follow yet
    */
   boolean addTo(Plan.Builder plan, RoleRecord record, boolean unfit) {

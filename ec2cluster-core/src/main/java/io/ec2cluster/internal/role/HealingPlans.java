@@ -116,7 +116,7 @@ public final class HealingPlans {
         context -> RoleOperations.rejoin(engine, context, new RejoinOptions(true, false)));
   }
 
-  /** Lets a running replica follow the published primary, where no {@code pool check} does. */
+  /** Lets a running replica follow the published primary. Whether it is fit is not asked. */
   public static Change<NoSettings> follow(RoleEngine engine) {
     return change(
         "follow",
@@ -124,18 +124,21 @@ public final class HealingPlans {
         context -> true,
         context -> {
           EngineNode node = engine.node(context);
-          NodeLook look = NodeLook.at(context, node);
           Plan.Builder plan = Plan.builder();
           RoleSteps.lease(context)
               .view()
               .record()
-              .filter(record -> record.state() == RoleState.PUBLISHED && look.runsAs(Role.REPLICA))
+              .filter(record -> record.state() == RoleState.PUBLISHED && runsAsReplica(node))
               .filter(record -> !record.isOwnedBy(context.cloud().metadata().instanceId()))
-              .ifPresent(
-                  record ->
-                      new FollowSteps(context, node).addTo(plan, record, look.unfit().isPresent()));
+              .ifPresent(record -> new FollowSteps(context, node).addTo(plan, record, true));
           return plan.build();
         });
+  }
+
+  private static boolean runsAsReplica(EngineNode node) {
+    Probe probe = node.probe();
+    return probe.running() == Probe.Running.YES
+        && NodeLook.role(node, probe).equals(Optional.of(Role.REPLICA));
   }
 
   private static boolean isDown(EngineNode node) {

@@ -70,7 +70,7 @@ public final class NodeActions {
       case REJOIN -> unlessLocked(() -> healing.rejoin(reason));
       case COPY -> unlessLocked(() -> healing.copy(reason));
       case START -> unlessLocked(() -> healing.start(reason));
-      case FOLLOW -> unlessLocked(this::follow);
+      case FOLLOW -> unlessLocked(() -> follow(decision.memory().hasNewPrimary()));
       case REPAIR -> unlessLocked(healing::repair);
       case REMEMBER -> done(() -> epoch.ifPresent(new RoleMemory(part.context())::lives));
       case FORGET -> done(new RoleMemory(part.context())::isBack);
@@ -124,11 +124,19 @@ public final class NodeActions {
     return Result.DONE;
   }
 
-  /** The pool check also brings the replica back into the pool. */
-  private Result follow() {
-    return tasks
-        .runNow(RoleOperations.POOL_CHECK)
-        .orElseGet(
-            () -> Results.logged("follow", part.run(HealingPlans.follow(part.engine())), log));
+  /**
+   * The pool check also brings the replica back into the pool. But it first asks the primary that
+   * the replica follows, and commits of a new one would wait for that silent machine.
+   */
+  private Result follow(boolean newPrimary) {
+    if (!newPrimary) {
+      return tasks.runNow(RoleOperations.POOL_CHECK).orElseGet(this::turn);
+    }
+    Result turned = turn();
+    return turned == Result.DONE ? tasks.runNow(RoleOperations.POOL_CHECK).orElse(turned) : turned;
+  }
+
+  private Result turn() {
+    return Results.logged("follow", part.run(HealingPlans.follow(part.engine())), log);
   }
 }

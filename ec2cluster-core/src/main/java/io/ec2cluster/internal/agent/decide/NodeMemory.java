@@ -60,6 +60,11 @@ public record NodeMemory(
         NodeHistory.empty(now), Optional.empty(), ImmutableMap.of(), now, OptionalLong.empty());
   }
 
+  /** Whether a primary was published that the server has not been turned to. */
+  public boolean hasNewPrimary() {
+    return history.published() > followed.orElse(history.published());
+  }
+
   /** The memory after the running action has ended. */
   public NodeMemory after(Result result, long now) {
     Running ended = running.orElseThrow();

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent.lease;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -44,6 +42,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The other nodes for automatic failover. For use by one thread. */
 final class OtherCandidates implements Peers {
@@ -73,6 +72,9 @@ final class OtherCandidates implements Peers {
 
   /** Whose name is being looked up, so that a stalled resolver holds one thread for each. */
   private final Set<String> resolving = ConcurrentHashMap.newKeySet();
+
+  /** The last question to the old primary under this lease. */
+  private Optional<Future<Standing>> question = Optional.empty();
 
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
@@ -230,6 +232,7 @@ final class OtherCandidates implements Peers {
     if (lease.filter(now::isSameWrite).isEmpty()) {
       lease = Optional.of(now);
       pool = readPool(context, node);
+      question = Optional.empty();
     }
     return CompletableFuture.completedFuture(compare(now, record, node));
   }
@@ -292,20 +295,33 @@ final class OtherCandidates implements Peers {
     return new Member(instanceId, place.getHost(), place.getPort());
   }
 
-  /** The answers that come within a second. */
+  /**
+   * The answers that come within a second. A dead machine is silent: if the question that prepared
+   * the takeover is still open, clients are not kept waiting for a second one.
+   */
   private Map<String, Standing> ask(EngineNode node, List<Member> others, Member old) {
-    List<Member> asked = ImmutableList.<Member>builder().addAll(others).add(old).build();
-    List<Callable<Standing>> questions =
-        asked.stream().<Callable<Standing>>map(member -> () -> node.standingOf(member)).toList();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    Map<Member, Future<Standing>> asked =
+        Maps.toMap(others, other -> threads.submit(() -> node.standingOf(other)));
+    Optional<Future<Standing>> open = question.filter(earlier -> !earlier.isDone());
+    Future<Standing> toOld = open.orElseGet(() -> threads.submit(() -> node.standingOf(old)));
+    question = Optional.of(toOld);
     Map<String, Standing> answers = new HashMap<>();
+    asked.forEach(
+        (other, answer) -> {
+          await(answer, end).ifPresent(heard -> answers.put(other.instanceId(), heard));
+          answer.cancel(true);
+        });
+    await(toOld, open.isPresent() ? System.nanoTime() : end)
+        .ifPresent(heard -> answers.put(old.instanceId(), heard));
+    return answers;
+  }
+
+  private static Optional<Standing> await(Future<Standing> answer, long end) {
     try {
-      List<Future<Standing>> heard = threads.invokeAll(questions, 1, TimeUnit.SECONDS);
-      for (int i = 0; i < heard.size(); i++) {
-        if (!heard.get(i).isCancelled()) {
-          answers.put(asked.get(i).instanceId(), heard.get(i).get());
-        }
-      }
-      return answers;
+      return Optional.of(answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException silent) {
+      return Optional.empty();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedOperationException(
