@@ -8,7 +8,6 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,12 +148,8 @@ class PostgresHealingIT {
   void aReplicaWithDamagedDataGetsAFreshCopy() throws IOException {
     startCluster();
     talk(second).await("/replica", OK);
-    nodes.freeze(second);
-    try (Stream<Path> log = Files.list(second.folder().resolve("data").resolve("pg_wal"))) {
-      for (Path file : log.filter(Files::isRegularFile).toList()) {
-        Files.delete(file);
-      }
-    }
+    // A server needs this empty folder only when it starts.
+    Files.delete(second.folder().resolve("data").resolve("pg_notify"));
 
     nodes.kill(second);
 

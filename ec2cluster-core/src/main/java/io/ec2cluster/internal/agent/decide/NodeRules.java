@@ -67,6 +67,7 @@ public final class NodeRules {
           new Row(NodeAction.START, NodeRules::replicaCrashed),
           new Row(NodeAction.FOLLOW, NodeRules::newPrimary),
           new Row(NodeAction.WAIT, NodeRules::takeoverAhead),
+          new Row(NodeAction.WAIT, NodeRules::successorAhead),
           new Row(NodeAction.REMEMBER, NodeRules::epochNotNoted),
           new Row(NodeAction.FORGET, NodeRules::back),
           new Row(NodeAction.REPAIR, now -> cutOff(now).filter(any -> now.heals())),
@@ -342,6 +343,18 @@ public final class NodeRules {
                     || now.hasPassed(Heartbeat.pause(lease.after()).multipliedBy(2), changed))
         .filter(lease -> !now.hasPassed(lease.after().multipliedBy(2), changed))
         .map(any -> "the primary's heartbeat is missing: this node may have to take over");
+  }
+
+  /** What is begun now would ask the silent old primary, and the new one's commits may wait. */
+  private static Optional<String> successorAhead(Situation now) {
+    Optional<String> published =
+        now.publishedElsewhere().map(record -> record.owner().instanceId());
+    return now.lease()
+        .heartbeat()
+        .filter(lease -> now.state() == ServerState.REPLICA && !now.lease().leads())
+        .filter(lease -> !now.hasPassed(lease.after(), now.lease().changed()))
+        .filter(lease -> lease.holder().isPresent() && published.filter(lease::isHeldBy).isEmpty())
+        .map(any -> "another node becomes the primary: this one follows it next");
   }
 
   private static Optional<String> epochNotNoted(Situation now) {

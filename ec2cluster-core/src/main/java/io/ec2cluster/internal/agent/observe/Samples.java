@@ -132,13 +132,17 @@ public final class Samples {
     return term;
   }
 
-  /** Of two probes at the same time, the one that began later counts. */
-  public synchronized void sees(NodeLook look, NodeSnapshot.Server server, Duration took) {
+  /**
+   * Of two probes at the same time, the one that began later counts. Returns whether this one does.
+   */
+  public synchronized boolean sees(NodeLook look, NodeSnapshot.Server server, Duration took) {
     Optional<NodeSnapshot.Server> known = seen.map(Seen::server);
-    if (known.filter(before -> before.begun() - server.begun() > 0).isEmpty()) {
-      seen = Optional.of(new Seen(look, known.map(server::after).orElse(server), took));
-      changed.raise();
+    if (known.filter(before -> before.begun() - server.begun() > 0).isPresent()) {
+      return false;
     }
+    seen = Optional.of(new Seen(look, known.map(server::after).orElse(server), took));
+    changed.raise();
+    return true;
   }
 
   /** Reads the role record, keeps the result, and counts the reading or its failure. */

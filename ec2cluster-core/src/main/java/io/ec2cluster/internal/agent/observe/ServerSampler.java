@@ -209,11 +209,12 @@ public final class ServerSampler {
         state.isDown()
             && settings.failover() == FailoverPolicy.AUTOMATIC
             && WriteLeaseFile.of(part.context()).hasEnded(new BootClock().nanos());
-    samples.sees(
-        look,
+    NodeSnapshot.Server server =
         new NodeSnapshot.Server(
-            state, begun, begun, look.unfit().isPresent(), fenced, crashedAs, notes()),
-        Duration.ofNanos(time.nanos() - begun));
+            state, begun, begun, look.unfit().isPresent(), fenced, crashedAs, notes());
+    if (!samples.sees(look, server, Duration.ofNanos(time.nanos() - begun))) {
+      return;
+    }
     if (look.probe().running() == Probe.Running.YES) {
       log.info(part.id(), "runs as " + look.role().map(Role::label).orElse("it does not say what"));
     } else {

@@ -343,6 +343,15 @@ class NodeRulesTest {
   }
 
   @Test
+  void norWhileASuccessorHasYetToPublishItself() {
+    replica.reads(claimedBy("i-3", 2)).hears();
+    replica.requests.add(Request.TASK);
+    assertThat(replica.decide().reason()).startsWith("another node becomes the primary");
+
+    assertThat(replica.reads(publishedBy("i-3", 2)).next()).startsWith("FOLLOW after 1 s");
+  }
+
+  @Test
   void aNewEpochIsNoted() {
     assertThat(primary.reads(publishedBy("i-1", 2)).next())
         .isEqualTo("REMEMBER after 1 s: the server follows a new epoch");
