@@ -121,6 +121,27 @@ abstract class ByManual {
   }
 
   @Test
+  @InRotation(share = 5)
+  void aPrimaryThatWakesUpAfterItsWriteLeaseLeavesTheRoleToAReplica() throws InterruptedException {
+    Host first = cluster.awaitAll();
+    application.awaitWriteTo(first);
+    List<Host> replicas = cluster.nodesBut(first);
+
+    first.freeze();
+    replicas.forEach(node -> vpc.network().cut(node.address(), Network.GATEWAY));
+    // Longer than the write lease.
+    TimeUnit.SECONDS.sleep(11);
+    first.reconnect();
+    first.thaw();
+    // Time enough to write the role record.
+    TimeUnit.SECONDS.sleep(3);
+    replicas.forEach(node -> vpc.network().mend(node.address(), Network.GATEWAY));
+
+    application.awaitWriteTo(cluster.awaitAll());
+    application.assertNeverTwoWriters();
+  }
+
+  @Test
   @InRotation(share = 3)
   void aReplicaThatHasMoreThanTheSuccessorComesBack() {
     Host first = cluster.awaitAll();

@@ -138,7 +138,7 @@ public final class LeaseLoop {
       publish();
     }
     boolean resumes = resuming.getAndSet(false);
-    if (node.role().isEmpty() && !samples.lastState().isUp() && !resumes) {
+    if (node.role().isEmpty() && !serverRuns() && !resumes) {
       // Without a running server a node can neither be the primary nor become it, but may come
       // back.
       seen.read().join().ifPresent(this::lookOut);
@@ -159,6 +159,21 @@ public final class LeaseLoop {
       seen.last().ifPresent(this::lookOut);
     }
     time.sleep(pause);
+  }
+
+  /**
+   * A primary whose write lease has ended is being killed, whatever the last sample says. Taking
+   * the role up again would disarm failover for a dead server, and Redis's replicas have more than
+   * it.
+   */
+  private boolean serverRuns() {
+    ServerState state = samples.lastState();
+    return state.isUp()
+        && !(state == ServerState.PRIMARY && lease.hasEnded(clock.nanos()) && isWatched());
+  }
+
+  private boolean isWatched() {
+    return new Watchdog(lease, List.of()).runs();
   }
 
   /**
@@ -256,7 +271,7 @@ public final class LeaseLoop {
             .map(NodeSnapshot.Server::state);
     if (state.equals(Optional.of(ServerState.REPLICA))) {
       // While the watchdog runs, this may be a replica whose promotion is still to come.
-      if (lease.hasEnded(clock.nanos()) && !new Watchdog(lease, List.of()).runs()) {
+      if (lease.hasEnded(clock.nanos()) && !isWatched()) {
         lease.retire();
       }
       log.recovered(WRITES);
