@@ -1,5 +1,6 @@
 package io.ec2cluster.hosts;
 
+import com.google.common.util.concurrent.Runnables;
 import java.util.List;
 
 /** What can happen to a node for a while. */
@@ -18,7 +19,6 @@ enum Fault {
 
   private static final String SIGNAL =
       "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service || true";
-  private static final Runnable OVER = () -> {};
 
   /** Lets it happen to a node that runs, and returns what ends it. */
   Runnable begin(Cluster cluster, Host node) {
@@ -29,15 +29,15 @@ enum Fault {
       case NO_AWS -> cut(cluster, node, List.of(Network.GATEWAY));
       case NO_PEERS ->
           cut(cluster, node, cluster.nodesBut(node).stream().map(Host::address).toList());
-      case SERVER_CRASH -> now(() -> cluster.killServerIfRunning(node), OVER);
-      case AGENT_CRASH -> now(() -> node.run(SIGNAL.formatted("KILL")), OVER);
+      case SERVER_CRASH -> now(() -> cluster.killServerIfRunning(node), Runnables.doNothing());
+      case AGENT_CRASH -> now(() -> node.run(SIGNAL.formatted("KILL")), Runnables.doNothing());
       case AGENT_FREEZE ->
           now(() -> node.run(SIGNAL.formatted("STOP")), () -> node.run(SIGNAL.formatted("CONT")));
-      case REBOOT -> now(node::reboot, OVER);
+      case REBOOT -> now(node::reboot, Runnables.doNothing());
       case HANDOVER ->
           now(
               () -> node.run("systemd-run --collect -u handover ec2cluster handover || true"),
-              OVER);
+              Runnables.doNothing());
     };
   }
 
