@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.io.BaseEncoding;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.hosts.Shell.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,6 +21,12 @@ import java.util.concurrent.CompletableFuture;
 final class Host implements AutoCloseable {
   /** How the kernel tells that a pid namespace was rebooted: SIGHUP, see reboot(2). */
   private static final int REBOOTED = 128 + 1;
+
+  /**
+   * From the end of a shutdown until systemd starts again. An instance needs longer; without any
+   * pause a primary could be back before a replica has seen that it gave its role up.
+   */
+  private static final Duration FIRMWARE = Duration.ofSeconds(5);
 
   /** Without what would act on the shared kernel. */
   private static final ImmutableList<String> CONFINED =
@@ -103,6 +111,7 @@ final class Host implements AutoCloseable {
         System.err.print(new String(kernel.getInputStream().readAllBytes(), UTF_8));
         exitCode = kernel.onExit().join().exitValue();
         Await.until(() -> Shell.run("find \"$1\" -depth -type d -delete", cgroup));
+        Uninterruptibles.sleepUninterruptibly(exitCode == REBOOTED ? FIRMWARE : Duration.ZERO);
       } while (exitCode == REBOOTED);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
