@@ -12,9 +12,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,14 +108,7 @@ public final class Followers {
   }
 
   private static Stream<String> addresses(String host) {
-    try {
-      return Stream.concat(
-              Stream.of(host),
-              Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress))
-          .distinct();
-    } catch (UnknownHostException unknown) {
-      return Stream.of(host);
-    }
+    return Stream.concat(Stream.of(host), HostAddresses.SYSTEM.of(host).stream()).distinct();
   }
 
   private static Follower follower(Replica replica, long offset, Map<String, String> members) {
