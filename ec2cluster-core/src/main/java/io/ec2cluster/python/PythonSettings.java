@@ -32,8 +32,11 @@ public record PythonSettings(String file, List<Assignment> assignments, Set<Stri
       Pattern.compile(
           "\\A(?:[ \\t\\f]*(?:#[^\\n]*)?\\n)?[ \\t\\f]*#[^\\n]*?coding[:=][ \\t]*([-\\w.]+)");
 
+  /** What is not UTF-8 has been read as windows-1252, which has all letters of latin-1. */
   private static final Pattern SUPPORTED =
-      Pattern.compile("utf-?8(-sig)?|(us-)?ascii", Pattern.CASE_INSENSITIVE);
+      Pattern.compile(
+          "utf[-_]?8(-sig)?|(us-)?ascii|latin[-_]?1|iso[-_]?8859[-_]1|(cp|windows-)1252",
+          Pattern.CASE_INSENSITIVE);
 
   /** Copies the collections. */
   public PythonSettings {
@@ -87,7 +90,7 @@ public record PythonSettings(String file, List<Assignment> assignments, Set<Stri
               file,
               "",
               "the encoding " + Quoted.of(encoding.group(1)),
-              "utf-8: convert the file and correct its comment"));
+              "utf-8 or latin-1: convert the file and correct its comment"));
     }
     SettingsParser parser = new SettingsParser(file, source, problems);
     List<Assignment> assignments = parser.assignments();

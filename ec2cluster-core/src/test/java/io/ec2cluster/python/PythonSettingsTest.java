@@ -14,6 +14,7 @@ import io.ec2cluster.python.PythonLiteral.Truth;
 import io.ec2cluster.python.PythonLiteral.Whole;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -251,13 +252,23 @@ class PythonSettingsTest {
 
   @Test
   void otherEncodingIsRefused() {
-    assertThat(refused("# coding: latin-1\nA = 'x'\n"))
+    assertThat(refused("# coding: koi8-r\nA = 'x'\n"))
         .message()
-        .contains("found the encoding 'latin-1', expected utf-8");
-    assertThat(refused("#!/usr/bin/python\n# vim: set fileencoding=cp1252 :\nA = 'x'\n"))
+        .contains("found the encoding 'koi8-r', expected utf-8");
+    assertThat(refused("#!/usr/bin/python\n# vim: set fileencoding=cp1251 :\nA = 'x'\n"))
         .message()
-        .contains("cp1252");
+        .contains("cp1251");
     assertThat(value("\uFEFF# coding: UTF-8\nA = 'é'", "A")).isEqualTo(new Text("é"));
+  }
+
+  @Test
+  void fileThatDeclaresLatin1IsRead(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("settings.py");
+    Files.writeString(file, "# -*- coding: latin-1 -*-\nA = 'Köln'\n", StandardCharsets.ISO_8859_1);
+
+    assertThat(PythonSettings.read(file).assignments())
+        .extracting(PythonSettings.Assignment::value)
+        .containsExactly(new Text("Köln"));
   }
 
   @Test
