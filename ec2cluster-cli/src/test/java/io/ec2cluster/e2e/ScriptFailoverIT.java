@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +98,31 @@ class ScriptFailoverIT {
     replica.awaitSaid("would take over now: i-11 (127.0.0.11:");
     assertThat(nodes.zone()).isEqualTo(before).doesNotContain("token=");
     assertThat(nodes.role(12).orElseThrow()).startsWith("replica");
+  }
+
+  @Test
+  @Tag("ci")
+  @InRotation
+  void anEngineIsReplacedOnlyIfItsProgramSaysThatItHasCrashed() throws IOException {
+    startCluster("automatic");
+    nodes.replace(11, "crashed", "test -e core");
+    nodes.configure(
+        11, "\nscript:\n", "\nscript:\n  crashed: [sh, %s/crashed.sh]\n".formatted(nodes.node(11)));
+    ToolRun primary = nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor(12);
+    AgentTalk talk = new AgentTalk("127.0.0.11", port);
+
+    Files.delete(nodes.node(11).resolve("running"));
+    talk.awaitGrowth("ec2cluster_heartbeats_total", "done", 7);
+    assertThat(nodes.role(12)).as("after a stop").contains("replica 1");
+    nodes.init(11).expect(0);
+    awaitSuccessor(12);
+
+    Files.createFile(nodes.node(11).resolve("core"));
+    Files.delete(nodes.node(11).resolve("running"));
+    replica.awaitSaid("takeover: i-12 is the primary of maindb");
+    primary.awaitSaid("is a replica again");
   }
 
   @Test

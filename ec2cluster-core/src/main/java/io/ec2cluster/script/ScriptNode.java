@@ -1,6 +1,7 @@
 package io.ec2cluster.script;
 
 import com.google.common.hash.Hashing;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
@@ -77,13 +78,30 @@ final class ScriptNode implements EngineNode {
       return Probe.of(
           Running.UNKNOWN, "script.check is not set: whether the engine runs is not known");
     }
+    CommandResult result = ask(check);
+    return Probe.of(running(result), described(check, result));
+  }
+
+  private CommandResult ask(ConfiguredProgram program) {
     try {
-      CommandResult result = check.ask(context.commands(), environment.ofNode());
-      return Probe.of(running(result), described(check, result));
+      return program.ask(context.commands(), environment.ofNode());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted while " + check + " ran", interrupted);
+      throw new InterruptedOperationException("interrupted while " + program + " ran", interrupted);
     }
+  }
+
+  @Override
+  public boolean hasCrashed() {
+    ConfiguredProgram crashed = program("crashed", settings.crashed());
+    if (!crashed.isGiven()) {
+      return false;
+    }
+    CommandResult result = ask(crashed);
+    if (result.timedOut() || result.exitCode() > 1) {
+      throw new EnvironmentException(described(crashed, result) + ": expected 0 or 1");
+    }
+    return result.succeeded();
   }
 
   private static Running running(CommandResult result) {

@@ -33,7 +33,26 @@ public record ScriptSettings(
         int port,
     @Setting(
             "program that kills the engine at once; exit code 0 once nothing of it runs. Only with it may a replica take over automatically")
-        List<String> kill) {
+        List<String> kill,
+    @Setting(
+            "program that asks about an engine that does not run: exit code 0 if it has crashed, 1 if it was stopped. Only with it is a crashed engine replaced or started again automatically")
+        List<String> crashed) {
+
+  /** Settings without a program that tells a crash from a stop. */
+  public ScriptSettings(
+      List<String> primary,
+      List<String> replica,
+      List<String> promote,
+      List<String> demote,
+      List<String> start,
+      List<String> stop,
+      List<String> check,
+      Duration timeout,
+      int port,
+      List<String> kill) {
+    this(primary, replica, promote, demote, start, stop, check, timeout, port, kill, List.of());
+  }
+
   /** Settings without a program that kills the engine. */
   public ScriptSettings(
       List<String> primary,
@@ -58,6 +77,7 @@ public record ScriptSettings(
     stop = vector("stop", stop);
     check = vector("check", check);
     kill = vector("kill", kill);
+    crashed = vector("crashed", crashed);
     required("primary", primary);
     required("replica", replica);
     if (timeout.isZero() || timeout.isNegative()) {
@@ -80,43 +100,43 @@ public record ScriptSettings(
   /** A copy with a program that promotes a replica. */
   public ScriptSettings withPromote(List<String> program) {
     return new ScriptSettings(
-        primary, replica, program, demote, start, stop, check, timeout, port, kill);
+        primary, replica, program, demote, start, stop, check, timeout, port, kill, crashed);
   }
 
   /** A copy with a program that demotes a primary. */
   public ScriptSettings withDemote(List<String> program) {
     return new ScriptSettings(
-        primary, replica, promote, program, start, stop, check, timeout, port, kill);
+        primary, replica, promote, program, start, stop, check, timeout, port, kill, crashed);
   }
 
   /** A copy with a program that starts the engine. */
   public ScriptSettings withStart(List<String> program) {
     return new ScriptSettings(
-        primary, replica, promote, demote, program, stop, check, timeout, port, kill);
+        primary, replica, promote, demote, program, stop, check, timeout, port, kill, crashed);
   }
 
   /** A copy with a program that stops the engine. */
   public ScriptSettings withStop(List<String> program) {
     return new ScriptSettings(
-        primary, replica, promote, demote, start, program, check, timeout, port, kill);
+        primary, replica, promote, demote, start, program, check, timeout, port, kill, crashed);
   }
 
   /** A copy with a program that checks whether the engine is running. */
   public ScriptSettings withCheck(List<String> program) {
     return new ScriptSettings(
-        primary, replica, promote, demote, start, stop, program, timeout, port, kill);
+        primary, replica, promote, demote, start, stop, program, timeout, port, kill, crashed);
   }
 
   /** A copy with another time limit for each program. */
   public ScriptSettings withTimeout(Duration bound) {
     return new ScriptSettings(
-        primary, replica, promote, demote, start, stop, check, bound, port, kill);
+        primary, replica, promote, demote, start, stop, check, bound, port, kill, crashed);
   }
 
   /** A copy with a port. */
   public ScriptSettings withPort(int number) {
     return new ScriptSettings(
-        primary, replica, promote, demote, start, stop, check, timeout, number, kill);
+        primary, replica, promote, demote, start, stop, check, timeout, number, kill, crashed);
   }
 
   private static List<String> vector(String key, List<String> arguments) {
