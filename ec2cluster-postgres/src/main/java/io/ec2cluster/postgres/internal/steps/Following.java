@@ -7,6 +7,7 @@ import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.replication.Ancestry;
+import io.ec2cluster.postgres.internal.replication.Followers;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
 import io.ec2cluster.postgres.internal.replication.RemovedLog;
 import io.ec2cluster.postgres.internal.replication.StandbyPlan;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
 /**
  * Makes a running standby follow another primary, from version 13 on without a restart. The standby
  * gets the primary's address first, because a name may still lead to the old primary or to nobody.
- * The timeline proves that it streams from the right one: every promotion changes it.
+ * The timeline shows that it has turned: every promotion changes it.
  */
 public final class Following {
   private static final String RECEIVER =
@@ -74,11 +75,31 @@ public final class Following {
     PrimaryLocation primary = assignment.get().primary();
     try (ReplicationConnection connection =
         server.tryOpen(server.address(primary.address(), primary.port()))) {
-      return streamsOn(connection.identify().timeline(), Optional.empty(), slot);
+      return streamsOn(connection.identify().timeline(), Optional.empty(), slot)
+          && !streamsSecondHand();
     } catch (SQLException unreachable) {
       // The step that needs the primary reports this.
       return false;
     }
+  }
+
+  /**
+   * A former primary that is back as a standby passes the new timeline on to those who still
+   * connect to it (documentation, "Cascading Replication"). They could not take over.
+   */
+  private boolean streamsSecondHand() throws InterruptedException {
+    StandbyPlan plan = new StandbyPlan(server);
+    PrimaryLocation primary = assignment.get().primary();
+    Optional<String> sender = server.sql().rowIfAnswered(RECEIVER).map(row -> row.get(0));
+    if (!plan.ownsConnection()
+        || sender.equals(Optional.of(primary.address()))
+        || sender.equals(plan.safeName(assignment.get()))) {
+      return false;
+    }
+    return new Followers(server)
+        .of(new Member(primary.instanceId(), primary.address(), primary.port()))
+        .filter(connected -> !connected.contains(server.instanceId()))
+        .isPresent();
   }
 
   private void turn(StepContext step) throws InterruptedException {

@@ -90,6 +90,23 @@ class FollowingIT {
   }
 
   @Test
+  void replicaThatGetsTheNewTimelineFromTheFormerPrimaryStillTurns() {
+    cluster.stop(first, "fast");
+    assertDone(
+        cluster.run(cluster.engine(second).promote(TestCluster.promoted(second, List.of()))));
+    Supplier<Assignment> ofSecond = TestCluster.replicaOf(second, Optional.empty());
+    assertDone(cluster.run(cluster.engine(first).demote(ofSecond)));
+    cluster.start(first);
+    cluster.awaitSql(third, "SELECT received_tli FROM pg_stat_wal_receiver;", "2");
+    cluster.sql(second, "SELECT pg_create_physical_replication_slot('i_13', true);");
+
+    assertDone(cluster.run(cluster.engine(third).follow(ofSecond)));
+
+    assertThat(cluster.sql(third, "SELECT sender_host FROM pg_stat_wal_receiver;"))
+        .isEqualTo(second.address());
+  }
+
+  @Test
   void replicaThatHasMoreThanTheNewPrimaryIsSentToRejoin() {
     cluster.stop(second, "fast");
     cluster.sql(first, "CREATE TABLE t AS SELECT 7 AS x;");
