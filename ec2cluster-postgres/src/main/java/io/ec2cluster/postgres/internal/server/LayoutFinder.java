@@ -32,6 +32,10 @@ public final class LayoutFinder {
   private static final int DEFAULT_PORT = 5432;
   private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d+)");
 
+  /** The folders of packages tell the version, which saves starting a program. */
+  private static final Pattern PACKAGED =
+      Pattern.compile("/usr/(?:lib/postgresql/|pgsql-)(\\d\\d)/bin");
+
   private final PostgresSettings settings;
   private final Machine machine;
   private final Commands commands;
@@ -167,6 +171,16 @@ public final class LayoutFinder {
                         + "', or set postgres.bin-directory"));
   }
 
+  private int printedVersion(Path postgres) throws InterruptedException {
+    CommandResult result = commands.run(Command.of(List.of(postgres.toString(), "-V")));
+    Matcher matcher = VERSION.matcher(result.output());
+    if (!result.succeeded() || !matcher.lookingAt()) {
+      throw new EnvironmentException(
+          postgres + " -V did not print its version: " + result.lastWords(3));
+    }
+    return Integer.parseInt(matcher.group(1));
+  }
+
   private int version(Path bin) throws InterruptedException {
     Path postgres = bin.resolve("postgres");
     if (!Files.isExecutable(postgres)) {
@@ -176,13 +190,9 @@ public final class LayoutFinder {
               + ": set postgres.bin-directory to the folder that holds postgres, initdb and"
               + " pg_ctl");
     }
-    CommandResult result = commands.run(Command.of(List.of(postgres.toString(), "-V")));
-    Matcher matcher = VERSION.matcher(result.output());
-    if (!result.succeeded() || !matcher.lookingAt()) {
-      throw new EnvironmentException(
-          postgres + " -V did not print its version: " + result.lastWords(3));
-    }
-    int version = Integer.parseInt(matcher.group(1));
+    Matcher packaged = PACKAGED.matcher(bin.toString());
+    int version =
+        packaged.matches() ? Integer.parseInt(packaged.group(1)) : printedVersion(postgres);
     if (version < OLDEST) {
       throw new EnvironmentException(
           postgres + " is version " + version + ": PostgreSQL " + OLDEST + " or newer is needed");

@@ -5,10 +5,12 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.write.AtOnce;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterFile;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Starts and stops the server. It uses the configured argument vector; else the unit of Debian's
@@ -70,7 +73,13 @@ public final class ServerControl {
     Command command = startCommand();
     log.begin();
     step.progress("starting with " + String.join(" ", command.arguments()));
-    CommandResult result = programs.run(command);
+    boolean early = settings.start().isEmpty() && usesUnit() && isStandby();
+    Optional<CommandResult> ended =
+        early ? runUntilUp(command, step.time()) : Optional.of(programs.run(command));
+    if (ended.isEmpty()) {
+      return;
+    }
+    CommandResult result = ended.get();
     if (!result.succeeded() && processes.postmaster().isPresent()) {
       throw new DeadlineException(
           ("the server of %s runs, but was not ready within postgres.start-timeout, %s s; it is "
@@ -82,6 +91,34 @@ public final class ServerControl {
           Programs.failed(command, "starting the server of " + layout.dataDirectory(), result);
       throw new EnvironmentException(failed.getMessage() + logOfStart(), failed);
     }
+  }
+
+  private boolean isStandby() {
+    return new DataDirectory(layout, programs).madeFor() == Role.REPLICA;
+  }
+
+  /**
+   * The unit counts as started two seconds after its server is up (pg_ctlcluster, {@code
+   * cluster_port_ready}), and a replica is needed sooner. systemd finishes the job by itself.
+   *
+   * @return empty if the server is up before the command has ended
+   */
+  private Optional<CommandResult> runUntilUp(Command command, Time time)
+      throws InterruptedException {
+    Optional<Long> before = processes.postmaster().map(PostmasterFile::pid);
+    Predicate<PostmasterFile> isUp = file -> file.isUp() && !before.equals(Optional.of(file.pid()));
+    return AtOnce.<Boolean, Optional<CommandResult>>forAll(
+            List.of(true, false),
+            2,
+            runs -> {
+              while (!runs && processes.postmaster().filter(isUp).isEmpty()) {
+                time.sleep(PAUSE);
+              }
+              return runs ? Optional.of(programs.run(command)) : Optional.empty();
+            },
+            first -> true,
+            Duration.ZERO)
+        .get(0);
   }
 
   /**
