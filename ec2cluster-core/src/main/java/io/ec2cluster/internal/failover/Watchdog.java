@@ -23,7 +23,10 @@ public final class Watchdog {
 
   private static final String NAME = "ec2cluster-watchdog";
 
-  /** Compares the lease with the uptime four times a second. */
+  /**
+   * Compares the lease with the uptime once a second, because each pause costs a process. From a
+   * second before the lease's end on it does so four times a second.
+   */
   private static final String SCRIPT =
       """
       trap '' HUP INT
@@ -38,12 +41,14 @@ public final class Watchdog {
         read -r up rest </proc/uptime
         { read -r retired rest <"$lease.retired"; } 2>/dev/null
         [ "$retired" != "$boot" ] || exit
+        now=${up%.*}${up#*.} pause=0.25
         case $end in
-          endless) ;;
+          endless) pause=1 ;;
           '' | *[!0-9]*) "$@" && [ ! -d "$home" ] && exit ;;
-          *) [ "${up%.*}${up#*.}" -lt "$end" ] || { "$@" && [ ! -d "$home" ] && exit; } ;;
+          *) [ "$now" -lt "$end" ] || { "$@" && [ ! -d "$home" ] && exit; }
+             [ "$now" -gt $((end - 125)) ] || pause=1 ;;
         esac
-        sleep 0.25
+        sleep $pause
       done
       """;
 
@@ -112,6 +117,15 @@ public final class Watchdog {
     }
   }
 
+  /** Ends its pause, because the lease has ended early. */
+  void wake() {
+    ProcessHandle.allProcesses()
+        .filter(this::isOwn)
+        .flatMap(ProcessHandle::children)
+        .filter(child -> commandLine(child).equals(String.join("\0", "sleep", "1", "")))
+        .forEach(ProcessHandle::destroyForcibly);
+  }
+
   /** Ends it, also if another process has started it, and with it a kill that is under way. */
   public void end() {
     // A shell that has forked looks like a second watchdog for a moment.
@@ -125,16 +139,17 @@ public final class Watchdog {
   }
 
   private boolean isOwn(ProcessHandle other) {
+    String own =
+        new String(lease.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    return commandLine(other).contains("\0" + NAME + "\0" + own + "\0");
+  }
+
+  private static String commandLine(ProcessHandle process) {
     try {
-      String arguments =
-          Files.readString(
-              Path.of("/proc", Long.toString(other.pid()), "cmdline"), StandardCharsets.ISO_8859_1);
-      String own =
-          new String(
-              lease.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-      return arguments.contains("\0" + NAME + "\0" + own + "\0");
+      return Files.readString(
+          Path.of("/proc", Long.toString(process.pid()), "cmdline"), StandardCharsets.ISO_8859_1);
     } catch (IOException ended) {
-      return false;
+      return "";
     }
   }
 }

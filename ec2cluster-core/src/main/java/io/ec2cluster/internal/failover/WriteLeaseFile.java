@@ -138,6 +138,9 @@ public final class WriteLeaseFile {
         end == WriteLease.ENDLESS
             ? ENDLESS
             : Long.toString(end == WriteLease.OVER ? 0 : BootClock.inTicks(end)));
+    if (end == WriteLease.OVER) {
+      new Watchdog(this, List.of()).wake();
+    }
   }
 
   private static void write(Path file, String word) {

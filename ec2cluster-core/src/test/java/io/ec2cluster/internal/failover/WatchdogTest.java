@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,27 @@ class WatchdogTest {
     assertThat(List.of(shell.isAlive(), elsewhere.isAlive())).containsOnly(true);
     shell.destroy();
     elsewhere.destroy();
+  }
+
+  @Test
+  void aLeaseThatEndsEarlyEndsTheLongPause() throws Exception {
+    WriteLease lease = file.open();
+    lease.begin(clock.nanos(), LONG);
+    watchdog.start();
+    Optional<ProcessHandle> pause = Optional.empty();
+    while (pause.isEmpty()) {
+      pause =
+          ProcessHandle.current()
+              .descendants()
+              .filter(child -> child.info().commandLine().orElse("").endsWith("/sleep 1"))
+              .findAny();
+    }
+    // A stopped process ends only if it is killed.
+    new ProcessBuilder("sh", "-c", "kill -STOP " + pause.get().pid()).start().waitFor();
+
+    lease.end();
+
+    assertThat(server.waitFor(20, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
