@@ -23,7 +23,10 @@ import java.util.function.Supplier;
  * and tasks would write back the settings that a later {@code init} has replaced.
  */
 final class ReloadingAgent {
-  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  /** Until a changed file is read again. */
+  private static final Duration SOON = Duration.ofMillis(250);
 
   private final Supplier<Configured> load;
   private final Consumer<Configured> agent;
@@ -94,7 +97,7 @@ final class ReloadingAgent {
       throws ExecutionException, InterruptedException {
     Optional<String> before = configured.file().flatMap(ReloadingAgent::read);
     loaded = loaded.isPresent() ? loaded : before;
-    while (!hasEnded(ended)) {
+    while (!hasEnded(ended, before.equals(loaded) ? POLL : SOON)) {
       Optional<String> now = configured.file().flatMap(ReloadingAgent::read);
       // A file that is still being written differs from one reading to the next.
       if (now.isPresent() && now.equals(before) && !now.equals(loaded)) {
@@ -110,10 +113,10 @@ final class ReloadingAgent {
     return Optional.empty();
   }
 
-  private static boolean hasEnded(CompletableFuture<Boolean> ended)
+  private static boolean hasEnded(CompletableFuture<Boolean> ended, Duration pause)
       throws ExecutionException, InterruptedException {
     try {
-      return ended.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+      return ended.get(pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException runs) {
       return false;
     }
