@@ -176,10 +176,11 @@ public final class RoleOperations {
    * The part of this replica in a handover, which its agent plays.
    *
    * @param view is asked once the node is locked
-   * @param published is given the record as soon as this node is the published primary
+   * @param promoted is given the record when the engine is promoted, and again when that is
+   *     published
    */
   public static Change<NoSettings> partInHandover(
-      RoleEngine engine, Supplier<RoleView> view, Consumer<RoleRecord> published) {
+      RoleEngine engine, Supplier<RoleView> view, Consumer<RoleRecord> promoted) {
     return byHand(
         "promote",
         "Accept the invitation of the primary, or the role that it offers",
@@ -194,7 +195,7 @@ public final class RoleOperations {
                   candidate,
                   transfer(context, candidate),
                   PromoteOptions.plain())
-              .partInHandover(view.get(), published);
+              .partInHandover(view.get(), promoted);
         });
   }
 
@@ -311,7 +312,7 @@ public final class RoleOperations {
         context.random());
   }
 
-  private static RoleTransfer transfer(OperationContext context, Candidate candidate) {
+  static RoleTransfer transfer(OperationContext context, Candidate candidate) {
     return new RoleTransfer(
         context.cloud().zone(), context.names(), candidate, context.time(), context.random());
   }

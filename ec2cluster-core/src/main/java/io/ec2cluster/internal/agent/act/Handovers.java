@@ -83,7 +83,9 @@ public final class Handovers {
                 part.engine(),
                 fresh,
                 record -> {
-                  published.run();
+                  if (samples.isPublished(record)) {
+                    published.run();
+                  }
                   samples.reads(Optional.of(record), time.nanos());
                   server.sample();
                 }));

@@ -6,6 +6,7 @@ import io.ec2cluster.internal.agent.decide.NodeSnapshot.Reading;
 import io.ec2cluster.internal.agent.observe.Bounds;
 import io.ec2cluster.internal.agent.observe.Samples;
 import io.ec2cluster.internal.role.steps.NodeLook;
+import io.ec2cluster.internal.role.transfer.CandidatePart;
 import io.ec2cluster.internal.write.Durations;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -32,8 +33,8 @@ public final class HealthAnswers {
 
   /**
    * Whether the node accepts writes: the engine runs as the primary, and the record confirms it.
-   * After a takeover nobody waits until the record is published. While the record cannot be read,
-   * the leases of automatic failover confirm it instead.
+   * After a takeover or handover nobody waits until the record is published. While the record
+   * cannot be read, the leases of automatic failover confirm it instead.
    */
   Health primary() {
     return look().map(this::primary).orElseGet(this::unseen);
@@ -127,7 +128,7 @@ public final class HealthAnswers {
     return record()
         .map(
             record ->
-                samples.isPublished(record)
+                samples.isPublished(record) || CandidatePart.isBeingTaken(record, samples.self())
                     ? Health.yes(reason)
                     : Health.no(
                         "the role record names %s (%s, epoch %d)"

@@ -29,7 +29,7 @@ public enum CandidatePart {
   }
 
   /** In a later epoch this node has displaced the candidate, which only a person may vouch for. */
-  private static boolean isBeingTaken(RoleRecord record, String self) {
+  public static boolean isBeingTaken(RoleRecord record, String self) {
     return record.isOwnedBy(self)
         && record.state() == RoleState.CLAIMED
         && record

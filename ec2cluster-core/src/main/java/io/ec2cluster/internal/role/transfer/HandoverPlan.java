@@ -215,7 +215,7 @@ public final class HandoverPlan {
         .action(
             step -> {
               awaitDecision(chosen.get(), remote, step);
-              outcome = Optional.of(transfer.observe());
+              outcome = outcome.filter(this::isTaken).or(() -> Optional.of(transfer.observe()));
               outcome
                   .flatMap(RoleView::record)
                   .filter(now -> isTaken(outcome.get()))
@@ -242,7 +242,8 @@ public final class HandoverPlan {
   private boolean isDecided(Optional<CandidateCall> remote) {
     // Asked first: a call that has ended has written all it ever will.
     boolean failed = remote.filter(CandidateCall::hasFailed).isPresent();
-    Optional<RoleRecord> now = transfer.observe().record();
+    outcome = Optional.of(transfer.observe());
+    Optional<RoleRecord> now = outcome.flatMap(RoleView::record);
     if (now.filter(record -> isOwn(record) && record.state() == RoleState.HANDOVER).isPresent()) {
       return failed;
     }

@@ -69,7 +69,7 @@ public final class PromotePlan {
   /** How far this node's data went when it was chosen. */
   private Optional<Position> compared = Optional.empty();
 
-  private Consumer<RoleRecord> published = record -> {};
+  private Consumer<RoleRecord> promoted = record -> {};
 
   /** What this node was already. */
   private Optional<Assignment> before = Optional.empty();
@@ -153,9 +153,10 @@ public final class PromotePlan {
    * What a handover expects of this node now, for its agent. Unlike {@link #plan} it waits for
    * nothing, and takes no role that is not offered.
    *
-   * @param published is given the record as soon as this node is the published primary
+   * @param promoted is given the record when the engine is promoted, and again when that is
+   *     published
    */
-  public Plan partInHandover(RoleView view, Consumer<RoleRecord> published) {
+  public Plan partInHandover(RoleView view, Consumer<RoleRecord> promoted) {
     Plan.Builder plan = Plan.builder();
     CandidatePart part = CandidatePart.of(view.record(), candidate.self().instanceId());
     if (part == CandidatePart.ACCEPT) {
@@ -164,7 +165,7 @@ public final class PromotePlan {
       promotion(Plan.builder());
       plan.step(Step.named("accept the invitation").action(step -> accept(view)));
     } else if (part == CandidatePart.PROMOTE && judge(view)) {
-      this.published = published;
+      this.promoted = promoted;
       promotion(plan);
       steps.end(plan);
     }
@@ -236,10 +237,10 @@ public final class PromotePlan {
     compared = taken.isPresent() ? taken.get().compared() : node.standing().position();
     // If the engine was already promoted, the old primary was proven gone before that. Its return
     // changes nothing about it.
-    boolean promoted = taken.isPresent() || (allowed.resumed() && isPromoted());
+    boolean settled = taken.isPresent() || (allowed.resumed() && isPromoted());
     FormerPrimaryCheck doubts =
         new FormerPrimaryCheck(
-            context, node, promoted ? List.of() : allowed.doubts(), options.force());
+            context, node, settled ? List.of() : allowed.doubts(), options.force());
     doubts.requireNoPrimary();
     ground = Optional.of(new Ground(view, allowed, doubts, members()));
     allowed
@@ -453,13 +454,14 @@ public final class PromotePlan {
         .action(
             step -> {
               taken.ifPresent(role -> role.promoted().run());
+              promoted.accept(held().record());
               try {
                 held().publish(node.probe().dataIdentity(), this::departing);
               } catch (RefusedException lost) {
                 steps.stopEngine(step);
                 throw lost;
               }
-              published.accept(held().record());
+              promoted.accept(held().record());
             });
   }
 

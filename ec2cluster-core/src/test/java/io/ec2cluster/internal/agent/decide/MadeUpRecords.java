@@ -26,6 +26,12 @@ public final class MadeUpRecords {
     return record(owner, epoch, RoleState.CLAIMED, Optional.of(before), Optional.empty());
   }
 
+  /** The owner has taken an offered role, and is not published yet. */
+  public static RoleRecord handedOverTo(String owner, long epoch) {
+    Previous before = new Previous(owner("i-0"), epoch - 1, RoleState.HANDOVER, Optional.of("0:0"));
+    return record(owner, epoch, RoleState.CLAIMED, Optional.of(before), Optional.empty());
+  }
+
   static RoleRecord releasedBy(String owner) {
     return record(owner, 1, RoleState.FREE, Optional.empty(), Optional.empty());
   }

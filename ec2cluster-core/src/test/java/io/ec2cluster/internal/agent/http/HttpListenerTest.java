@@ -130,6 +130,18 @@ class HttpListenerTest {
   }
 
   @Test
+  void theCandidateOfAHandoverServesAsSoonAsItIsPromoted() {
+    listen(postgres);
+    see(Role.PRIMARY);
+    postgres.samples().reads(Optional.of(MadeUpRecords.claimedBy("i-1", 2)), time.nanos());
+    assertThat(get("/primary")).startsWith("HTTP/1.1 503 ");
+
+    postgres.samples().reads(Optional.of(MadeUpRecords.handedOverTo("i-1", 2)), time.nanos());
+
+    assertThat(get("/primary")).startsWith("HTTP/1.1 200 ");
+  }
+
+  @Test
   void theLeasesConfirmAPrimaryWhileTheRoleRecordCannotBeRead() {
     listen(postgres);
     postgres.samples().reads(Optional.of(MadeUpRecords.publishedBy("i-1", 1)), time.nanos());
