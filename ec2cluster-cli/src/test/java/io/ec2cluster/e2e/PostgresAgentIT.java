@@ -123,6 +123,23 @@ class PostgresAgentIT {
   }
 
   @Test
+  void theFallBackToAsynchronousCommitsIsCounted() throws IOException {
+    Files.writeString(
+        first.folder().resolve("config.yaml"),
+        "synchronous: {replicas: 1}\n",
+        StandardOpenOption.APPEND);
+    ToolRun agent = agentOf(first);
+    agent.awaitSaid("done: note the replicas");
+    assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).contains("i-12");
+
+    nodes.run(second, "pool", "leave", "--allow-empty").expect(0);
+
+    talk(first).awaitMetric("ec2cluster_asynchronous_fallbacks_total", "", 1);
+    agent.awaitSaid("commits are confirmed without a replica");
+    assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).isEmpty();
+  }
+
+  @Test
   void recordThatCannotBeReadDemotesNobody() throws IOException {
     agentOf(first);
     talk(first).await("/primary", OK);

@@ -105,7 +105,7 @@ class RedisFailoverIT {
       if (command.equals("agent")) {
         talk(first).await("/replica", OK);
       } else {
-        back.await().expect(0);
+        assertThat(back.await().expect(0).steps("done")).contains("wait for the turn to copy");
       }
 
       nodes.assertReplicates(second, List.of(first));
@@ -163,6 +163,73 @@ class RedisFailoverIT {
       talk(second).await("/health", OK);
       assertThat(nodes.isPrimary(second)).isFalse();
       assertThat(nodes.run(second, "lease", "check").expect(10).output()).contains("names i-11");
+    }
+  }
+
+  @Test
+  @InRotation
+  void aPrimaryThatCannotSaveIsReplaced() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodeWithAgent(nodes, 11);
+      Node second = nodeWithAgent(nodes, 12);
+      nodes.awaitSuccess(second, "failover");
+      assertThat(nodes.ask(first, "SET", "key", "value")).isEqualTo("OK");
+
+      // No file can be renamed to a folder's name.
+      Files.deleteIfExists(first.data().resolve("dump.rdb"));
+      Files.createDirectory(first.data().resolve("dump.rdb"));
+      String unused = nodes.ask(first, "BGSAVE");
+
+      talk(second).await("/primary", OK);
+      assertThat(nodes.ask(second, "GET", "key")).isEqualTo("value");
+      nodes.awaitSuccess(second, "lease", "check");
+      Files.deleteIfExists(first.data().resolve("dump.rdb"));
+      assertThat(nodes.awaitSuccess(second, "failover").output())
+          .contains("\"cause\" : \"disk-error\"");
+    }
+  }
+
+  /** The replica's agent is down during the crash, so that the replica is no candidate. */
+  @InRotation
+  @ParameterizedTest(name = "further behind than failover-lag: {0}")
+  @ValueSource(booleans = {false, true})
+  void aCrashedPrimaryOffersItsRoleToAReplicaThatHasMoreThanItsFiles(boolean behind)
+      throws Exception {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodes.failingOver(nodes.node(11), agentPort);
+      Node second = nodes.failingOver(nodes.node(12), agentPort);
+      Files.writeString(
+          first.folder().resolve("config.yaml"), "failover-lag: 1kB\n", StandardOpenOption.APPEND);
+      nodes.run(first, "init").expect(0);
+      nodes.run(second, "init").expect(0);
+      ToolRun agent = nodes.start(first, "agent");
+      assertThat(nodes.ask(first, "SET", "saved", "key")).isEqualTo("OK");
+      assertThat(nodes.ask(first, "SAVE")).isEqualTo("OK");
+      assertThat(nodes.ask(first, "SET", "later", "key")).isEqualTo("OK");
+      nodes.await(second, "key", "GET", "later");
+      ProcessHandle replica = nodes.server(second).orElseThrow();
+      if (behind) {
+        Signals.send("STOP", replica);
+        assertThat(nodes.ask(first, "CLIENT", "KILL", "TYPE", "replica")).isEqualTo("1");
+        assertThat(nodes.ask(first, "SET", "large", "x".repeat(4000))).isEqualTo("OK");
+      }
+      talk(first).await("/primary", OK);
+      talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 3);
+
+      nodes.server(first).orElseThrow().destroyForcibly();
+      Signals.send("CONT", replica);
+
+      if (behind) {
+        agent.awaitSaid("lacks data that the last heartbeat demands");
+        assertThat(nodes.run(first, "status").toString()).contains("'ec2cluster promote' on i-12");
+        assertThat(nodes.run(first, "lease", "show").output()).contains("\"published\"");
+      } else {
+        agent.awaitSaid("is offered the role");
+        ToolRun unused = nodes.start(second, "agent");
+        talk(second).await("/primary", OK);
+        talk(first).await("/replica", OK);
+        nodes.await(first, "key", "GET", "later");
+      }
     }
   }
 

@@ -90,6 +90,9 @@ abstract class FromTemplate {
       Await.until(() -> assertThat(application.missingOn(replica, all)).isEqualTo(lost));
     }
     application.assertNeverTwoWriters();
+    assertThat(last.run("ec2cluster --output json failover show"))
+        .as("the loss in the reboot")
+        .containsPattern("\"cause\" : \"shutdown\"[^}]*\"lostCommits\" : 0");
     assertThat(last.run("ec2cluster --output json lease show")).contains("\"epoch\" : 4");
   }
 

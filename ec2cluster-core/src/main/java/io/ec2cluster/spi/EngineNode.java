@@ -178,6 +178,17 @@ public interface EngineNode {
   }
 
   /**
+   * For a stopped primary that must not start: the replica that is proven to have more data than
+   * this node's files, and no less than any other. With {@code failover: automatic} the agent
+   * offers it the role. Empty by default.
+   *
+   * @param replicas as for {@link #outdatedReturn}
+   */
+  default Optional<Member> successor(List<Member> replicas) {
+    return Optional.empty();
+  }
+
+  /**
    * Makes this node's engine, the primary, wait for some of these replicas at each commit. The
    * setting {@code synchronous.replicas} says for how many; the method is called only if that is
    * more than 0. No steps by default.
@@ -258,6 +269,15 @@ public interface EngineNode {
    * position stands still, the disk has stalled and a replica takes over. False by default.
    */
   default boolean awaitsDisk() {
+    return false;
+  }
+
+  /**
+   * Whether the running primary refuses writes because it cannot write to its disk. Asked only
+   * while its {@link #standing} has a problem. If that lasts, a replica takes over. False by
+   * default.
+   */
+  default boolean hasDiskError() {
     return false;
   }
 

@@ -35,6 +35,7 @@ import io.ec2cluster.spi.Step;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -42,6 +43,7 @@ import java.util.function.Supplier;
 final class RedisNode implements EngineNode {
   private final Supplier<Server> server;
   private final Supplier<ServerProbe> probe;
+  private volatile OptionalLong lostCommits = OptionalLong.empty();
 
   RedisNode(OperationContext context, RedisSettings settings, Machine machine) {
     this.server = Suppliers.memoize(() -> server(context, settings, machine));
@@ -110,6 +112,11 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
+  public Optional<Member> successor(List<Member> replicas) {
+    return new OutdatedPrimary(server.get()).successor(replicas);
+  }
+
+  @Override
   public Optional<String> startsByInitAlone() {
     Persistence persistence = server.get().persistence();
     return server
@@ -150,7 +157,8 @@ final class RedisNode implements EngineNode {
 
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
-    return new Rejoin(server.get(), assignment, how).steps();
+    return new Rejoin(server.get(), assignment, how, () -> lostCommits = OptionalLong.of(0))
+        .steps();
   }
 
   @Override
@@ -189,6 +197,16 @@ final class RedisNode implements EngineNode {
   @Override
   public boolean hasCrashed() {
     return server.get().lastRun().hasCrashed();
+  }
+
+  @Override
+  public boolean hasDiskError() {
+    return probe.get().hasDiskError();
+  }
+
+  @Override
+  public OptionalLong lostCommits() {
+    return lostCommits;
   }
 
   @Override

@@ -104,7 +104,7 @@ public final class Agent {
               + " 'ec2cluster agent ENGINE'");
     }
     Overview overview = new Overview(roles.stream().map(RoleAgent::cluster).toList(), time);
-    loops.add(new Worker.Loop("overview", overview::round, () -> time.sleep(TICK)));
+    loops.add(new Worker.Loop("overview", overview::round, () -> time.sleep(TICK.multipliedBy(2))));
     EndPoints endPoints =
         new EndPoints(
             roles.stream().map(RoleAgent::endPoints).toList(),

@@ -22,6 +22,9 @@ final class Reconciler {
   /** Some rules apply only once time has passed. */
   private static final Duration TICK = Duration.ofMillis(250);
 
+  /** While there is nothing to do. A new sample ends this pause like any other. */
+  private static final Duration IDLE_TICK = Duration.ofSeconds(2);
+
   private final NodeRules rules;
   private final Samples samples;
   private final Supplier<Set<Request>> requests;
@@ -58,7 +61,7 @@ final class Reconciler {
   }
 
   void pause() throws InterruptedException {
-    samples.changed().await(TICK);
+    samples.changed().await(reason.equals(NodeRules.IDLE) ? IDLE_TICK : TICK);
   }
 
   void round() {

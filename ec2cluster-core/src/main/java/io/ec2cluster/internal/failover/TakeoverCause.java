@@ -10,6 +10,7 @@ public enum TakeoverCause {
   CRASHED("the server crashed"),
   HUNG("the server did not answer"),
   DISK_STALLED("the server's disk stalled"),
+  DISK_ERROR("the server could not write to its disk"),
   SHUTDOWN("the machine was shut down"),
   PROMOTION_FAILED("the promotion failed");
 

@@ -3,8 +3,10 @@ package io.ec2cluster.internal.role;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.role.steps.Candidates;
 import io.ec2cluster.internal.role.steps.EnginePresence;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.NodeLook;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.PromoteOptions;
@@ -12,15 +14,25 @@ import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -29,6 +41,9 @@ import java.util.function.Predicate;
  * under the lock that it is still needed, because a person may have acted since the agent looked.
  */
 public final class HealingPlans {
+  /** How long an offer stands. Agents read the role record more often. */
+  private static final Duration OFFER = Duration.ofMinutes(2);
+
   private HealingPlans() {}
 
   /** Starts the owner of the role as {@code init} does, unless the role was released. */
@@ -47,6 +62,57 @@ public final class HealingPlans {
         .record()
         .filter(record -> record.isReturnOf(self) && record.state() != RoleState.FREE)
         .isPresent();
+  }
+
+  /** Offers the role of a primary that is down to its successor, if that has reached a floor. */
+  public static Change<NoSettings> offer(RoleEngine engine, Position floor) {
+    return change(
+        "handover",
+        "Offer the role to a replica that has more than this node's files",
+        context -> isDown(engine.node(context)),
+        context -> {
+          EngineNode node = engine.node(context);
+          Plan.Builder plan = Plan.builder();
+          node.successor(new LastReplicas(context, node.port()).with(List.of()))
+              .filter(member -> mayTakeOver(context, node, member))
+              .ifPresent(
+                  member ->
+                      plan.step(
+                          node.standingOf(member)
+                                  .position()
+                                  .filter(at -> at.reaches(floor))
+                                  .isPresent()
+                              ? offering(context, node, member, floor)
+                              : FollowSteps.told(
+                                  member + " lacks data that the last heartbeat demands")));
+          return plan.build();
+        });
+  }
+
+  private static boolean mayTakeOver(OperationContext context, EngineNode node, Member member) {
+    Standing standing = node.standingOf(member);
+    return standing.role().equals(Optional.of(Role.REPLICA))
+        && standing.unfit().isEmpty()
+        && context
+            .cloud()
+            .instances(context.cluster(), Set.of(member.instanceId()))
+            .values()
+            .stream()
+            .noneMatch(InstanceState::noPromote);
+  }
+
+  private static Step offering(
+      OperationContext context, EngineNode node, Member member, Position floor) {
+    return Step.named("offer the role")
+        .action(
+            step -> {
+              RoleTransfer transfer =
+                  RoleOperations.transfer(context, new Candidates(context).of(node));
+              Instant until = step.time().now().plus(OFFER).truncatedTo(ChronoUnit.SECONDS);
+              transfer.offer(
+                  transfer.observe(), new Handover(floor.recorded(), member.instanceId(), until));
+              step.note(member + " has more data than this node's files, and is offered the role");
+            });
   }
 
   /**

@@ -6,6 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.Change;
+import io.ec2cluster.internal.role.steps.CopyTurn;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.Pool;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -214,7 +215,11 @@ final class InitPlan {
       // Automatic failover needs this node again. What only it has is kept aside.
       Rejoining how =
           new Rejoining(context.settings().failover() == FailoverPolicy.AUTOMATIC, false);
-      plan.steps(node.stop()).steps(steps.demoting(node.rejoin(assignment, how)));
+      plan.steps(node.stop());
+      if (how.reclone()) {
+        new CopyTurn(context).addTo(plan);
+      }
+      plan.steps(steps.demoting(node.rejoin(assignment, how)));
     } else {
       plan.steps(steps.prepare(Role.REPLICA, assignment));
     }

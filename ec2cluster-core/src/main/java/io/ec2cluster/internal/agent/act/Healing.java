@@ -2,22 +2,21 @@ package io.ec2cluster.internal.agent.act;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.coordination.Lease;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.AgentPart;
 import io.ec2cluster.internal.agent.decide.NodeAction.Result;
 import io.ec2cluster.internal.agent.lease.LeaseLoop;
 import io.ec2cluster.internal.agent.observe.Samples;
-import io.ec2cluster.internal.failover.StoredHeartbeats;
+import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.HealingPlans;
+import io.ec2cluster.internal.role.steps.CopyTurn;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleMemory;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.OperationContext;
-import java.time.Duration;
+import io.ec2cluster.spi.Position;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -27,9 +26,7 @@ import java.util.function.Supplier;
  */
 final class Healing {
   private static final String REJOIN = "rejoin";
-
-  /** How long the turn of a node that has died during its copy lasts. */
-  private static final Duration TURN = Duration.ofSeconds(15);
+  private static final String OFFER = "offer";
 
   private final AgentPart part;
   private final Samples samples;
@@ -55,6 +52,21 @@ final class Healing {
       samples.counters().restarts.incrementAndGet();
     }
     return result;
+  }
+
+  /** Offers the role to a replica that has all that the last heartbeat demands. */
+  Result offer(String reason) {
+    log.info(OFFER, reason);
+    Optional<Position> floor =
+        samples
+            .lease()
+            .state()
+            .heartbeat()
+            .filter(last -> last.isHeldBy(samples.self()))
+            .flatMap(Heartbeat::floor);
+    return floor.isEmpty()
+        ? Result.DONE
+        : run(OFFER, HealingPlans.offer(part.engine(), floor.get()));
   }
 
   /**
@@ -103,28 +115,14 @@ final class Healing {
     return result;
   }
 
-  /** One node at a time copies the primary, whose disk and network serve the clients too. */
   private Result inTurn(Supplier<Result> copy) {
-    OperationContext context = part.context();
-    Optional<Lease> turn =
-        Interruptible.ask(
-            () ->
-                context
-                    .coordination()
-                    .leases()
-                    .acquire(
-                        StoredHeartbeats.key(context, "copy"),
-                        samples.self(),
-                        TURN,
-                        TURN.multipliedBy(2)));
-    if (turn.isEmpty()) {
-      log.info(REJOIN, "waits until another node has its copy");
-      return Result.POSTPONED;
+    try (CopyTurn turn = new CopyTurn(part.context())) {
+      if (Interruptible.ask(turn::tryTake)) {
+        return copy.get();
+      }
     }
-    Lease held = turn.get().keptAlive();
-    try (held) {
-      return copy.get();
-    }
+    log.info(REJOIN, "waits until another node has its copy");
+    return Result.POSTPONED;
   }
 
   private Result run(String subject, Change<NoSettings> change) {

@@ -13,11 +13,15 @@ import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.HealingPlans;
 import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.RoleMemory;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.run.NodeLock;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -31,6 +35,7 @@ public final class NodeActions {
   private final Handovers handovers;
   private final Healing healing;
   private final AgentLog log;
+  private boolean hadReplicas;
 
   /**
    * Creates it.
@@ -69,19 +74,38 @@ public final class NodeActions {
       case RESUME -> unlessLocked(() -> healing.resume(reason, lease.orElseThrow()));
       case REJOIN -> unlessLocked(() -> healing.rejoin(reason));
       case COPY -> unlessLocked(() -> healing.copy(reason));
+      case OFFER -> unlessLocked(() -> healing.offer(reason));
       case START -> unlessLocked(() -> healing.start(reason));
       case FOLLOW -> unlessLocked(() -> follow(decision.memory().hasNewPrimary()));
       case REPAIR -> unlessLocked(healing::repair);
       case REMEMBER -> done(() -> epoch.ifPresent(new RoleMemory(part.context())::lives));
       case FORGET -> done(new RoleMemory(part.context())::isBack);
       case RECORD_TAKEOVER -> done(lease.orElseThrow()::recordTakeover);
-      case RUN_TASK -> done(tasks::runDue);
+      case RUN_TASK -> done(this::runTask);
     };
   }
 
   private static Result done(Runnable action) {
     action.run();
     return Result.DONE;
+  }
+
+  /** Without automatic failover the pool check keeps the replicas that commits wait for. */
+  private void runTask() {
+    tasks.runDue();
+    OperationContext context = part.context();
+    EngineNode node = part.engine().node(context);
+    if (samples.isPublished()
+        && RoleSteps.isSynchronisedHere(context, node)
+        && node.canSynchronise()) {
+      boolean before = hadReplicas;
+      hadReplicas = !new LastReplicas(context, node.port()).are(List.of());
+      if (before && !hadReplicas && !context.settings().synchronous().strict()) {
+        samples.counters().asynchronousFallbacks.incrementAndGet();
+        log.warn(
+            "the replica pool is empty: commits are confirmed without a replica until one is back");
+      }
+    }
   }
 
   /** A command that works on the node goes first, and may leave nothing to do. */

@@ -14,10 +14,12 @@ public final class Signal {
     raised.release();
   }
 
-  /** Waits until the signal is raised, or the time has passed. */
-  public void await(Duration longest) throws InterruptedException {
-    if (raised.tryAcquire(longest.toNanos(), TimeUnit.NANOSECONDS)) {
+  /** Waits until the signal is raised, or the time has passed. Returns whether it was raised. */
+  public boolean await(Duration longest) throws InterruptedException {
+    boolean early = raised.tryAcquire(longest.toNanos(), TimeUnit.NANOSECONDS);
+    if (early) {
       raised.drainPermits();
     }
+    return early;
   }
 }

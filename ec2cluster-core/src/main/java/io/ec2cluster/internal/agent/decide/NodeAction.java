@@ -29,6 +29,8 @@ public enum NodeAction {
   REJOIN(5, 300),
   /** The same, with a fresh copy if need be. */
   COPY(5, 300),
+  /** Offers the role of a primary that must not start to a replica that has more data. */
+  OFFER(5, 60),
   /** Starts a server that has crashed or was fenced. */
   START(2, 120),
   /** Lets a replica follow the published primary. */
@@ -80,7 +82,7 @@ public enum NodeAction {
    * example, so its pauses grow even if each start succeeds.
    */
   boolean isTreatment() {
-    return this == START || this == RESUME || this == FOLLOW || this == REPAIR;
+    return this == START || this == OFFER || this == RESUME || this == FOLLOW || this == REPAIR;
   }
 
   /** Whether samples of the server that began before its end are out of date. */

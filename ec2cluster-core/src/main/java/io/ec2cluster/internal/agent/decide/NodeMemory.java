@@ -113,7 +113,7 @@ public record NodeMemory(
       over.addAll(List.of(NodeAction.REJOIN, NodeAction.FOLLOW, NodeAction.REPAIR));
     }
     if (now.state().isUp() && now.hasLasted(STABLE)) {
-      over.addAll(List.of(NodeAction.START, NodeAction.RESUME));
+      over.addAll(List.of(NodeAction.START, NodeAction.OFFER, NodeAction.RESUME));
     }
     // Whatever has started the server has turned it to the primary of that time.
     OptionalLong turned =

@@ -19,6 +19,9 @@ import java.util.function.Function;
  * pause after earlier attempts. The same input always gives the same decision.
  */
 public final class NodeRules {
+  /** The reason for waiting while the server runs and no row applies. */
+  public static final String IDLE = "there is nothing to do";
+
   /** One reading may be out of date. The demotion itself reads a third time. */
   private static final int PROOFS = 2;
 
@@ -63,6 +66,7 @@ public final class NodeRules {
           new Row(NodeAction.COPY, NodeRules::neverStarts),
           new Row(NodeAction.REJOIN, NodeRules::replaced),
           new Row(NodeAction.REJOIN, NodeRules::stranded),
+          new Row(NodeAction.OFFER, NodeRules::mustNotStart),
           new Row(NodeAction.START, NodeRules::primaryDown),
           new Row(NodeAction.START, NodeRules::replicaCrashed),
           new Row(NodeAction.FOLLOW, NodeRules::newPrimary),
@@ -127,7 +131,7 @@ public final class NodeRules {
     return switch (action) {
       case DEMOTE -> running.action() != NodeAction.DEMOTE;
       case PROMOTE, ANSWER, TAKE_OFFER -> running.action().isMaintenance();
-      case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, START ->
+      case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, OFFER, START ->
           running.action() == NodeAction.RUN_TASK && now.hasPassed(GRACE, running.begun());
       default -> false;
     };
@@ -276,6 +280,12 @@ public final class NodeRules {
         .map(record -> record.owner() + " is the primary: this node rejoins as its replica");
   }
 
+  private static Optional<String> mustNotStart(Situation now) {
+    return primaryDown(now)
+        .filter(any -> now.memory().attemptsOf(NodeAction.START).last() == Result.REFUSED)
+        .map(any -> "the server must not start from its files: a replica that has more is sought");
+  }
+
   private static Optional<String> primaryDown(Situation now) {
     boolean due =
         now.lease().leads()
@@ -289,7 +299,8 @@ public final class NodeRules {
                   case FREE -> Optional.empty();
                   case HANDOVER ->
                       when(
-                          now.state() == ServerState.STOPPED && isTakeoverOverdue(now),
+                          (now.state() == ServerState.STOPPED || isKilled(now))
+                              && isTakeoverOverdue(now),
                           "nobody has taken the role that this node offered: it takes it back");
                   case CLAIMED, PUBLISHED ->
                       when(
@@ -382,7 +393,7 @@ public final class NodeRules {
 
   private static String idle(Situation now) {
     return switch (now.state()) {
-      case PRIMARY, REPLICA -> "there is nothing to do";
+      case PRIMARY, REPLICA -> IDLE;
       case STARTING -> "the server starts or stops";
       case UNRESPONSIVE -> "the server does not answer";
       case UNKNOWN -> "the state of the server is not known";

@@ -158,7 +158,7 @@ public final class LeaseLoop {
     if (node.role().isEmpty()) {
       seen.last().ifPresent(this::lookOut);
     }
-    time.sleep(pause);
+    samples.leaseWanted().await(pause);
   }
 
   /**
@@ -259,6 +259,7 @@ public final class LeaseLoop {
         "takes over the role of %s, epoch %d: the heartbeat lease of its primary %s is over"
             .formatted(samples.cluster(), taken.epoch(), old));
     notes.begins(old.instanceId(), taken, seen.lastOfAnother());
+    samples.leaseWanted().raise();
   }
 
   /** After a handover the server is a replica when the role is lost. Else the watchdog kills it. */

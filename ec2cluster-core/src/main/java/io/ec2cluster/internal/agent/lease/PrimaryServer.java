@@ -26,6 +26,9 @@ final class PrimaryServer implements PrimaryEngine {
   /** A frozen server has ended before another node could take over from a frozen machine. */
   private static final double SILENCE = 0.6;
 
+  /** Enough for a second attempt: Redis saves again after 5 s (CONFIG_BGSAVE_RETRY_DELAY). */
+  private static final Duration DISK_ERROR = Duration.ofSeconds(10);
+
   /** How long a killed server may take to end. */
   private static final Duration END = Duration.ofSeconds(10);
 
@@ -73,6 +76,12 @@ final class PrimaryServer implements PrimaryEngine {
     }
     if (term.disk().hasStalled()) {
       return Optional.of(TakeoverCause.DISK_STALLED);
+    }
+    if (term.disk()
+        .failingSince()
+        .filter(since -> now - since >= DISK_ERROR.toNanos())
+        .isPresent()) {
+      return Optional.of(TakeoverCause.DISK_ERROR);
     }
     return term.unanswered()
         .filter(since -> now - since >= silence.toNanos())

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Notices a primary that answers from memory and cannot commit, because its disk has stalled. Only
- * the sampler's thread writes; any thread may read.
+ * Notices a primary that answers from memory and cannot commit, because its disk has stalled or
+ * fails. Only the sampler's thread writes; any thread may read.
  */
 public final class DiskWatch {
   /** A checkpoint slows the log down, and does not hold one write of it for so long. */
@@ -20,11 +20,21 @@ public final class DiskWatch {
   private long asked;
   private Optional<Long> waitingSince = Optional.empty();
   private volatile boolean stalled;
+  private volatile Optional<Long> failingSince = Optional.empty();
 
   DiskWatch() {}
 
   public boolean hasStalled() {
     return stalled;
+  }
+
+  /** Since when the server has been refusing writes because of its disk. */
+  public Optional<Long> failingSince() {
+    return failingSince;
+  }
+
+  void markError(boolean error, long now) {
+    failingSince = error ? failingSince.or(() -> Optional.of(now)) : Optional.empty();
   }
 
   /**

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  */
 public final class MemberSampler {
   /** The pauses while a replica is connected that was not found fit yet: at first, and later. */
-  private static final Duration NEW = Duration.ofSeconds(1);
+  private static final Duration NEW = Duration.ofMillis(500);
 
   private static final Duration UNFIT = Duration.ofSeconds(5);
 
@@ -90,7 +90,11 @@ public final class MemberSampler {
     // were fit until then are needed now.
     if (node.probe().running() == Probe.Running.YES) {
       alive = Optional.of(members(rows, Successors.Row::alive));
+      Set<String> before = fit.keySet();
       fit = members(rows, row -> row.whyNot().isEmpty());
+      if (!before.containsAll(fit.keySet())) {
+        samples.leaseWanted().raise();
+      }
     }
   }
 

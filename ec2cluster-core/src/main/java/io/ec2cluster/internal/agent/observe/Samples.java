@@ -30,6 +30,7 @@ public final class Samples {
   private final Counters counters = new Counters();
   private final Signal changed = new Signal();
   private final Signal probeWanted = new Signal();
+  private final Signal leaseWanted = new Signal();
   private final AtomicBoolean readingWanted = new AtomicBoolean();
   private volatile Optional<Seen> seen = Optional.empty();
   private volatile Optional<Reading> reading = Optional.empty();
@@ -99,6 +100,11 @@ public final class Samples {
   /** Raise it to have the server probed now. */
   public Signal probeWanted() {
     return probeWanted;
+  }
+
+  /** Raise it when the lease loop has something to do before its next round is due. */
+  public Signal leaseWanted() {
+    return leaseWanted;
   }
 
   /** Has the role record read within half a second. */
@@ -171,6 +177,9 @@ public final class Samples {
     if (reading.filter(known -> known.begun() - begun > 0).isEmpty()) {
       reading = Optional.of(new Reading(record, begun, readingFailed));
       readingFailed = false;
+      if (term.isEmpty() && isPublished()) {
+        leaseWanted.raise();
+      }
       changed.raise();
     }
   }

@@ -23,12 +23,13 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Probes this node's server. During a {@link Term} it does so each second, and also asks who
- * follows. One thread calls {@link #round}; any thread may call {@link #sample}.
+ * Probes this node's server. During a {@link Term} it asks each second how far the server is, and
+ * who follows. One thread calls {@link #round}; any thread may call {@link #sample}.
  */
 public final class ServerSampler {
   private static final Duration IN_TERM = Duration.ofSeconds(1);
@@ -49,6 +50,7 @@ public final class ServerSampler {
   private final ClusterSettings settings;
   private final Supplier<EngineNode> remembered;
   private volatile long lastBegun;
+  private boolean wanted;
 
   public ServerSampler(AgentPart part, Samples samples, Time time, AgentLog log) {
     this.part = part;
@@ -69,9 +71,10 @@ public final class ServerSampler {
   /** Waits until the next round is due or wanted. */
   public void pause() throws InterruptedException {
     Duration every = settings.agent().every();
-    samples
-        .probeWanted()
-        .await(samples.term().isPresent() ? Comparators.min(IN_TERM, every) : every);
+    wanted =
+        samples
+            .probeWanted()
+            .await(samples.term().isPresent() ? Comparators.min(IN_TERM, every) : every);
   }
 
   /** Takes one sample. */
@@ -97,8 +100,33 @@ public final class ServerSampler {
   private void sampleInTerm(Term term) {
     long begun = time.nanos();
     EngineNode node = remembered.get();
-    ServerState state = ServerState.UNKNOWN;
     term.asks(begun);
+    Optional<Standing> steady = steady(node, begun);
+    if (steady.isPresent()) {
+      term.markAnswered();
+      askReplicas(node, term, steady.get());
+    } else {
+      probe(node, term, begun);
+    }
+  }
+
+  /** Between two probes it is enough that the primary tells its position, which costs less. */
+  private Optional<Standing> steady(EngineNode node, long now) {
+    if (wanted
+        || samples.lastState() != ServerState.PRIMARY
+        || samples.lookWithin(settings.agent().every().minus(IN_TERM), now).isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(node.standing())
+          .filter(own -> own.isPrimary() && own.position().isPresent());
+    } catch (EnvironmentException | RefusedException forTheProbe) {
+      return Optional.empty();
+    }
+  }
+
+  private void probe(EngineNode node, Term term, long begun) {
+    ServerState state = ServerState.UNKNOWN;
     try {
       state = probeInTerm(node, term, begun);
     } catch (InterruptedOperationException end) {
@@ -116,7 +144,7 @@ public final class ServerSampler {
       }
     }
     if (state.isUp() || samples.seen().filter(ServerSampler::runsWithoutRole).isPresent()) {
-      askReplicas(node, term);
+      askReplicas(node, term, node.standing());
     } else if (state == ServerState.STOPPED
         && !term.isLeaving()
         && !MachineShutdown.isUnderWay(part.context())) {
@@ -147,19 +175,23 @@ public final class ServerSampler {
     return state;
   }
 
-  private void askReplicas(EngineNode node, Term term) {
-    Standing own = node.standing();
+  private void askReplicas(EngineNode node, Term term, Standing own) {
     term.tells(own.answer() != Standing.Answer.UNTOLD);
     if (own.answer() != Standing.Answer.YES) {
       return;
     }
     long most = settings.failoverLag().bytes();
+    Set<String> before = term.near().orElse(Set.of());
     try {
       term.follows(
           own.isPrimary()
               ? ConnectedReplicas.of(own.position(), node.followers(), most)
               : ConnectedReplicas.NONE);
+      if (!before.containsAll(term.near().orElse(Set.of()))) {
+        samples.leaseWanted().raise();
+      }
       term.disk().sees(own.position(), node::awaitsDisk, time.nanos());
+      term.disk().markError(own.problem().isPresent() && node.hasDiskError(), time.nanos());
       log.recovered(REPLICAS);
     } catch (EnvironmentException notAsked) {
       term.moveOn(own.position(), most);

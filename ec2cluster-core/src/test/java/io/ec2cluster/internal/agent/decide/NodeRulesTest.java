@@ -171,6 +171,20 @@ class NodeRulesTest {
   }
 
   @Test
+  void aPrimaryWhoseStartIsRefusedSeeksASuccessorAndGoesOnTrying() {
+    assertThat(fence(primary).next()).startsWith("START");
+    primary.ends(Result.FAILED);
+    assertThat(primary.next()).startsWith("START");
+    primary.ends(Result.REFUSED);
+
+    assertThat(primary.next())
+        .isEqualTo(
+            "OFFER after 1 s: the server must not start from its files: a replica that has more is sought");
+    primary.ends(Result.DONE);
+    assertThat(primary.next()).startsWith("START");
+  }
+
+  @Test
   void aReplicaThatNeverStartsIsCopiedOnce() {
     replica.is(ServerState.CRASHED);
     assertThat(actionsThatFail(replica, 4)).containsExactly("START", "START", "START", "COPY");

@@ -25,7 +25,11 @@ public final class OutdatedPrimary {
     this.server = server;
   }
 
-  private record Holder(Member member, ServerInfo info) {}
+  private record Holder(Member member, ServerInfo info) {
+    boolean covers(Holder other) {
+      return History.of(info).contains(other.info.replicationId(), other.info.offset());
+    }
+  }
 
   /**
    * Why the stopped server must not start as the primary, and what to do; empty if it may.
@@ -36,10 +40,36 @@ public final class OutdatedPrimary {
     if (needsNoReplicas()) {
       return Optional.empty();
     }
-    List<Member> replicas =
-        new KnownReplicas(server)
-            .beside(Stream.concat(former.stream(), server.pool().stream()).toList());
+    List<Member> replicas = known(former);
     return replicas.isEmpty() ? unknownReplicas() : compare(replicas);
+  }
+
+  private List<Member> known(List<Member> former) {
+    return new KnownReplicas(server)
+        .beside(Stream.concat(former.stream(), server.pool().stream()).toList());
+  }
+
+  /** The replica with most data, if all have answered and it has more than the files here. */
+  public Optional<Member> successor(List<Member> former) {
+    List<Holder> holders = new ArrayList<>();
+    for (Member member : known(former)) {
+      Optional<ServerInfo> info =
+          server
+              .reply(member)
+              .answer()
+              .filter(told -> !told.isLoading() && (told.knowsPosition() || told.keys() == 0));
+      if (info.isEmpty() && !new KnownReplicas(server).isTerminated(member)) {
+        return Optional.empty();
+      }
+      info.filter(ServerInfo::knowsPosition)
+          .ifPresent(told -> holders.add(new Holder(member, told)));
+    }
+    boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
+    return holders.stream()
+        .filter(one -> holders.stream().allMatch(one::covers))
+        .findFirst()
+        .filter(best -> empty || hasMore(best.info(), new Ancestry(server).known()).orElse(false))
+        .map(Holder::member);
   }
 
   /** The same during a promotion, whose former primary is not asked: it is known to be gone. */

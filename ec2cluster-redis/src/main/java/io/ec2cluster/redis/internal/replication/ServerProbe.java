@@ -1,5 +1,7 @@
 package io.ec2cluster.redis.internal.replication;
 
+import io.ec2cluster.redis.internal.connection.ServerConnection;
+import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.Version;
 import io.ec2cluster.redis.internal.server.Aside;
@@ -69,6 +71,16 @@ public final class ServerProbe {
             + Aside.kept(server.persistence().directory())
                 .map(files -> ", keeps its old data in " + files)
                 .orElse("");
+  }
+
+  /** Such a server refuses PING like a write (processCommand in server.c). */
+  public boolean hasDiskError() {
+    try (ServerConnection connection = server.open()) {
+      connection.ask("PING");
+      return false;
+    } catch (ServerException refused) {
+      return refused.text().contains("MISCONF");
+    }
   }
 
   public Optional<String> unfitForReaders() {

@@ -30,8 +30,16 @@ public final class Rejoin {
   private final Server server;
   private final Supplier<Assignment> assignment;
   private final Rejoining how;
+  private final Runnable nothingLost;
 
-  public Rejoin(Server server, Supplier<Assignment> assignment, Rejoining how) {
+  /**
+   * Creates it.
+   *
+   * @param nothingLost is run if that is proven. What a crashed server had in memory is not known
+   */
+  public Rejoin(
+      Server server, Supplier<Assignment> assignment, Rejoining how, Runnable nothingLost) {
+    this.nothingLost = nothingLost;
     this.server = server;
     this.assignment = assignment;
     this.how = how;
@@ -69,6 +77,9 @@ public final class Rejoin {
     Ancestry ancestry = new Ancestry(server);
     boolean replica = new DataOnDisk(server).madeFor().equals(Optional.of(Role.REPLICA));
     boolean stays = replica ? !ancestry.hasMoreThan(primary) : ancestry.isIn(primary);
+    if (stays && !replica && server.stopped().isPresent()) {
+      nothingLost.run();
+    }
     // A user who asks for a fresh copy of a replica may know that its files are damaged.
     if (stays && !(how.reclone() && replica)) {
       step.note(
