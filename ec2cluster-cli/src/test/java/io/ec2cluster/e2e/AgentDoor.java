@@ -27,33 +27,6 @@ final class AgentDoor implements AutoCloseable {
    * @param agentPort where the agents do
    */
   AgentDoor(Path folder, List<String> addresses, int serverPort, int agentPort) throws IOException {
-    this(
-        folder,
-        addresses,
-        serverPort,
-        agentPort,
-        List.of("option httpchk GET /primary", "http-check expect status 200"));
-  }
-
-  /** To whichever Redis server calls itself the primary, as is usual beside Sentinel. */
-  static AgentDoor toRedisPrimary(Path folder, List<String> addresses, int port)
-      throws IOException {
-    return new AgentDoor(
-        folder,
-        addresses,
-        port,
-        port,
-        List.of(
-            "option tcp-check",
-            "tcp-check send AUTH\\ %s\\r\\n".formatted(RedisTalk.PASSWORD),
-            "tcp-check expect string +OK",
-            "tcp-check send INFO\\ replication\\r\\n",
-            "tcp-check expect string role:master"));
-  }
-
-  private AgentDoor(
-      Path folder, List<String> addresses, int serverPort, int checkPort, List<String> check)
-      throws IOException {
     this.port = LoopbackPorts.free();
     StringBuilder text =
         new StringBuilder(
@@ -68,15 +41,16 @@ final class AgentDoor implements AutoCloseable {
             listen writers
                 bind 127.0.0.1:%d
                 source 127.0.0.1
-                %s
+                option httpchk GET /primary
+                http-check expect status 200
                 default-server inter 300ms fall 2 rise 1 on-marked-down shutdown-sessions
             """
-                .formatted(folder, port, String.join("\n    ", check)));
+                .formatted(folder, port));
     for (String address : addresses) {
       text.append(
           "    server node%s %s:%d check port %d%n"
               .formatted(
-                  address.substring(address.lastIndexOf('.') + 1), address, serverPort, checkPort));
+                  address.substring(address.lastIndexOf('.') + 1), address, serverPort, agentPort));
     }
     Path file = Files.writeString(folder.resolve("haproxy.cfg"), text);
     this.socket = new HaproxySocket(folder.resolve("haproxy.sock"));

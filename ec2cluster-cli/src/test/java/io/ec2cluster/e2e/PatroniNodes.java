@@ -33,24 +33,10 @@ final class PatroniNodes implements AutoCloseable {
   private final Path program;
   private final Process etcd;
   private final int etcdPort = LoopbackPorts.free();
-  private final int restPort;
-  private final String settings;
+  private final int restPort = LoopbackPorts.free();
 
-  /** With times that suit a test. */
   PatroniNodes(PostgresNodes nodes) throws IOException, InterruptedException {
-    this(nodes, LoopbackPorts.free(), "ttl: 20, loop_wait: 1, retry_timeout: 3");
-  }
-
-  /**
-   * With other times.
-   *
-   * @param settings of the whole cluster
-   */
-  PatroniNodes(PostgresNodes nodes, int restPort, String settings)
-      throws IOException, InterruptedException {
     this.nodes = nodes;
-    this.restPort = restPort;
-    this.settings = settings;
     this.program = PythonProgram.PATRONI.path();
     String client = "http://127.0.0.1:" + etcdPort;
     String peer = "http://127.0.0.1:" + LoopbackPorts.free();
@@ -97,7 +83,7 @@ final class PatroniNodes implements AutoCloseable {
         restapi: {listen: "%2$s:%3$d", connect_address: "%2$s:%3$d"}
         etcd3: {host: "127.0.0.1:%4$d"}
         bootstrap:
-          dcs: {%10$s, postgresql: {use_pg_rewind: true, parameters: {fsync: "off", shared_buffers: 16MB},
+          dcs: {ttl: 20, loop_wait: 1, retry_timeout: 3, postgresql: {use_pg_rewind: true, parameters: {fsync: "off", shared_buffers: 16MB},
             pg_hba: [local all all peer, host all all 127.0.0.0/8 trust, host replication all 127.0.0.0/8 trust]}}
           initdb: [{encoding: UTF8}, {locale: C.UTF-8}, no-sync]
         postgresql:
@@ -118,8 +104,7 @@ final class PatroniNodes implements AutoCloseable {
             node.data(),
             PostgresNodes.bin("postgres").resolveSibling(""),
             home,
-            nodes.user(),
-            settings);
+            nodes.user());
   }
 
   /** Waits until it calls a node's server that: {@code primary}, {@code replica}. */
@@ -131,13 +116,6 @@ final class PatroniNodes implements AutoCloseable {
   void stop(Node node) {
     ProcessHandle process = Optional.ofNullable(running.remove(node)).orElseThrow();
     assertThat(process.destroy()).isTrue();
-    process.onExit().join();
-  }
-
-  /** Ends it on a node whose machine dies. */
-  void kill(Node node) {
-    ProcessHandle process = Optional.ofNullable(running.remove(node)).orElseThrow();
-    assertThat(process.destroyForcibly()).isTrue();
     process.onExit().join();
   }
 

@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 
 /**
  * An application that writes numbered rows with its own user, and the judge of what it was told.
@@ -24,6 +27,8 @@ final class Application implements AutoCloseable {
   private final Cluster cluster;
   private final Host home;
   private final String password;
+  private final String name;
+  private final Duration pause;
   private final Queue<Row> rows = new ConcurrentLinkedQueue<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   private final List<Host> writers = new ArrayList<>();
@@ -51,14 +56,28 @@ final class Application implements AutoCloseable {
 
   /** Starts it on a host. It writes by name, and also tries each node's address. */
   Application(Cluster cluster, Host home, String password) {
+    this(cluster, home, password, cluster.primaryName(), Duration.ofMillis(100));
+    List<String> targets = new ArrayList<>(List.of(name));
+    cluster.nodes().forEach(node -> targets.add(node.address()));
+    write(home, targets);
+  }
+
+  private Application(Cluster cluster, Host home, String password, String name, Duration pause) {
     this.cluster = cluster;
     this.home = home;
     this.password = password;
+    this.name = name;
+    this.pause = pause;
     home.writeSecret(PASSWORD_FILE, password);
-    Await.until(() -> request(cluster.primaryName(), cluster.engine().preparation));
-    List<String> targets = new ArrayList<>(List.of(cluster.primaryName()));
-    cluster.nodes().forEach(node -> targets.add(node.address()));
-    write(home, targets);
+    Await.until(() -> request(name, cluster.engine().preparation));
+  }
+
+  /** Starts one that writes only to a proxy on its own host, and often enough to time a break. */
+  static Application behindProxy(Cluster cluster, Host home, String password) {
+    Application application =
+        new Application(cluster, home, password, "127.0.0.1", Duration.ofMillis(20));
+    application.write(home, List.of(application.name));
+    return application;
   }
 
   /** Also writes on a node itself, as a client on its side of a cut does, until it reboots. */
@@ -79,11 +98,12 @@ final class Application implements AutoCloseable {
     host.write("/root/application.py", Shell.resource("application.py"));
     Process process =
         host.start(
-            "echo $$ >/run/application.pid; exec python3 /root/application.py %s app %s %d %s"
+            "echo $$ >/run/application.pid; exec python3 /root/application.py %s app %s %d %d %s"
                 .formatted(
                     cluster.engine().id,
                     PASSWORD_FILE,
                     writers.size() * 1_000_000_000L,
+                    pause.toMillis(),
                     String.join(" ", targets)));
     new Thread(() -> process.inputReader(UTF_8).lines().forEach(this::note)).start();
   }
@@ -117,6 +137,20 @@ final class Application implements AutoCloseable {
                         .anyMatch(row -> row.sent() > now && row.server().equals(node.address())))
                 .as("a write by name to %s; the last failures: %s", node, failures.values())
                 .isTrue());
+  }
+
+  /** Waits for a write that is begun from now on, and returns the longest break since a moment. */
+  Duration longestBreakSince(long moment) {
+    long now = System.nanoTime();
+    Await.until(
+        () -> assertThat(Iterables.getLast(rows).sent()).as("%s", failures).isGreaterThan(now));
+    List<Row> all = rows();
+    return Duration.ofNanos(
+        IntStream.range(1, all.size())
+            .filter(number -> all.get(number).told() > moment)
+            .mapToLong(number -> all.get(number).told() - all.get(number - 1).told())
+            .max()
+            .orElseThrow());
   }
 
   /** Those of these writes that a node lacks. */

@@ -14,11 +14,14 @@ import java.net.URLDecoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,9 +56,13 @@ final class AwsGateway implements AutoCloseable {
   private final Map<String, URI> metadata = new ConcurrentHashMap<>();
   private final List<Map<String, String>> signals = new CopyOnWriteArrayList<>();
   private final Object table = new Object();
+  private final Queue<Heartbeat> heartbeats = new ConcurrentLinkedQueue<>();
   private final URI moto;
   private final URI route53;
   private final HttpServer server;
+
+  /** A write of the heartbeat lease that DynamoDB has accepted, with the request's text. */
+  record Heartbeat(Instant at, String request) {}
 
   AwsGateway(Network network, URI moto, URI route53) {
     this.moto = moto;
@@ -84,6 +91,10 @@ final class AwsGateway implements AutoCloseable {
   /** The parameters of the signals that hosts have sent to their group or stack. */
   List<Map<String, String>> signals() {
     return List.copyOf(signals);
+  }
+
+  List<Heartbeat> heartbeats() {
+    return List.copyOf(heartbeats);
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -137,6 +148,10 @@ final class AwsGateway implements AutoCloseable {
     // moto checks the condition of a write and makes it in two steps, and DynamoDB in one.
     synchronized (target.startsWith("DynamoDB") ? table : exchange) {
       response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+    String text = new String(body, UTF_8);
+    if (response.statusCode() == 200 && text.contains("\"failover holder=")) {
+      heartbeats.add(new Heartbeat(Instant.now(), text));
     }
     // Unlike putAll, put spells the names as the server does, which would else send some twice.
     response.headers().map().forEach(exchange.getResponseHeaders()::put);

@@ -88,6 +88,11 @@ final class Vpc implements AutoCloseable {
     return moto;
   }
 
+  /** From now on Route 53 answers each request so late. */
+  void delayRoute53(Duration delay) {
+    route53.faults().delay(delay);
+  }
+
   Network network() {
     return network;
   }

@@ -1,11 +1,12 @@
-"""application.py ENGINE USER PASSWORD_FILE FIRST_ID TARGET...
+"""application.py ENGINE USER PASSWORD_FILE FIRST_ID PAUSE_MS TARGET...
 
-Writes ten numbered rows a second to each target, and prints a line for each that is acknowledged:
+Writes numbered rows to each target, and prints a line for each that is acknowledged:
 target, server, its history, the row's number, and when it was sent and acknowledged.
 """
 import itertools, re, socket, sys, threading, time
 
-engine, user, password_file, first, *targets = sys.argv[1:]
+engine, user, password_file, first, pause, *targets = sys.argv[1:]
+pause = int(pause) / 1000
 password = open(password_file).read().strip()
 numbers, output = itertools.count(int(first)), threading.Lock()
 
@@ -47,14 +48,14 @@ def run(target):
                     # A replica may be promoted at any moment, and a name may lead elsewhere by now.
                     if target != address or not re.search("read.only", str(failure)):
                         raise
-                time.sleep(0.1)
+                time.sleep(pause)
         except BrokenPipeError:
             return
         except Exception as failure:
             write = None
             with output:
                 print("#", target, " ".join(str(failure).split()), flush=True)
-            time.sleep(0.5)
+            time.sleep(5 * pause)
 
 
 for each in targets:

@@ -15,6 +15,8 @@ installed="$installed postgresql-client redis-tools python3-psycopg2 python3-red
 # These only make the installation of the servers quick.
 installed="$installed libllvm14 libxslt1.1 locales ssl-cert ucf"
 offered="postgresql redis-server etcd-server etcd-client $java"
+# For the benchmarks.
+offered="$offered haproxy patroni python3-etcd redis-sentinel"
 # Units that would act on the shared kernel, or at a time of their own.
 masked="systemd-sysctl.service systemd-binfmt.service proc-sys-fs-binfmt_misc.automount systemd-modules-load.service
   modprobe@.service systemd-random-seed.service systemd-remount-fs.service systemd-pstore.service

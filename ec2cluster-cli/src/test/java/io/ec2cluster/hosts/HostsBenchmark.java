@@ -1,0 +1,211 @@
+package io.ec2cluster.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.math.Quantiles;
+import io.ec2cluster.hosts.AwsGateway.Heartbeat;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+
+/** Speed and cost beside Patroni and Sentinel: see docs/benchmarks.md. It runs only by its name. */
+@OnHosts
+@Timeout(value = 3, unit = TimeUnit.HOURS)
+class HostsBenchmark {
+  private static final int ROUNDS = Integer.getInteger("ec2cluster.test.rounds", 20);
+  private static final String SHORT = "failover-after: 5s";
+  private static final String SESSIONS =
+      "cd /; runuser -u postgres -- psql -XAtc 'SELECT sum(sessions) FROM pg_stat_database'";
+
+  private final ListMultimap<String, Double> figures = LinkedListMultimap.create();
+  private final Random random = new Random(1);
+  private Vpc vpc;
+
+  @BeforeEach
+  void begin(TestInfo test) {
+    vpc = new Vpc("benchmark-" + test.getTestMethod().orElseThrow().getName());
+    vpc.delayRoute53(Duration.ofMillis(300));
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    figures
+        .asMap()
+        .forEach(
+            (name, values) ->
+                System.out.printf(
+                    Locale.ROOT,
+                    "%s: median %.2f, greatest %.2f, of %s%n",
+                    name,
+                    Quantiles.median().compute(values),
+                    Collections.max(values),
+                    values));
+    vpc.close();
+  }
+
+  @Test
+  void deadPostgres() throws IOException, InterruptedException {
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, "")));
+  }
+
+  @Test
+  void deadPostgresBesidePatroni() throws IOException, InterruptedException {
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, SHORT), Contender.patroni(vpc)));
+  }
+
+  @Test
+  void deadRedisBesideSentinel() throws IOException, InterruptedException {
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.REDIS, SHORT), Contender.sentinel(vpc)));
+  }
+
+  /** In each round the primaries die one after the other, and then boot together. */
+  private void losePower(List<Contender> contenders) throws InterruptedException {
+    List<Application> applications = contenders.stream().map(Contender::write).toList();
+    for (int round = 0; round < ROUNDS; round++) {
+      List<Host> primaries = contenders.stream().map(one -> one.whole().get()).toList();
+      for (int number = 0; number < contenders.size(); number++) {
+        Contender contender = contenders.get(number);
+        // Everybody's heartbeats are somewhere in their interval.
+        MILLISECONDS.sleep(1000 + random.nextInt(5000));
+        long begun = System.nanoTime();
+        primaries.get(number).cutPower();
+        note(contender, "s without writes", applications.get(number).longestBreakSince(begun));
+      }
+      Await.each(primaries, Host::boot);
+    }
+    applications.forEach(Application::assertNeverTwoWriters);
+  }
+
+  @Test
+  void handoverBesidePatroni() throws IOException, InterruptedException {
+    Contender ours = Contender.ec2cluster(vpc, Engine.POSTGRES, "");
+    Contender peer = Contender.patroni(vpc);
+    try (Application one = ours.write();
+        Application other = peer.write()) {
+      for (int round = 0; round < ROUNDS; round++) {
+        Instant begun = Instant.now();
+        handOver(ours, one);
+        Host primary = ours.whole().get();
+        for (Host replica : ours.cluster().nodesBut(primary)) {
+          note(
+              ours,
+              "s from streaming until a replica may take over",
+              Duration.between(streamsSince(replica, begun), namedSince(replica, primary)));
+        }
+        handOver(peer, other);
+      }
+    }
+  }
+
+  private void handOver(Contender contender, Application application) throws InterruptedException {
+    Host primary = contender.whole().get();
+    MILLISECONDS.sleep(1000 + random.nextInt(2000));
+    long begun = System.nanoTime();
+    primary.run(contender.handover());
+    note(contender, "s for the command", Duration.ofNanos(System.nanoTime() - begun));
+    note(contender, "s without writes", application.longestBreakSince(begun));
+    assertThat(contender.whole().get()).isNotEqualTo(primary);
+  }
+
+  /** By the server's log. */
+  private static Instant streamsSince(Host replica, Instant moment) {
+    return replica
+        .run(
+            "sed -n 's/ /T/; s/ UTC .*started streaming WAL.*/Z/p' /var/log/postgresql/postgresql-15-main.log")
+        .lines()
+        .map(Instant::parse)
+        .filter(moment::isBefore)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** From when all heartbeats name a replica as the primary's candidate. */
+  private Instant namedSince(Host replica, Host primary) {
+    List<Heartbeat> all = vpc.gateway().heartbeats();
+    int first = all.size();
+    while (all.get(first - 1).request().contains("holder=" + primary.instanceId())
+        && all.get(first - 1).request().contains("candidate=" + replica.instanceId())) {
+      first--;
+    }
+    return all.get(first).at();
+  }
+
+  private void note(Contender contender, String what, Duration length) {
+    System.out.println(contender.name() + ", " + what + ": " + length.toMillis() / 1000.0);
+    figures.put(contender.name() + ", " + what, length.toMillis() / 1000.0);
+  }
+
+  /** The unit's main process on the primary, with its children other than Postgres itself. */
+  @Test
+  void idleBesidePatroni() throws IOException, InterruptedException {
+    List<Contender> both =
+        List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, ""), Contender.patroni(vpc));
+    List<Host> primaries = both.stream().map(one -> one.whole().get()).toList();
+    both.forEach(one -> one.client().run("systemctl stop haproxy"));
+    SECONDS.sleep(Long.getLong("ec2cluster.test.warm-up", 600));
+    List<Cost> before =
+        List.of(Cost.of(both.get(0), primaries.get(0)), Cost.of(both.get(1), primaries.get(1)));
+    MINUTES.sleep(2);
+    for (int number = 0; number < both.size(); number++) {
+      Cost now = Cost.of(both.get(number), primaries.get(number));
+      Cost then = before.get(number);
+      String name = both.get(number).name();
+      // Linux counts in hundredths of a second.
+      figures.put(name + ", % of a core", (now.ticks - then.ticks) * 1e9 / (now.at - then.at));
+      figures.put(name + ", MB", now.kilobytes * 1024 / 1e6);
+      // One is this benchmark's own.
+      figures.put(name + ", new sessions", now.sessions - then.sessions - 1.0);
+    }
+    assertThat(both.get(0).whole().get()).isEqualTo(primaries.get(0));
+  }
+
+  /** Ticks include children that have ended; shared pages count in full. */
+  private record Cost(long at, long ticks, long kilobytes, long sessions) {
+    static Cost of(Contender contender, Host primary) {
+      String each =
+          "for id in $(cat /sys/fs/cgroup/system.slice/%s/cgroup.procs); do grep -qsx postgres /proc/$id/comm || cat /proc/$id/%s 2>/dev/null || true; done | awk '%s END { print sum }'";
+      String ticks = "{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 }";
+      return new Cost(
+          System.nanoTime(),
+          Long.parseLong(primary.run(each.formatted(contender.unit(), "stat", ticks))),
+          Long.parseLong(
+              primary.run(
+                  each.formatted(contender.unit(), "smaps_rollup", "/^Rss:/ { sum += $2 }"))),
+          Long.parseLong(primary.run(SESSIONS)));
+    }
+  }
+
+  @Test
+  void fullLoad() throws IOException, InterruptedException {
+    Cluster cluster = Contender.ec2cluster(vpc, Engine.POSTGRES, "").cluster();
+    Host client = vpc.launch("pgbench");
+    client.run("apt-get -qq update; apt-get -qq install postgresql");
+    String pgbench =
+        "PGPASSWORD=%s pgbench -h %s -U app "
+            .formatted(Stack.APPLICATION_PASSWORD, cluster.primaryName());
+    Host primary = cluster.awaitAll();
+    client.run(pgbench + "--initialize --scale=20");
+    Process load = client.start(pgbench + "--client=16 --jobs=2 --time=1200");
+    load.inputReader(UTF_8).lines().forEach(System.out::println);
+
+    assertThat(load.waitFor()).as("pgbench's exit code").isZero();
+    assertThat(cluster.awaitAll()).isEqualTo(primary);
+    assertThat(primary.run("ec2cluster --output json lease show")).contains("\"epoch\" : 1,");
+  }
+}
