@@ -154,7 +154,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Share.of(tests, 12).stream();
+    return Share.of(tests, 24).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

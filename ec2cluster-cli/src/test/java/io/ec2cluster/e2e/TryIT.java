@@ -65,7 +65,7 @@ class TryIT {
    * agents, which find each other over a zone of their own.
    */
   @Test
-  @InRotation(share = 3)
+  @InRotation(share = 9)
   void aRealClusterPassesAndNothingIsLeft(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path password = Files.writeString(directory.resolve("app.password"), "of-the-app\n");
@@ -163,7 +163,7 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 4)
+  @InRotation(share = 10)
   void ctrlCRemovesEverything() throws IOException, InterruptedException {
     Process running = stage.startTry();
     String name = await(stage::name);
@@ -208,13 +208,13 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 5)
+  @InRotation(share = 11)
   void aZoneThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-hosted-zone");
   }
 
   @Test
-  @InRotation(share = 1)
+  @InRotation(share = 7)
   void aStackThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-stack");
   }
@@ -229,7 +229,7 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 2)
+  @InRotation(share = 6)
   void whatCannotBeRemovedIsNamedAndRemovedLater() throws IOException, InterruptedException {
     stage.hurry(60);
     stage.refuse("delete-hosted-zone");
@@ -254,7 +254,7 @@ class TryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "--no", "--jar", "--yes --jar /none", "--remove maindb"})
-  @InRotation(share = 0)
+  @InRotation(share = 8)
   void wrongUseMakesNothing(String arguments) throws IOException, InterruptedException {
     stage.refuse("create-\\|put-\\|s3 \\|delete-\\|terminate-");
     String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ");

@@ -95,13 +95,13 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 5)
+  @InRotation(share = 11)
   void aSuccessorThatIsCutOffDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::isolate, node -> {});
   }
 
   @Test
-  @InRotation(share = 0)
+  @InRotation(share = 8)
   void aSuccessorThatFreezesDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::freeze, Host::thaw);
   }
@@ -121,7 +121,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 5)
+  @InRotation(share = 9)
   void aPrimaryThatWakesUpAfterItsWriteLeaseLeavesTheRoleToAReplica() throws InterruptedException {
     Host first = cluster.awaitAll();
     application.awaitWriteTo(first);
@@ -142,7 +142,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 3)
+  @InRotation(share = 7)
   void aReplicaThatHasMoreThanTheSuccessorComesBack() {
     Host first = cluster.awaitAll();
     Host ahead = cluster.nodesBut(first).get(0);
@@ -168,7 +168,7 @@ abstract class ByManual {
 
   /** Nor does the resolver answer meanwhile. */
   @Test
-  @InRotation(share = 2)
+  @InRotation(share = 4)
   void anOutageOfAwsStopsNobody() throws InterruptedException {
     Host primary = cluster.awaitAll();
     String server = "systemctl show --property=MainPID " + engine.unit;
@@ -184,7 +184,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 4)
+  @InRotation(share = 10)
   void aFormerPrimaryThatBootsWithoutAwsStaysDownUntilItCanAsk() {
     Host first = cluster.awaitAll();
     first.cutPower();

@@ -55,7 +55,7 @@ class EtcdTemplateIT {
 
   /** An archive in S3 stands for the volume that is kept. */
   @Test
-  @InRotation(share = 4)
+  @InRotation(share = 11)
   void newNodeWaitsForTheDataOfTheLastMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-kept-volume")) {
       Host client = vpc.launch("client");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node of a template whose set-up fails tells its stack and its group. */
 @OnHosts
 @Timeout(300)
-@InRotation(share = 3)
+@InRotation(share = 9)
 class FailedLaunchIT {
   @Test
   void jarWithoutUnitsIsNamed(@TempDir Path folder) throws IOException, InterruptedException {

@@ -50,7 +50,7 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @InRotation(share = 3)
+  @InRotation(share = 6)
   void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
     rejoinAndLoseTheSuccessor("while [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
   }

@@ -28,7 +28,7 @@ class RandomFaultsIT {
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
   @Test
-  @InRotation(share = 0)
+  @InRotation(share = 8)
   void threePostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 3, false);
   }
@@ -46,19 +46,19 @@ class RandomFaultsIT {
   }
 
   @Test
-  @InRotation(share = 4)
+  @InRotation(share = 10)
   void twoSynchronousPostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 2, true);
   }
 
   @Test
-  @InRotation(share = 5)
+  @InRotation(share = 11)
   void threeRedisNodes() throws IOException, InterruptedException {
     meetFaults(Engine.REDIS, 3, false);
   }
 
   @Test
-  @InRotation(share = 0)
+  @InRotation(share = 6)
   void twoRedisNodes() throws IOException, InterruptedException {
     meetFaults(Engine.REDIS, 2, false);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** What only systemd and Debian's unit can show: Redis through stops, crashes and boots. */
 @OnHosts
 @Timeout(900)
-@InRotation(share = 1)
+@InRotation(share = 7)
 class RedisHostsIT {
   private static final String CONFIGURATION =
       """

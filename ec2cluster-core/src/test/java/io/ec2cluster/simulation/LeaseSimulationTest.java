@@ -26,7 +26,7 @@ class LeaseSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter reporter) {
-    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(12);
+    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(24);
     run(due.first(), due.count(), reporter);
   }
 

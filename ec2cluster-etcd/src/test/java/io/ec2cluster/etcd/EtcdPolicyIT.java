@@ -56,7 +56,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@InRotation(share = 3)
+@InRotation(share = 9)
 class EtcdPolicyIT {
   private static final String REGION = "eu-west-1";
   private static final Set<String> UNKNOWN_TO_MOTO =

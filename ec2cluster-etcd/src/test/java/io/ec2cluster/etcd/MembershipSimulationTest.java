@@ -57,7 +57,7 @@ class MembershipSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule() {
-    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(12);
+    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(24);
     runAll(due.first(), due.count());
   }
 

@@ -50,7 +50,7 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** The template of the documentation: linted, and made into a stack by moto. */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
-@InRotation(share = 5)
+@InRotation(share = 11)
 class TemplateIT {
   private static final Path TEMPLATE = Path.of("..", "docs", "cloudformation", "etcd.yaml");
   private static final String REGION = "eu-west-1";

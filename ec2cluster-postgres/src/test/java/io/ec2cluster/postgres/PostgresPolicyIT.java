@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation(share = 1)
+@InRotation(share = 7)
 class PostgresPolicyIT extends RolePolicyContract {
   private TestCluster cluster = new TestCluster();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The template of the documentation. */
 @Tag("ci")
-@InRotation(share = 3)
+@InRotation(share = 1)
 class TemplateIT extends GroupTemplateContract {
   TemplateIT(MotoServer moto) {
     super(moto);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The reader pool over the strict stand-ins of RDS and Route 53. */
 @Tag("ci")
-@InRotation(share = 2)
+@InRotation(share = 8)
 class PoolIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@InRotation(share = 4)
+@InRotation(share = 10)
 class RdsPolicyIT {
   private static final String ADD_TAGS = "rds:AddTagsToResource";
 

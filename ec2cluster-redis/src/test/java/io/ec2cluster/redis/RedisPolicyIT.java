@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation(share = 2)
+@InRotation(share = 8)
 class RedisPolicyIT extends RolePolicyContract {
   private RedisTestCluster cluster = new RedisTestCluster();
 

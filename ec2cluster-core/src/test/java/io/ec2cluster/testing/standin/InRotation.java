@@ -20,19 +20,19 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 
 /**
  * A test, or all tests of a class, that take long and share most of their code with others. Each
- * belongs to one of six shares: see {@link Share}.
+ * belongs to one of twelve shares: see {@link Share}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(InRotation.Condition.class)
 public @interface InRotation {
   /** Among how many shares these tests are divided. */
-  int SHARES = 6;
+  int SHARES = 12;
 
   /** Each test's name chooses its share. */
   int BY_NAME = -1;
 
-  /** From 0 to 5. For tests that have a costly set-up in common, and to even the shares out. */
+  /** From 0 to 11. For tests that have a costly set-up in common, and to even the shares out. */
   int share() default BY_NAME;
 
   /** Skips the tests of the other shares, and the set-up of a class that has none in this one. */

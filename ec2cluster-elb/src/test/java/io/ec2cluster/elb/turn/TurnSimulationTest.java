@@ -64,7 +64,7 @@ class TurnSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter report) {
-    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(12);
+    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(24);
     runAll(due.first(), due.count(), report);
   }
 
