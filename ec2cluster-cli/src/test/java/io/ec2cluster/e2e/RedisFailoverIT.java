@@ -166,6 +166,36 @@ class RedisFailoverIT {
     }
   }
 
+  /** Its memory has the only copy of the last writes, and nobody could take over from it. */
+  @Test
+  @InRotation
+  void theOnlySuccessorIsNotKilledWhileItsAgentIsSilent() throws Exception {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodes.failingOver(nodes.node(11), agentPort);
+      Node second = nodes.failingOver(nodes.node(12), agentPort);
+      Files.writeString(
+          second.folder().resolve("config.yaml"),
+          "hooks: {before-publish: [sleep, '10']}\n",
+          StandardOpenOption.APPEND);
+      nodes.run(first, "init").expect(0);
+      nodes.run(second, "init").expect(0);
+      ToolRun primary = nodes.start(first, "agent");
+      ToolRun successor = nodes.start(second, "agent");
+      nodes.awaitSuccess(second, "failover");
+      nodes.die(first, primary);
+      successor.awaitSaid("done: promote redis");
+      talk(second).awaitGrowth("ec2cluster_heartbeats_total", "done", 1);
+
+      Signals.send("STOP", successor.process().toHandle());
+      // Longer than a write lease.
+      TimeUnit.SECONDS.sleep(11);
+      Signals.send("CONT", successor.process().toHandle());
+
+      assertThat(nodes.isRunning(second)).isTrue();
+      successor.awaitSaid("takeover: i-12 is the primary");
+    }
+  }
+
   @Test
   @InRotation
   void aPrimaryThatCannotSaveIsReplaced() throws IOException {
