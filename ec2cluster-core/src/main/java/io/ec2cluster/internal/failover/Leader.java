@@ -115,8 +115,8 @@ class Leader {
 
   /**
    * Leaves out the nodes without an agent, so that the engine is never stopped for a successor that
-   * does not come. While commits wait for replicas it is all or none: each may have the last one.
-   * A successor inherits the candidates, itself among them, and is no successor of its own.
+   * does not come. While commits wait for replicas it is all or none: each may have the last one. A
+   * successor inherits the candidates, itself among them, and is no successor of its own.
    */
   private Named attending(Named fit) {
     if (fit.candidates().equals(Set.of(ports.self()))) {
