@@ -1,11 +1,11 @@
 package io.ec2cluster.postgres.internal.server;
 
+import com.google.common.base.Throwables;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.write.AtOnce;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
@@ -21,7 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /**
  * Starts and stops the server. It uses the configured argument vector; else the unit of Debian's
@@ -106,19 +107,26 @@ public final class ServerControl {
   private Optional<CommandResult> runUntilUp(Command command, Time time)
       throws InterruptedException {
     Optional<Long> before = processes.postmaster().map(PostmasterFile::pid);
-    Predicate<PostmasterFile> isUp = file -> file.isUp() && !before.equals(Optional.of(file.pid()));
-    return AtOnce.<Boolean, Optional<CommandResult>>forAll(
-            List.of(true, false),
-            2,
-            runs -> {
-              while (!runs && processes.postmaster().filter(isUp).isEmpty()) {
-                time.sleep(PAUSE);
-              }
-              return runs ? Optional.of(programs.run(command)) : Optional.empty();
-            },
-            first -> true,
-            Duration.ZERO)
-        .get(0);
+    FutureTask<CommandResult> run = new FutureTask<>(() -> programs.run(command));
+    Thread thread = new Thread(run, "start of " + unit());
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      while (!run.isDone()) {
+        Optional<Long> up =
+            processes.postmaster().filter(PostmasterFile::isUp).map(PostmasterFile::pid);
+        if (up.isPresent() && !up.equals(before)) {
+          return Optional.empty();
+        }
+        time.sleep(PAUSE);
+      }
+      return Optional.of(run.get());
+    } catch (ExecutionException failed) {
+      Optional.ofNullable(failed.getCause()).ifPresent(Throwables::throwIfUnchecked);
+      throw new IllegalStateException(failed);
+    } finally {
+      run.cancel(true);
+    }
   }
 
   /**
