@@ -77,7 +77,10 @@ public final class Rejoin {
     Ancestry ancestry = new Ancestry(server);
     boolean replica = new DataOnDisk(server).madeFor().equals(Optional.of(Role.REPLICA));
     boolean stays = replica ? !ancestry.hasMoreThan(primary) : ancestry.isIn(primary);
-    if (stays && !replica && server.stopped().isPresent()) {
+    boolean complete =
+        server.stopped().isPresent()
+            || server.lastPersistence().keepsAllWrites(server.lastRun().hasCrashed());
+    if (stays && !replica && complete) {
       nothingLost.run();
     }
     // A user who asks for a fresh copy of a replica may know that its files are damaged.
