@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ class ScriptCrashIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"role", "start", "check"})
+  @InRotation
   void runKilledWhileItsProgramWorksEndsLikeAnUndisturbedOne(String program) throws IOException {
     Undisturbed undisturbed = undisturbed(PRIMARY);
     try (ScriptNodes nodes = nodes("killed-in-" + program, PRIMARY)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,6 +44,7 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void oneOfFortyProcessesWinsACreateAndTheOthersSeeWhoDid() throws Exception {
     Path barrier = directory.resolveSibling("barrier");
     List<BufferedReader> contenders = new ArrayList<>();
@@ -71,6 +73,7 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void processesKilledInTheMiddleOfChangesLeaveAWholeZone() throws Exception {
     zone.apply(
         ChangeBatch.commented("given")

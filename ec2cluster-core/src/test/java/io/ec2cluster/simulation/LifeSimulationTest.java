@@ -3,6 +3,7 @@ package io.ec2cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Share;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -33,6 +34,7 @@ class LifeSimulationTest {
 
   @Test
   @Tag("ci")
+  @InRotation
   void sameSeedGivesTheSameTrace() {
     try (Simulation one = new Simulation();
         Simulation other = new Simulation()) {

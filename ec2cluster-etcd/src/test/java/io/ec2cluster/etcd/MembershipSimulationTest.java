@@ -3,6 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Share;
 import java.time.Duration;
 import java.util.Optional;
@@ -73,6 +74,7 @@ class MembershipSimulationTest {
 
   @Test
   @Tag("ci")
+  @InRotation
   void fiftyThatBeginAtTheSameTimeAreOneCluster() {
     Seen seen =
         onAllProcessors(LongStream.rangeClosed(1, LARGE_COUNT), seed -> Seen.of(runLarge(seed)));

@@ -7,6 +7,7 @@ import io.ec2cluster.etcd.NodeStage;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class RunIT {
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndDue")
   @Tag("ci")
+  @InRotation
   void threeFoundOneClusterAndOneThatLosesEverythingIsReplaced(Path binary, @TempDir Path directory)
       throws IOException, InterruptedException {
     try (NodeStage stage = new NodeStage(directory, "size: 3", binary)) {
@@ -86,6 +88,7 @@ class RunIT {
 
   @Test
   @Tag("ci")
+  @InRotation
   void terminationStopsEtcdAndAKilledServiceIsFollowedByOneThatTakesItsEtcdOver(
       @TempDir Path directory) throws IOException, InterruptedException {
     try (NodeStage stage = new NodeStage(directory, "size: 1")) {

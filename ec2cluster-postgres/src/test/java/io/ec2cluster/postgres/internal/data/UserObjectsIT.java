@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ class UserObjectsIT {
   }
 
   @Test
+  @InRotation
   void sameHoldsForTheOldestVersion() throws IOException {
     Path bin = cluster.elevenBinaries();
     Path aged = aged(bin);
