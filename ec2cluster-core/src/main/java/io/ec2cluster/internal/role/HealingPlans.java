@@ -74,23 +74,24 @@ public final class HealingPlans {
           EngineNode node = engine.node(context);
           Plan.Builder plan = Plan.builder();
           node.successor(new LastReplicas(context, node.port()).with(List.of()))
-              .filter(member -> mayTakeOver(context, node, member))
-              .ifPresent(
-                  member ->
-                      plan.step(
-                          node.standingOf(member)
-                                  .position()
-                                  .filter(at -> at.reaches(floor))
-                                  .isPresent()
-                              ? offering(context, node, member, floor)
-                              : FollowSteps.told(
-                                  member + " lacks data that the last heartbeat demands")));
+              .ifPresent(member -> offerTo(context, node, member, floor).ifPresent(plan::step));
           return plan.build();
         });
   }
 
-  private static boolean mayTakeOver(OperationContext context, EngineNode node, Member member) {
+  private static Optional<Step> offerTo(
+      OperationContext context, EngineNode node, Member member, Position floor) {
     Standing standing = node.standingOf(member);
+    if (!mayTakeOver(context, member, standing)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        standing.position().filter(at -> at.reaches(floor)).isPresent()
+            ? offering(context, node, member, floor)
+            : FollowSteps.told(member + " lacks data that the last heartbeat demands"));
+  }
+
+  private static boolean mayTakeOver(OperationContext context, Member member, Standing standing) {
     return standing.role().equals(Optional.of(Role.REPLICA))
         && standing.unfit().isEmpty()
         && context
