@@ -85,16 +85,12 @@ public final class OutdatedPrimary {
         || new StartPermit(server).isGiven();
   }
 
-  private boolean mayLackWrites() {
-    return !server.lastPersistence().keepsAllWrites(server.lastRun().hasCrashed());
-  }
-
   /**
    * Without a pool there may be replicas that nobody has listed. A primary notes its position in
    * its file only while it has replicas, and an hour longer, so a file without one proves nothing.
    */
   private Optional<String> unknownReplicas() {
-    if (server.context().settings().dns().replicaName().isPresent() || !mayLackWrites()) {
+    if (server.context().settings().dns().replicaName().isPresent() || !server.mayLackWrites()) {
       return Optional.empty();
     }
     boolean mayHaveSome =
@@ -115,7 +111,7 @@ public final class OutdatedPrimary {
 
   private Optional<String> compare(List<Member> replicas) {
     Optional<StopRecord> own = new Ancestry(server).known();
-    boolean doubtful = mayLackWrites();
+    boolean doubtful = server.mayLackWrites();
     List<Holder> ahead = new ArrayList<>();
     List<String> findings = new ArrayList<>();
     for (Member member : replicas) {

@@ -133,6 +133,11 @@ public final class Server {
     return new Persistence(layout.directory(), conf());
   }
 
+  /** Whether the files of the stopped server may lack writes that it has confirmed. */
+  public boolean mayLackWrites() {
+    return !lastPersistence().keepsAllWrites(lastRun().hasCrashed());
+  }
+
   private Persistence persistence(Path directory) {
     Path own = layout.includeFile();
     return new Persistence(directory, conf().without(own).with(own, settings.settings()));

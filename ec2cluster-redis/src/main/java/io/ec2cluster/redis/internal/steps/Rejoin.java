@@ -77,9 +77,7 @@ public final class Rejoin {
     Ancestry ancestry = new Ancestry(server);
     boolean replica = new DataOnDisk(server).madeFor().equals(Optional.of(Role.REPLICA));
     boolean stays = replica ? !ancestry.hasMoreThan(primary) : ancestry.isIn(primary);
-    boolean complete =
-        server.stopped().isPresent()
-            || server.lastPersistence().keepsAllWrites(server.lastRun().hasCrashed());
+    boolean complete = server.stopped().isPresent() || !server.mayLackWrites();
     if (stays && !replica && complete) {
       nothingLost.run();
     }
