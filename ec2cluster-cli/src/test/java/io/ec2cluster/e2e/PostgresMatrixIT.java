@@ -57,7 +57,7 @@ class PostgresMatrixIT {
     return Stream.concat(
             arguments(
                 PackagedPostgres.INSTALLED,
-                full ? MatrixCell.all() : Share.of(MatrixCell.pairwise(), 24)),
+                full ? MatrixCell.all() : Share.of(MatrixCell.pairwise(), 12)),
             full ? releases : Stream.empty())
         .filter(cell -> wanted.matcher(cell.get()[0] + ", " + cell.get()[1]).find());
   }

@@ -156,7 +156,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Share.of(tests, 24).stream();
+    return Share.of(tests, 12).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

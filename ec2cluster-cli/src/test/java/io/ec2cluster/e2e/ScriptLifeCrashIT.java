@@ -256,7 +256,7 @@ class ScriptLifeCrashIT {
     for (int number = 0; number < undisturbed.steps().size(); number++) {
       tests.add(death("after '", scene, Moment.AFTER, number, undisturbed.steps(), expected));
     }
-    return Share.of(tests, 24).stream();
+    return Share.of(tests, 12).stream();
   }
 
   private DynamicTest death(

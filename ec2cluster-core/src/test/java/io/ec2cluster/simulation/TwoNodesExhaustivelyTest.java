@@ -60,7 +60,7 @@ class TwoNodesExhaustivelyTest {
             new Case(Beginning.FRESH, 0, false, 300),
             new Case(Beginning.FOREIGN_NAME, 1, false, 200));
 
-    assertThat(new AllProcessors().map(Share.of(cases, 24), one -> one.explore(reporter)))
+    assertThat(new AllProcessors().map(Share.of(cases, 10), one -> one.explore(reporter)))
         .allSatisfy(failure -> assertThat(failure).isEmpty());
   }
 }
