@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,10 @@ public final class WebFleet implements AutoCloseable {
       for (int i = 1; i <= size; i++) {
         fleet.configure(i, "");
       }
-      fleet.await("all servers to be in service", () -> fleet.haproxy.inService("web") == size);
+      // Until its first check HAProxy takes a server for "UP 1/2", even if it does not listen yet.
+      fleet.await(
+          "all servers to pass their checks",
+          () -> Collections.frequency(fleet.haproxy.statuses("web").values(), "UP") == size);
       return fleet;
     } catch (IOException | RuntimeException | Error failure) {
       fleet.close();
