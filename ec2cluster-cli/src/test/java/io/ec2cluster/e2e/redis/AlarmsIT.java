@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
+import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,12 +68,10 @@ class AlarmsIT {
     try (RedisNodes nodes = new RedisNodes()) {
       Node primary = start(nodes, 11);
       Node replica = start(nodes, 12);
-      long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-      String text;
-      do {
-        TimeUnit.MILLISECONDS.sleep(200);
-        text = scrape(primary, PROMETHEUS).body() + scrape(replica, PROMETHEUS).body();
-      } while (!all("(?m)^(\\w+)\\{", text).containsAll(metrics) && System.nanoTime() - end < 0);
+      Supplier<String> both =
+          () -> scrape(primary, PROMETHEUS).body() + scrape(replica, PROMETHEUS).body();
+      Eventually.holds(() -> assertThat(all("(?m)^(\\w+)\\{", both.get())).containsAll(metrics));
+      String text = both.get();
 
       for (String metric : metrics) {
         assertThat(all("(?m)^" + metric + "(\\{.*})", text))
@@ -109,11 +108,13 @@ class AlarmsIT {
     return node;
   }
 
-  private HttpResponse<String> scrape(Node node, String accept) throws Exception {
+  private HttpResponse<String> scrape(Node node, String accept) {
     URI metrics = URI.create("http://" + node.address() + ":" + port + "/metrics");
-    return client.send(
-        HttpRequest.newBuilder(metrics).header("Accept", accept).build(),
-        HttpResponse.BodyHandlers.ofString());
+    return client
+        .sendAsync(
+            HttpRequest.newBuilder(metrics).header("Accept", accept).build(),
+            HttpResponse.BodyHandlers.ofString())
+        .join();
   }
 
   private static List<String> all(String regex, String text) {
