@@ -207,6 +207,11 @@ public record RoleRecord(
     return change().nonce(newNonce).forced(forced).token(newToken).build();
   }
 
+  /** The record after its owner has offered the role. */
+  RoleRecord offering(Handover offer, String newNonce) {
+    return change().offering(offer).nonce(newNonce).build();
+  }
+
   /** A copy with another owner; used to ask whether a previous owner is alive. */
   RoleRecord asHeldBy(Owner other) {
     return change().owner(other).build();

@@ -149,7 +149,7 @@ public final class RoleTransfer {
    *     is offered
    */
   public RoleRecord offer(RoleView view, Handover offer) throws InterruptedException {
-    RoleRecord next = own(view).change().offering(offer).nonce(store.nonce()).build();
+    RoleRecord next = own(view).offering(offer, store.nonce());
     write(view, next, "handover by " + candidate.self().instanceId());
     return next;
   }

@@ -61,6 +61,15 @@ public interface EngineNode {
    */
   List<Step> promote(Supplier<Assignment> assignment);
 
+  /**
+   * Steps that make a promotion short, such as a question to a slow service. The candidate's agent
+   * runs them in a handover while the primary still serves, so no promotion may follow. None by
+   * default.
+   */
+  default List<Step> preparePromotion() {
+    return List.of();
+  }
+
   /** Prepares a stopped primary to become a replica of another primary. */
   List<Step> demote(Supplier<Assignment> assignment);
 
@@ -309,6 +318,22 @@ public interface EngineNode {
 
   /** Stops the engine. The last step fails unless the engine is proven stopped. */
   List<Step> stop();
+
+  /**
+   * Stops the primary as far as a handover needs: it can never accept a write again, and {@link
+   * #standing} gives its final position. The same as {@link #stop} by default.
+   */
+  default List<Step> stopWrites() {
+    return stop();
+  }
+
+  /**
+   * Finishes what {@link #stopWrites} has left for later, when clients no longer wait. Afterwards
+   * the engine is proven stopped. No steps by default.
+   */
+  default List<Step> finishStop() {
+    return List.of();
+  }
 
   /** How changed settings reach the running server. Empty by default: {@code reload} is refused. */
   default Optional<Maintenance> maintenance() {

@@ -14,7 +14,10 @@ public interface Pooler {
   /** After this time the agent ends a pause. */
   Duration maxPause();
 
-  /** Holds new transactions, and waits for the end of those that run. */
+  /**
+   * Holds new transactions, and waits for the end of those that run. All poolers are paused at the
+   * same time, each on a thread of its own.
+   */
   void pause() throws InterruptedException;
 
   /** Ends a pause, if there is one. */

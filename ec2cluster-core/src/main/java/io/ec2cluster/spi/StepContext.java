@@ -35,8 +35,8 @@ public interface StepContext {
   default void ending(boolean underWay) {}
 
   /**
-   * Waits until a condition holds. It checks with growing, jittered pauses of 50 ms to 2 s and
-   * shows progress.
+   * Waits until a condition holds. It checks with growing, jittered pauses of up to 2 s and shows
+   * progress.
    *
    * @param what what is waited for, as the progress line and the error message should name it
    * @throws io.ec2cluster.DeadlineException if the condition does not hold in time

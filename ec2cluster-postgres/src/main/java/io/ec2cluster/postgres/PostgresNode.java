@@ -57,11 +57,13 @@ final class PostgresNode implements EngineNode {
 
   private final PostgresSettings settings;
   private final Supplier<Server> server;
+  private final Supplier<ReplicationStatusReader> standings;
   private volatile OptionalLong lostCommits = OptionalLong.empty();
 
   PostgresNode(OperationContext context, PostgresSettings settings, Machine machine) {
     this.settings = settings;
     this.server = Suppliers.memoize(() -> server(context, settings, machine));
+    this.standings = Suppliers.memoize(() -> new ReplicationStatusReader(server.get()));
   }
 
   /** Makes the server of this node and finds its layout now. */
@@ -152,12 +154,12 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Standing standing() {
-    return Interruptible.ask(() -> new ReplicationStatusReader(server.get()).own());
+    return Interruptible.ask(() -> standings.get().own());
   }
 
   @Override
   public Standing standingOf(Member member) {
-    return new ReplicationStatusReader(server.get()).of(member);
+    return standings.get().of(member);
   }
 
   @Override
@@ -211,6 +213,11 @@ final class PostgresNode implements EngineNode {
   @Override
   public List<Step> promote(Supplier<Assignment> assignment) {
     return new Promotion(server.get(), assignment).steps();
+  }
+
+  @Override
+  public List<Step> preparePromotion() {
+    return Promotion.preparation(server.get());
   }
 
   @Override
@@ -306,6 +313,16 @@ final class PostgresNode implements EngineNode {
   @Override
   public List<Step> stop() {
     return new StopSteps(server.get()).steps();
+  }
+
+  @Override
+  public List<Step> stopWrites() {
+    return List.of(new StopSteps(server.get()).untilShutDown());
+  }
+
+  @Override
+  public List<Step> finishStop() {
+    return List.of(new StopSteps(server.get()).afterShutDown());
   }
 
   @Override

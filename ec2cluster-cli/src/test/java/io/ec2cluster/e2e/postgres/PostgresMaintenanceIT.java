@@ -300,7 +300,7 @@ class PostgresMaintenanceIT {
 
   @Test
   @InRotation
-  void poolersServeAgainBeforeTheNewPrimaryIsPublished() throws Exception {
+  void poolersWaitNeitherForTheOldArchiverNorForThePublication() throws Exception {
     Path hold = nodes.folder().resolve("hold");
     usePoolers();
     edit(
@@ -308,16 +308,52 @@ class PostgresMaintenanceIT {
         "engine: postgres",
         "engine: postgres\nhooks: {before-publish: [sh, -c, 'while [ -e %s ]; do sleep 0.1; done']}"
             .formatted(hold));
+    edit(
+        all,
+        "16MB",
+        "16MB, archive_mode: \"on\", archive_command: 'while [ -e %s ]; do sleep 0.1; done'"
+            .formatted(hold));
     startCluster();
+    ProcessHandle old = nodes.server(first.data()).orElseThrow();
     List<String> steps = nodes.run(first, "handover", "--dry-run").expect(0).steps();
     assertThat(steps).containsSubsequence("disarm failover", "pause the clients", "stop postgres");
     Files.createFile(hold);
     ToolRun handover = nodes.start(first, "handover", "--to", second.id());
     poolers.forEach(pooler -> pooler.awaitServing(second));
     assertThat(primary()).isEqualTo(first);
+    assertThat(old.isAlive()).as("the old server waits for its archiver").isTrue();
     Files.delete(hold);
     handover.await().expect(0);
     assertThat(primary()).isEqualTo(second);
+  }
+
+  @Test
+  @InRotation
+  void aCandidateAsksTheArchiveAheadAndTakesNoTimelineThatIsThere() throws Exception {
+    Path repository = Files.createDirectory(nodes.folder().resolve("backups"));
+    Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwxrwxrwx"));
+    edit(all, "engine: postgres", "engine: postgres\nbackup: {to: %s}".formatted(repository));
+    startCluster();
+    String timeline = "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
+
+    nodes.run(first, "handover", "--to", second.id()).expect(0);
+    assertThat(second.folder().resolve("data.ec2cluster-pgbackrest/missing-history"))
+        .hasContent("00000002.history");
+    assertThat(nodes.sql(second, timeline)).isEqualTo("00000002");
+
+    awaitCandidates(second);
+    agent(third).process().destroy();
+    agent(third).await();
+    nodes.sql(third, "SELECT pg_promote()");
+    Eventually.holds(
+        () ->
+            assertThat(repository.resolve("archive/maindb"))
+                .isDirectoryRecursivelyContaining("glob:**/00000003.history"));
+    nodes.kill(third);
+    nodes.run(second, "handover", "--to", first.id()).expect(0);
+
+    assertThat(nodes.sql(first, timeline)).isEqualTo("00000004");
+    nodes.assertReplicates(first, List.of(second));
   }
 
   @Test

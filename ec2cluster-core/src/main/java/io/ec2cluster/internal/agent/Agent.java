@@ -44,6 +44,7 @@ public final class Agent {
   private static final Duration POOL_CHECK_INTERVAL = Duration.ofSeconds(30);
   private static final Duration RETENTION_CHECK_INTERVAL = Duration.ofHours(1);
   private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration BACKUP_TICK = Duration.ofSeconds(2);
 
   /**
    * How long systemd should wait for the agent to stop. A change that needs longer to undo its
@@ -175,9 +176,11 @@ public final class Agent {
       loops.addAll(role.actors());
       if (settings.backup().to().isPresent()) {
         BackupScheduler backups = new BackupScheduler(engine, role.endPoints(), log, time);
-        loops.add(new Worker.Loop(engine.id() + " backups", backups::act, () -> time.sleep(TICK)));
         loops.add(
-            new Worker.Loop(engine.id() + " repository", backups::check, () -> time.sleep(TICK)));
+            new Worker.Loop(engine.id() + " backups", backups::act, () -> time.sleep(BACKUP_TICK)));
+        loops.add(
+            new Worker.Loop(
+                engine.id() + " repository", backups::check, () -> time.sleep(BACKUP_TICK)));
       }
     } else if (!wanted.isEmpty()) {
       TaskScheduler schedule =

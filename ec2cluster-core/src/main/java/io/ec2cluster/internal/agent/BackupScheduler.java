@@ -27,6 +27,10 @@ import java.util.Optional;
 final class BackupScheduler {
   private static final Duration PRIMARY_CHECK_INTERVAL = Duration.ofMinutes(2);
   private static final Duration REPLICA_CHECK_INTERVAL = Duration.ofMinutes(5);
+
+  /** A check takes processor time that reconnecting clients need. */
+  private static final Duration AFTER_ROLE_CHANGE = Duration.ofSeconds(3);
+
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
   private static final Duration LAST_RETRY = Duration.ofMinutes(5);
 
@@ -35,7 +39,7 @@ final class BackupScheduler {
   private final AgentLog log;
   private final Time time;
   private volatile boolean outdated = true;
-  private long checkedAt;
+  private long due;
   private boolean wasPrimary;
   private long next;
   private long epoch;
@@ -55,15 +59,15 @@ final class BackupScheduler {
   void check() {
     Optional<RoleRecord> record = node.answers().record();
     boolean primary = runsAsPrimary();
-    if (primary == wasPrimary
-        && !outdated
-        && time.nanos() - checkedAt
-            < (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos()) {
+    if (primary != wasPrimary) {
+      wasPrimary = primary;
+      due = time.nanos() + AFTER_ROLE_CHANGE.toNanos();
+    }
+    if (!outdated && time.nanos() - due < 0) {
       return;
     }
     outdated = false;
-    wasPrimary = primary;
-    checkedAt = time.nanos();
+    due = time.nanos() + (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos();
     BackupRepository.find(engine.context())
         .ifPresent(
             repository -> node.samples().backups(BackupHealth.of(repository, record, primary)));

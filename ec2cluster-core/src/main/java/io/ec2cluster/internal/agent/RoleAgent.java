@@ -29,6 +29,7 @@ import io.ec2cluster.internal.agent.overview.ClusterCollector;
 import io.ec2cluster.internal.agent.rules.NodePolicy;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.status.MemberResponse;
 import io.ec2cluster.internal.role.transfer.ClientPause;
@@ -148,6 +149,10 @@ final class RoleAgent {
   }
 
   private Optional<Health> wake(String call) {
+    if (call.equals(AgentClient.PAUSE)) {
+      poolers.ifPresent(PoolerReconciler::expectPause);
+      return Optional.empty();
+    }
     if (call.isEmpty()) {
       work.wake();
     }

@@ -22,6 +22,9 @@ import java.util.Optional;
  * at the same port. Each request is tried once. Thread-safe.
  */
 public final class AgentClient {
+  /** The text of the call that {@link #announcePause} makes. */
+  public static final String PAUSE = "pause";
+
   /** For the connection, and again for the answer. */
   private static final int TIMEOUT_MILLIS = 2000;
 
@@ -113,6 +116,11 @@ public final class AgentClient {
   /** Makes the agent read the role record now. A call that has a text causes nothing else. */
   public void requestReading() {
     CallResult unused = wake("read");
+  }
+
+  /** Lets the agent log in to its poolers now, because their clients are about to wait for it. */
+  public void announcePause() {
+    CallResult unused = wake(PAUSE);
   }
 
   /**

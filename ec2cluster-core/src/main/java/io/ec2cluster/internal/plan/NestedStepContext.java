@@ -1,8 +1,11 @@
 package io.ec2cluster.internal.plan;
 
 import io.ec2cluster.Time;
+import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -46,5 +49,14 @@ public class NestedStepContext implements StepContext {
   public void await(String what, Duration deadline, String option, BooleanSupplier condition)
       throws InterruptedException {
     outer.await(what, deadline, option, condition);
+  }
+
+  /** Runs those of some steps that are needed, inside another one. */
+  public static void run(List<Step> steps, StepContext outer) throws InterruptedException {
+    for (Step step : steps) {
+      if (step.check().state(outer) != Check.State.DONE) {
+        step.action().run(new NestedStepContext(outer));
+      }
+    }
   }
 }

@@ -39,10 +39,10 @@ public final class Backoff {
   }
 
   /**
-   * For checks that cost others nothing: 20 ms to 2 s, about an eighth of the time waited so far.
+   * For checks that cost others nothing: 5 ms to 2 s, about an eighth of the time waited so far.
    */
   public static Backoff forPolling(Time time, RandomGenerator random, Duration deadline) {
-    return new Backoff(time, random, Duration.ofMillis(40), 25, Duration.ofMillis(1333), deadline);
+    return new Backoff(time, random, Duration.ofMillis(10), 25, Duration.ofMillis(1333), deadline);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.transfer.OfferNotice;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.Role;
@@ -18,6 +19,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent of i-1 does what the role record asks of it, and nothing that only a caller does. */
 class AgentHandoverTest {
@@ -59,6 +62,51 @@ class AgentHandoverTest {
 
     assertThat(record().token()).isEmpty();
     assertThat(record().invitation().flatMap(Invitation::acceptedBy)).contains("i-1");
+  }
+
+  @Test
+  void anOfferThatTheCallTellsOfIsTakenWithoutAReading() throws Exception {
+    accept("invited");
+    RoleRecord offered = offerTo("i-1");
+    nodes.broken = true;
+
+    assertThat(call(OfferNotice.text("stranger", offered))).isEmpty();
+    assertThat(call(OfferNotice.text("invited", offered)).map(Health::yes)).contains(true);
+
+    assertThat(nodes.first.running).contains(Role.PRIMARY);
+    assertThat(nodes.samples().isPublished(record())).isTrue();
+  }
+
+  @Test
+  void aCallThatTellsOfAnOfferWhichWasNeverWrittenPromotesNothing() throws Exception {
+    accept("invited");
+    RoleRecord before = record();
+
+    assertThat(call(OfferNotice.text("invited", madeUpOffer())).map(Health::yes)).contains(false);
+    nodes.watchFor30Seconds();
+
+    assertThat(record()).isEqualTo(before);
+    assertThat(nodes.samples().record()).contains(before);
+    assertThat(nodes.first.running).contains(Role.REPLICA);
+  }
+
+  @Test
+  void anOfferThatDiffersFromWhatWasToldIsRead() throws Exception {
+    accept("invited");
+    offerTo("i-1");
+
+    assertThat(call(OfferNotice.text("invited", madeUpOffer())).map(Health::yes)).contains(true);
+
+    assertThat(nodes.first.running).contains(Role.PRIMARY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"&&&", "&a&0:0&soon", "&a b&0:0&2026-01-01T00:00:00Z", "&a&0:0"})
+  void aGarbledNoticeIsAnOrdinaryCall(String rest) throws Exception {
+    accept("invited");
+    offerTo("i-1");
+
+    assertThat(call("invited" + rest).map(Health::yes)).contains(true);
   }
 
   @Test
@@ -156,9 +204,22 @@ class AgentHandoverTest {
     assertThat(nodes.samples().counters().failedReadings).hasValue(1);
   }
 
-  private void offerTo(String candidate) throws InterruptedException {
+  private void accept(String call) throws InterruptedException {
+    nodes.swapRoles();
+    other.invite(other.observe(), Optional.of("i-1"));
+    assertThat(call(call).map(Health::yes)).contains(true);
+    nodes.watchOnce();
+  }
+
+  private RoleRecord madeUpOffer() {
+    Handover offer = new Handover("0:0", "i-1", nodes.time.now());
+    return other.observe().withOffer(offer, "0123456789abcdef").record().orElseThrow();
+  }
+
+  private RoleRecord offerTo(String candidate) throws InterruptedException {
     nodes.second.running = Optional.empty();
-    other.offer(other.observe(), new Handover("0:0", candidate, nodes.time.now().plusSeconds(60)));
+    return other.offer(
+        other.observe(), new Handover("0:0", candidate, nodes.time.now().plusSeconds(60)));
   }
 
   private Optional<Health> call(String call) {

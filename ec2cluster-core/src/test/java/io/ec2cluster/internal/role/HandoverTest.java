@@ -24,6 +24,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code handover} through the facade, over a zone and engines in memory. */
 class HandoverTest {
@@ -56,6 +58,32 @@ class HandoverTest {
     assertThat(cluster.targets(PRIMARY)).containsExactly("10.0.0.2");
     assertThat(cluster.targets(REPLICA)).contains("10.0.0.1");
     assertThat(cluster.lease()).contains("published, epoch 2", "i-2 at");
+  }
+
+  @Test
+  void theRestOfTheStopComesAfterThePromotion() {
+    cluster.engine(1).lingers = true;
+    cluster.engine(2).beforePromote = () -> cluster.engine(1).acts.add("(promoted)");
+    promoteAfter(2, Duration.ofSeconds(3));
+
+    handover(Optional.of("i-2"));
+
+    assertThat(cluster.engine(1).acts)
+        .startsWith("stop", "(promoted)", "finish the stop", "demote");
+  }
+
+  /** Nobody takes the offer, or the candidate lacks data so that none is made. */
+  @ParameterizedTest
+  @ValueSource(longs = {100, 101})
+  void aPrimaryThatGoesOnFinishesItsStopFirst(long position) {
+    cluster.engine(1).lingers = true;
+    cluster.engine(1).offset = position;
+    isThere(2);
+
+    handover(Optional.of("i-2"));
+
+    assertThat(cluster.engine(1).acts)
+        .containsExactly("stop", "finish the stop", "start primary", "verify primary");
   }
 
   @Test

@@ -60,6 +60,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   /** It did not stop in order, so that its position is not known. */
   boolean crashed;
 
+  /** In a handover it stops in two parts. */
+  boolean lingers;
+
   Runnable beforeVerify = () -> {};
   Runnable beforePromote = () -> {};
   Runnable beforeStop = () -> {};
@@ -180,6 +183,11 @@ public class MemoryEngine implements RoleEngine, EngineNode {
               beforeStop.run();
               running = Optional.empty();
             }));
+  }
+
+  @Override
+  public List<Step> finishStop() {
+    return lingers ? List.of(step("finish the stop", () -> {})) : List.of();
   }
 
   @Override

@@ -67,13 +67,28 @@ public final class HandoverActions {
       return Result.DONE;
     }
     HandoverCalls.Call call = open.get();
-    Health answer =
-        play(reason, call.view(), call.read(), () -> calls.end(call, Health.yes("is the primary")));
+    Runnable published = () -> calls.end(call, Health.yes("is the primary"));
+    Health answer = play(reason, call.view(), call.read(), published);
+    if (!answer.yes() && isOffered(call.view())) {
+      answer = playIfMisinformed(reason, call.view(), published).orElse(answer);
+    }
     calls.end(call, answer);
     if (answer.yes() && !isOffered(call.view())) {
       readPool();
     }
     return answer.yes() ? Result.DONE : Result.FAILED;
+  }
+
+  /** The offer may differ from what the call has told. */
+  private Optional<Health> playIfMisinformed(String reason, RoleView told, Runnable published) {
+    try {
+      return Optional.of(samples.readRecord(engine.context()))
+          .filter(view -> view.record().filter(now -> now.isOfferedTo(samples.self())).isPresent())
+          .filter(view -> !view.stored().equals(told.stored()))
+          .map(view -> play(reason, view, time.nanos(), published));
+    } catch (EnvironmentException unread) {
+      return Optional.empty();
+    }
   }
 
   /** Now, because clients wait for whatever the promotion has to read. */

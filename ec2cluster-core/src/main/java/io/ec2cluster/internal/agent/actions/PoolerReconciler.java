@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -63,6 +64,8 @@ public final class PoolerReconciler {
   private final Set<String> toResume = new HashSet<>();
 
   private volatile Optional<Member> tried = Optional.empty();
+  private final AtomicBoolean logInWanted = new AtomicBoolean();
+  private long announced;
   private long next;
 
   /**
@@ -78,6 +81,7 @@ public final class PoolerReconciler {
     this.servesWriters = servesWriters;
     this.log = log;
     this.time = context.time();
+    this.announced = time.nanos();
     this.paused = ClientPause.note(context);
     this.stopped = PlannedStop.note(context);
     this.node = Suppliers.memoize(engine::node);
@@ -88,6 +92,31 @@ public final class PoolerReconciler {
     if (primary().or(this::successor).filter(this::isNew).isPresent()) {
       changed.raise();
     }
+  }
+
+  /** Called when a pause is announced. Anybody may do that, so most calls are ignored. */
+  public synchronized void expectPause() {
+    if (time.nanos() - announced > RETRY.toNanos()) {
+      announced = time.nanos();
+      logInWanted.set(true);
+      changed.raise();
+    }
+  }
+
+  /** The engine keeps its sessions for a while. */
+  private void logIn(Member primary) throws InterruptedException {
+    try {
+      for (Pooler pooler : poolers()) {
+        boolean unused = pooler.leadsTo(primary);
+      }
+    } catch (EnvironmentException | UsageException later) {
+      // Repointing tries again, and reports it.
+    }
+  }
+
+  private List<Pooler> poolers() {
+    return node.get()
+        .poolers(Set.of(engine.context().cloud().metadata().address().orElse("localhost")));
   }
 
   private Optional<Member> primary() {
@@ -138,8 +167,11 @@ public final class PoolerReconciler {
     if (primary.isEmpty()) {
       // A node whose promotion has failed may have pointed them at itself.
       next = time.nanos();
-    } else if ((!primary.equals(tried) || time.nanos() - next > 0)) {
+    } else if (isNew(primary.get()) || time.nanos() - next > 0) {
       repoint(primary.get());
+    }
+    if (logInWanted.getAndSet(false) && tried.isPresent()) {
+      logIn(tried.get());
     }
     if (pausing) {
       endPause();
@@ -152,9 +184,8 @@ public final class PoolerReconciler {
             && primary.instanceId().equals(samples.self());
     tried = Optional.of(primary);
     next = time.nanos() + RETRY.toNanos();
-    String own = engine.context().cloud().metadata().address().orElse("localhost");
     List<String> failures = new ArrayList<>();
-    for (Pooler pooler : node.get().poolers(Set.of(own))) {
+    for (Pooler pooler : poolers()) {
       try {
         if (tookOver) {
           toResume.add(pooler.name());

@@ -347,6 +347,7 @@ public final class FailoverLoop {
         seen.last().flatMap(Heartbeat::floor).filter(any -> awaited.replicas() == 0),
         promotion.isRequested(),
         this::beforePromotion,
+        sampler::sample,
         this::onPromoted,
         others::wake);
   }

@@ -65,7 +65,7 @@ final class HttpLoop implements AutoCloseable {
     long checkedAt = time.nanos();
     while (server.isOpen()) {
       try {
-        selector.select(this::turn, TICK.toMillis());
+        selector.select(this::turn, connections.isEmpty() ? 0 : TICK.toMillis());
       } catch (IOException failure) {
         // Only a temporary shortage of memory or file descriptors.
         rest();

@@ -164,7 +164,7 @@ public final class NodeRestart {
   private void addPrimaryRestart(Plan.Builder plan) {
     ClientPause clients = new ClientPause(context, engine, node);
     plan.steps(node.prepareHandover()).steps(hooks.beforeStop());
-    clients.addTo(plan, self, PoolMembers.read(context, self), true);
+    clients.addTo(plan, self, () -> PoolMembers.read(context, self), true);
     stopAndStart(plan);
     plan.steps(clients.ending(assignment::primary))
         .steps(node.verify(Role.PRIMARY, () -> assignment))

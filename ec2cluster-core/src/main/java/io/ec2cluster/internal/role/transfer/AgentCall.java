@@ -5,6 +5,7 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.AgentClient.CallResult;
 import io.ec2cluster.internal.failover.AgentClient.Status;
 import io.ec2cluster.internal.util.Nonces;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -30,6 +31,7 @@ final class AgentCall implements CandidateCall {
   private final OperationContext context;
   private final AgentClient agent;
   private String call = "";
+  private Optional<String> told = Optional.empty();
   private boolean offered;
   private boolean ended;
   private long answered;
@@ -46,16 +48,30 @@ final class AgentCall implements CandidateCall {
   }
 
   @Override
-  public void begin() {
-    call = Nonces.fresh(context.random());
-    answered = context.time().nanos();
-    ask();
+  public boolean isAgent() {
+    return true;
+  }
+
+  @Override
+  public void onInvited(StepContext step) throws InterruptedException {
+    begin(Nonces.fresh(context.random()), step);
+  }
+
+  @Override
+  public void tell(RoleRecord offer) {
+    told = Optional.of(OfferNotice.text(call, offer));
   }
 
   @Override
   public void onOffered(StepContext step) throws InterruptedException {
     offered = true;
-    begin();
+    begin(told.orElseGet(() -> Nonces.fresh(context.random())), step);
+  }
+
+  private void begin(String text, StepContext step) throws InterruptedException {
+    call = text;
+    answered = context.time().nanos();
+    ask();
     if (!ended) {
       pause(step);
     }

@@ -9,6 +9,7 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.internal.util.Parallel;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.RoleState;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -41,6 +43,9 @@ import java.util.stream.Collectors;
 public final class ClientPause {
   /** Agents point a pooler at the new primary as soon as they hear of it. */
   private static final Duration REPOINTING = Duration.ofSeconds(25);
+
+  /** For calls that are interrupted. None may arrive after the clients are resumed. */
+  private static final Duration CANCELLING = Duration.ofSeconds(15);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final String UNTIL = "until";
@@ -74,7 +79,8 @@ public final class ClientPause {
    *
    * @param required whether the plan fails without the pause
    */
-  public void addTo(Plan.Builder plan, Candidate self, PoolMembers pool, boolean required) {
+  public void addTo(
+      Plan.Builder plan, Candidate self, Supplier<PoolMembers> pool, boolean required) {
     if (!isConfigured(node)) {
       return;
     }
@@ -87,7 +93,7 @@ public final class ClientPause {
       return;
     }
     Map<String, String> members = new TreeMap<>();
-    pool.others().forEach(other -> members.put(other.instanceId(), other.host()));
+    pool.get().others().forEach(other -> members.put(other.instanceId(), other.host()));
     if (node.poolers(Set.of("a", "b")).size() > node.poolers(Set.of("a")).size()) {
       includeAgents(members, required);
     }
@@ -146,13 +152,15 @@ public final class ClientPause {
 
   private void pause(Map<String, String> members, boolean required, StepContext step)
       throws InterruptedException {
+    call(context, engine, listed(members), AgentClient::announcePause);
     List<Pooler> poolers = poolers(members);
     Duration longest = Collections.min(poolers.stream().map(Pooler::maxPause).toList());
     write(step.time().now().plus(longest).toEpochMilli(), members, poolers);
     try {
-      for (Pooler pooler : poolers) {
-        pause(pooler, required, step);
-      }
+      // All at once, or the clients of the first would also wait for the others.
+      Parallel.forAll(
+              poolers, poolers.size(), pooler -> pause(pooler, required), any -> false, CANCELLING)
+          .forEach(failure -> failure.ifPresent(step::notDone));
     } finally {
       // The agent may have ended an overdue pause meanwhile, and has to end this one again.
       if (file.find().isEmpty() || isOverdue()) {
@@ -165,15 +173,17 @@ public final class ClientPause {
     }
   }
 
-  private static void pause(Pooler pooler, boolean required, StepContext step)
+  /** Returns why a pause that is not required has failed. */
+  private static Optional<String> pause(Pooler pooler, boolean required)
       throws InterruptedException {
     try {
       pooler.pause();
+      return Optional.empty();
     } catch (EnvironmentException | DeadlineException | UsageException failed) {
       if (required) {
         throw failed;
       }
-      step.notDone(String.valueOf(failed.getMessage()));
+      return Optional.of(String.valueOf(failed.getMessage()));
     }
   }
 
@@ -239,12 +249,7 @@ public final class ClientPause {
     List<String> names = noted.get().getOrDefault(POOLERS, "").lines().toList();
     TimeLimit limit = TimeLimit.of(step.time(), REPOINTING, "");
     if (primary.isPresent()) {
-      wake(
-          context,
-          engine,
-          members.entrySet().stream()
-              .map(one -> new Member(one.getKey(), one.getValue(), 0))
-              .toList());
+      wake(context, engine, listed(members));
     }
     List<Pooler> left = new ArrayList<>();
     for (Pooler pooler : poolers(members)) {
@@ -270,9 +275,23 @@ public final class ClientPause {
 
   /** A member's pooler is repointed by its own agent. One that is silent holds nobody up. */
   static void wake(OperationContext context, String engine, List<Member> members) {
+    call(context, engine, members, AgentClient::requestReading);
+  }
+
+  private static List<Member> listed(Map<String, String> members) {
+    return members.entrySet().stream()
+        .map(one -> new Member(one.getKey(), one.getValue(), 0))
+        .toList();
+  }
+
+  private static void call(
+      OperationContext context,
+      String engine,
+      List<Member> members,
+      Consumer<AgentClient> request) {
     for (Member member : members) {
       AgentClient agent = AgentClient.of(context, engine, member);
-      Thread call = new Thread(agent::requestReading, "wake " + member);
+      Thread call = new Thread(() -> request.accept(agent), "wake " + member);
       call.setDaemon(true);
       call.start();
     }

@@ -21,7 +21,6 @@ import java.util.function.Supplier;
  */
 final class FinalPosition {
   private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
 
   /** Recorded if the engine does not report positions. */
   private static final String UNTOLD = "0:0";
@@ -61,6 +60,11 @@ final class FinalPosition {
                 + " 'ec2cluster promote' on a replica replaces it");
       }
     }
+  }
+
+  /** Whether the engine reports positions. */
+  boolean isReported() {
+    return node.standing().answer() != Standing.Answer.UNTOLD;
   }
 
   private static boolean isKnown(Standing standing) {
@@ -151,7 +155,7 @@ final class FinalPosition {
               + ", what this node lacks of that is lost");
       return;
     }
-    step.await("this node to reach " + wanted.text(), REPLAY_TIMEOUT, () -> hasReached(wanted));
+    step.await("this node to reach " + wanted.text(), RECEIVE_TIMEOUT, () -> hasReached(wanted));
   }
 
   private boolean hasReached(Position wanted) {

@@ -115,9 +115,8 @@ final class HandoverInvitation {
 
   private void invite(RoleView view, StepContext step) throws InterruptedException {
     write(view);
-    call.ifPresent(CandidateCall::begin);
-    if (call.isPresent() && call.get() instanceof AgentCall agent) {
-      agent.pause(step);
+    if (call.isPresent()) {
+      call.get().onInvited(step);
     }
     TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
     while (accepted.isEmpty()) {

@@ -183,15 +183,23 @@ public final class HandoverPlan {
     if (record.state() == RoleState.PUBLISHED) {
       if (node.probe().running() != Probe.Running.NO) {
         plan.steps(node.prepareHandover());
-        addPreparation(plan, record, invitation, other.pool());
+        addPreparation(plan, record, invitation, other::pool);
       }
-      plan.steps(node.stop()).step(last.received(invitation::chosen)).step(offer(invitation, last));
+      plan.steps(RoleSteps.before(node.stopWrites(), wayBack::onStop));
+      // Clients wait meanwhile, and an agent makes the same check before it takes the role.
+      if (remote.filter(CandidateCall::isAgent).isEmpty() || !last.isReported()) {
+        plan.step(last.received(invitation::chosen));
+      }
+      plan.step(offer(invitation, last, remote));
     }
     awaitTaken(plan, invitation::chosen, remote);
   }
 
   private void addPreparation(
-      Plan.Builder plan, RoleRecord record, HandoverInvitation invitation, PoolMembers pool) {
+      Plan.Builder plan,
+      RoleRecord record,
+      HandoverInvitation invitation,
+      Supplier<PoolMembers> pool) {
     boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
     if (!leaves && automatic) {
       plan.step(stop.noting());
@@ -209,10 +217,15 @@ public final class HandoverPlan {
     plan.choice(
         awaitingTaken(chosen, remote),
         () -> isTaken(outcome.orElseThrow()) ? TAKEN : BACK,
-        ImmutableMap.of(TAKEN, branch(this::addRejoin), BACK, branch(wayBack::addTakeBack)));
+        ImmutableMap.of(
+            TAKEN,
+            branch(this::addRejoin),
+            BACK,
+            branch(back -> wayBack.addTakeBack(back.steps(node.finishStop())))));
   }
 
-  private Step offer(HandoverInvitation invitation, FinalPosition last) {
+  private Step offer(
+      HandoverInvitation invitation, FinalPosition last, Optional<CandidateCall> remote) {
     return Step.named("offer the role")
         .description(
             "Write into the role record that %s may take the role within %s"
@@ -231,7 +244,8 @@ public final class HandoverPlan {
                           .truncatedTo(ChronoUnit.SECONDS));
               RoleView view = invitation.accepted();
               unfinished.begin(view.record().orElseThrow());
-              transfer.offer(view, handover);
+              RoleRecord offered = transfer.offer(view, handover);
+              remote.ifPresent(call -> call.tell(offered));
               step.note("offered to " + chosen + " at " + handover.position());
             });
   }
@@ -299,7 +313,7 @@ public final class HandoverPlan {
                     AgentClient.own(context, engine).wake();
                   }));
     }
-    afterwards.add(plan, steps, this::replica);
+    afterwards.add(plan.steps(node.finishStop()), steps, this::replica);
     close(plan);
   }
 

@@ -13,7 +13,6 @@ import io.ec2cluster.role.RoleElection;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.Tenure;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -37,6 +36,7 @@ final class HandoverRollback {
   private final RoleSteps steps;
   private final Duration deadline;
   private Optional<Tenure> tenure = Optional.empty();
+  private boolean stopping;
 
   HandoverRollback(
       OperationContext context,
@@ -64,6 +64,11 @@ final class HandoverRollback {
         .action(step -> steps.announceWork());
   }
 
+  /** Called when the stop begins. The engine cannot start again before that is finished. */
+  void onStop() {
+    stopping = true;
+  }
+
   /** This node's assignment after it has taken its role back; empty before. */
   Optional<Assignment> assignment() {
     return tenure.map(
@@ -86,11 +91,10 @@ final class HandoverRollback {
       step.notDone("the role went to another node: run 'ec2cluster handover' again to follow it");
       return;
     }
-    for (Step start : asPrimary()) {
-      if (start.check().state(step) != Check.State.DONE) {
-        start.action().run(new NestedStepContext(step));
-      }
+    if (stopping) {
+      NestedStepContext.run(node.finishStop(), step);
     }
+    NestedStepContext.run(asPrimary(), step);
     step.note("this node goes on as the primary");
   }
 
@@ -120,6 +124,7 @@ final class HandoverRollback {
   }
 
   private void take(StepContext step) throws InterruptedException {
+    stopping = false;
     if (!isWonBack(step)) {
       throw new EnvironmentException(
           "the role was taken after all: run 'ec2cluster handover' again, which"

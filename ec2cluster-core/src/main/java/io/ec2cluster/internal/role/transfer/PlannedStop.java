@@ -16,7 +16,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
@@ -93,7 +92,7 @@ public final class PlannedStop {
   public void start(Assignment assignment, StepContext step) throws InterruptedException {
     requireRole(assignment);
     try {
-      run(steps.start(assignment.role(), () -> assignment), step);
+      NestedStepContext.run(steps.start(assignment.role(), () -> assignment), step);
     } catch (EnvironmentException | DeadlineException failed) {
       throw rollBack(assignment, failed, step);
     }
@@ -108,10 +107,10 @@ public final class PlannedStop {
       return failed;
     }
     step.progress("the server did not come back: " + failed.getMessage());
-    run(node.stop(), step);
+    NestedStepContext.run(node.stop(), step);
     node.maintenance().get().restore(assignment.role(), before);
     requireRole(assignment);
-    run(steps.start(assignment.role(), () -> assignment), step);
+    NestedStepContext.run(steps.start(assignment.role(), () -> assignment), step);
     end();
     return new EnvironmentException(
         "the server did not come back, and runs again with its earlier %s: correct the configuration, then run this again. %s"
@@ -122,7 +121,7 @@ public final class PlannedStop {
   /** For a run that has failed or was interrupted. A stop that was begun is finished first. */
   public void bringBack(Assignment assignment, StepContext step) throws InterruptedException {
     if (file.find().isPresent()) {
-      run(node.stop(), step);
+      NestedStepContext.run(node.stop(), step);
       start(assignment, step);
       end();
     }
@@ -189,13 +188,5 @@ public final class PlannedStop {
 
   private Map<String, String> noted() {
     return QueryString.parse(file.find().orElse(""));
-  }
-
-  private static void run(List<Step> steps, StepContext outer) throws InterruptedException {
-    for (Step step : steps) {
-      if (step.check().state(outer) != Check.State.DONE) {
-        step.action().run(new NestedStepContext(outer));
-      }
-    }
   }
 }

@@ -65,6 +65,7 @@ public final class PromotePlan {
   private Optional<Tenure> tenure = Optional.empty();
   private boolean promotionBegun;
   private boolean hasEnough;
+  private boolean serving;
 
   /** How far this node's data went when it was chosen. */
   private Optional<Position> compared = Optional.empty();
@@ -163,6 +164,7 @@ public final class PromotePlan {
       requireAble(view);
       // Planned only for its refusals, which must come before the primary stops.
       addPromotion(Plan.builder());
+      plan.steps(node.preparePromotion());
       plan.step(Step.named("accept the invitation").action(step -> accept(view)));
     } else if (part == CandidateTask.PROMOTE && hasRoleToTake(view)) {
       addPromotion(plan);
@@ -438,19 +440,25 @@ public final class PromotePlan {
         });
   }
 
-  /** Clients need not wait for the steps that follow the promotion itself, which comes first. */
+  /** Clients need not wait for the steps that follow the one which makes the engine a primary. */
   private List<Step> reported(List<Step> promotion) {
-    if (agent.isEmpty() || promotion.size() < 2) {
-      return promotion;
+    return promotion.stream()
+        .map(
+            part ->
+                part.withAction(
+                    step -> {
+                      part.action().run(step);
+                      reportIfServing();
+                    }))
+        .toList();
+  }
+
+  private void reportIfServing() {
+    if (!serving && (agent.isPresent() || taken.isPresent()) && node.standing().isPrimary()) {
+      serving = true;
+      report();
+      taken.ifPresent(role -> role.serving().run());
     }
-    Step first = promotion.get(0);
-    Step reporting =
-        first.withAction(
-            step -> {
-              first.action().run(step);
-              report();
-            });
-    return Stream.concat(Stream.of(reporting), promotion.stream().skip(1)).toList();
   }
 
   private void report() {

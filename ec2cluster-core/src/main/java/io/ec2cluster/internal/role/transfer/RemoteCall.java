@@ -45,9 +45,13 @@ final class RemoteCall implements CandidateCall {
     return Step.named(name).description("Run there: " + other.shown(arguments)).action(this::begin);
   }
 
-  /** Starts the command, for callers that find out in another way whether it works. */
   @Override
-  public void begin() {
+  public void onInvited(StepContext step) {
+    begin();
+  }
+
+  /** Starts the command, for callers that find out in another way whether it works. */
+  void begin() {
     FutureTask<CommandResult> task = new FutureTask<>(() -> other.run(arguments, timeout));
     call = Optional.of(task);
     Thread thread = new Thread(task, "ec2cluster remote call");

@@ -19,7 +19,8 @@ import java.util.Set;
  * @param requested whether an earlier attempt may have asked the engine to promote itself, which
  *     cannot be taken back
  * @param promoting called before each step that promotes the engine; throws to forbid it
- * @param promoted called once the engine accepts writes, before that is published
+ * @param serving called as soon as the engine is seen to be a primary
+ * @param promoted called when all steps of the promotion are done, before that is published
  * @param published called right after that
  */
 public record TakenRole(
@@ -30,5 +31,6 @@ public record TakenRole(
     Optional<Position> floor,
     boolean requested,
     Runnable promoting,
+    Runnable serving,
     Runnable promoted,
     Runnable published) {}

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The backups of this node's server. Not thread-safe. */
 public final class PostgresBackups implements Backups {
@@ -302,10 +301,6 @@ public final class PostgresBackups implements Backups {
   /** By the histories, because the control file lags until the checkpoint after a promotion. */
   private int ownTimeline() throws InterruptedException {
     Server server = servers.get();
-    return Stream.ofNullable(server.data().path().resolve("pg_wal").toFile().list())
-        .flatMap(Stream::of)
-        .filter(name -> name.matches("[0-9A-F]{8}\\.history"))
-        .mapToInt(Stanza::timeline)
-        .reduce(server.data().control().timeline(), Math::max);
+    return Math.max(server.data().newestHistory(), server.data().control().timeline());
   }
 }

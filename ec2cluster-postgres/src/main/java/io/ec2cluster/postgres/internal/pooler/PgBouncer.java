@@ -35,6 +35,7 @@ public final class PgBouncer implements Pooler {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
   private static final String SHOW = "SHOW DATABASES;\n";
+  private static final String NO_ADMIN = "admin access needed";
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_:][A-Za-z0-9_.:-]*");
 
   private final Server server;
@@ -108,10 +109,14 @@ public final class PgBouncer implements Pooler {
   /** RESUME fails for a database that is not paused, or not known: it then has nothing to do. */
   @Override
   public void resume() throws InterruptedException {
-    CommandResult result = console("\\set ON_ERROR_STOP 0\n" + forEach("RESUME"), TIMEOUT);
+    CommandResult result =
+        inSession(
+            "\\set ON_ERROR_STOP 0\n"
+                + forEach("RESUME")
+                + "\\set ON_ERROR_STOP 1\n\\echo :LAST_ERROR_MESSAGE");
     require(result, "RESUME");
-    if (result.errors().contains("admin access needed")) {
-      throw failure(result, "RESUME");
+    if (result.output().contains(NO_ADMIN)) {
+      throw failure(NO_ADMIN, "RESUME");
     }
   }
 
@@ -123,7 +128,9 @@ public final class PgBouncer implements Pooler {
 
   @Override
   public boolean leadsTo(Member primary) throws InterruptedException {
-    return entries().stream().allMatch(entry -> leadsTo(entry, primary));
+    CommandResult result = inSession(SHOW);
+    require(result, "SHOW DATABASES");
+    return entries(result).stream().allMatch(entry -> leadsTo(entry, primary));
   }
 
   private static boolean leadsTo(List<String> entry, Member primary) {
@@ -165,7 +172,7 @@ public final class PgBouncer implements Pooler {
     if (!here) {
       server.programs().require(command(primary), key + ".repoint-command");
     }
-    CommandResult reloaded = console("RELOAD;\n" + SHOW, TIMEOUT);
+    CommandResult reloaded = inSession("RELOAD;\n" + SHOW);
     require(reloaded, "RELOAD");
     if (reloaded.succeeded() && !hasAllAt(entries(reloaded), primary)) {
       throw new EnvironmentException(
@@ -217,6 +224,15 @@ public final class PgBouncer implements Pooler {
   }
 
   private CommandResult console(String input, Duration timeout) throws InterruptedException {
+    return server.programs().run(psql(input, timeout));
+  }
+
+  /** The agent keeps the session for a moment, because clients wait for its next command too. */
+  private CommandResult inSession(String input) throws InterruptedException {
+    return server.programs().ask(psql(input, TIMEOUT), "\\echo");
+  }
+
+  private Command psql(String input, Duration timeout) {
     Map<String, String> environment = new HashMap<>();
     environment.put("PGCONNECT_TIMEOUT", "3");
     settings
@@ -235,29 +251,22 @@ public final class PgBouncer implements Pooler {
             "pgbouncer");
     return server
         .programs()
-        .run(
-            server
-                .programs()
-                .command("psql", arguments)
-                .withEnvironment(environment)
-                .withInput(input)
-                .within(timeout));
+        .command("psql", arguments)
+        .withEnvironment(environment)
+        .withInput(input)
+        .within(timeout);
   }
 
   /** Only a refused connection proves that it does not run. */
   private void require(CommandResult result, String command) {
     if (!result.succeeded() && !result.errors().contains("Connection refused")) {
-      throw failure(result, command);
+      throw failure(result.timedOut() ? "no answer" : result.lastWords(2), command);
     }
   }
 
-  private EnvironmentException failure(CommandResult result, String command) {
+  private EnvironmentException failure(String why, String command) {
     return new EnvironmentException(
         "%s did not carry out %s: %s. Expected a console that this node reaches, and '%s' among its admin_users"
-            .formatted(
-                name(),
-                command,
-                result.timedOut() ? "no answer" : result.lastWords(2),
-                settings.user()));
+            .formatted(name(), command, why, settings.user()));
   }
 }

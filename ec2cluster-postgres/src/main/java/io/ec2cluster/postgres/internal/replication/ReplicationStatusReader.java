@@ -6,6 +6,7 @@ import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
@@ -34,6 +35,7 @@ public final class ReplicationStatusReader {
           "recovery_target_lsn");
 
   private final Server server;
+  private volatile Optional<Position> identified = Optional.empty();
 
   public ReplicationStatusReader(Server server) {
     this.server = server;
@@ -41,9 +43,19 @@ public final class ReplicationStatusReader {
 
   /** This node's own server. */
   public Standing own() throws InterruptedException {
-    if (!server.processes().any()) {
-      return stopped();
+    if (server.processes().postmaster().filter(PostmasterPidFile::isUp).isPresent()) {
+      return asked();
     }
+    if (!server.processes().any()) {
+      return server.data().isEmpty()
+          ? Standing.silent("no server runs in " + server.data().path() + ", which is empty")
+          : stopped(server.data().control());
+    }
+    Optional<ControlFile> shutDown = server.control().shutDown();
+    return shutDown.isPresent() ? stopped(shutDown.get()) : asked();
+  }
+
+  private Standing asked() throws InterruptedException {
     Reply<List<List<String>>> reply = server.sql().probe(CandidateStatus.QUESTION + ";");
     if (reply.answer().isPresent()) {
       return running(CandidateStatus.of(reply.answer().get().get(0)));
@@ -133,7 +145,7 @@ public final class ReplicationStatusReader {
     // already.
     Optional<Position> position =
         (candidateStatus.inRecovery()
-                ? identifySelf(candidateStatus.systemIdentifier())
+                ? standbyPosition(candidateStatus)
                 : Optional.<Position>empty())
             .or(() -> candidateStatus.position().map(lsn -> lsn.on(candidateStatus.timeline())));
     Optional<String> unfit =
@@ -151,6 +163,16 @@ public final class ReplicationStatusReader {
             .or(candidateStatus::problem)
             .or(this::recoveryConfTarget),
         "the server of " + server.data().path());
+  }
+
+  /** A login takes as long as a promotion, so it is not repeated while the standby stands still. */
+  private Optional<Position> standbyPosition(CandidateStatus now) {
+    Optional<Position> position =
+        identified
+            .filter(known -> now.position().equals(Optional.of(new Lsn(known.offset()))))
+            .or(() -> identifySelf(now.systemIdentifier()));
+    identified = position;
+    return position;
   }
 
   private Optional<Position> identifySelf(String systemIdentifier) {
@@ -189,11 +211,7 @@ public final class ReplicationStatusReader {
     }
   }
 
-  private Standing stopped() throws InterruptedException {
-    if (server.data().isEmpty()) {
-      return Standing.silent("no server runs in " + server.data().path() + ", which is empty");
-    }
-    ControlFile control = server.data().control();
+  private Standing stopped(ControlFile control) {
     Role role = server.data().preparedRole();
     return ofReply(
         Optional.of(role),

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The data directory. This class only reads it. */
 public final class DataDirectory {
@@ -146,6 +147,15 @@ public final class DataDirectory {
     return RecoveryTemplate.isOn(recovery.getOrDefault("standby_mode", "off"))
         ? Role.REPLICA
         : Role.PRIMARY;
+  }
+
+  /** The highest timeline whose history is here. The first one has none. */
+  public int newestHistory() {
+    return Stream.ofNullable(path().resolve("pg_wal").toFile().list())
+        .flatMap(Stream::of)
+        .filter(name -> name.matches("[0-9A-F]{8}\\.history"))
+        .mapToInt(name -> Integer.parseUnsignedInt(name, 0, 8, 16))
+        .reduce(1, Math::max);
   }
 
   /** Whether the data is a fresh restore of a backup that no server has started on yet. */

@@ -12,6 +12,7 @@ import io.ec2cluster.spi.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ public final class PgBackRest {
    * The server asks for timelines while it is promoted, so a silent repository must not hold it.
    */
   private static final int HISTORY_SECONDS = 2;
+
+  private static final Duration CHECK_VALID = Duration.ofSeconds(30);
 
   private final Server server;
   private final BackupSettings settings;
@@ -110,12 +113,14 @@ public final class PgBackRest {
   /**
    * A standby fetches only the histories of timelines, so that its promotion takes no number that
    * the archive has already. It does so only then, or it would follow a replica that was promoted
-   * by hand. Its log comes from the primary.
+   * by hand. Its log comes from the primary. If the command fails, the server reads a history in
+   * its own pg_wal (source, {@code RestoreArchivedFile}).
    */
   public String historyCommand() {
     // After a timeout, exit code 124, the repository is left alone for a minute.
     return """
-        case %%f in *.history) [ -e %4$s ] && [ -z "$(find %1$s -mmin -1 2>/dev/null)" ] || exit 1; \
+        case %%f in *.history) [ -e %4$s ] && [ ! -e pg_wal/%%f ] && \
+        [ -z "$(find %1$s -mmin -1 2>/dev/null)" ] || exit 1; \
         timeout %2$d %3$s archive-get %%f "%%p" || { [ $? != 124 ] || touch %1$s; exit 1; } ;; \
         *) exit 1 ;; esac"""
         .formatted(
@@ -131,12 +136,46 @@ public final class PgBackRest {
     try {
       if (!underWay) {
         Files.deleteIfExists(promoting());
-      } else if (isOn()) {
+      } else if (isOn() && !isChecked()) {
         server.files().write(promoting(), "");
       }
     } catch (IOException | EnvironmentException unwritable) {
       // The server then numbers its timeline by the histories that it has itself.
     }
+  }
+
+  /**
+   * Notes if the archive lacks the next timeline, so that a promotion need not ask. Exit code 1
+   * says that a file is missing, and errors have higher ones (source, {@code cmdArchiveGet}).
+   */
+  public void checkTimelines() throws InterruptedException {
+    try {
+      Files.deleteIfExists(checked());
+      String next = nextHistory();
+      Command get =
+          command(to(), "--stanza=" + stanza(), "archive-get", next, checked().toString())
+              .within(Duration.ofSeconds(HISTORY_SECONDS));
+      if (server.programs().run(get).exitCode() == 1) {
+        server.files().write(checked(), next);
+      }
+    } catch (IOException | EnvironmentException unknown) {
+      // The promotion asks again.
+    }
+  }
+
+  private boolean isChecked() throws IOException {
+    return server.files().holds(checked(), nextHistory())
+        && Files.getLastModifiedTime(checked())
+            .toInstant()
+            .isAfter(server.context().time().now().minus(CHECK_VALID));
+  }
+
+  private Path checked() {
+    return folder().resolve("missing-history");
+  }
+
+  private String nextHistory() {
+    return "%08X.history".formatted(server.data().newestHistory() + 1);
   }
 
   private String call() {

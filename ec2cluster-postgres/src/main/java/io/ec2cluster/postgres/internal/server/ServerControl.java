@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
@@ -33,7 +34,7 @@ public final class ServerControl {
   private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(30);
 
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -203,6 +204,39 @@ public final class ServerControl {
 
   /** Stops the server, trying one way after another until it is gone. */
   public void stop(StepContext step) throws InterruptedException {
+    stop(false, step);
+  }
+
+  /**
+   * Stops a primary until it {@linkplain #shutDown has shut down} and its replicas have all of its
+   * log. Its archiver may go on for seconds.
+   */
+  public void stopWrites(StepContext step) throws InterruptedException {
+    stop(true, step);
+  }
+
+  /**
+   * The control file of a primary that has written its shutdown checkpoint, after which its log
+   * cannot grow (source, {@code ShutdownXLOG}). The control file also says so while a server
+   * starts.
+   */
+  public Optional<ControlFile> shutDown() throws InterruptedException {
+    if (processes.postmaster().filter(file -> !file.status().equals("stopping")).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(new DataDirectory(layout, programs).control())
+        .filter(ControlFile::cleanlyStopped);
+  }
+
+  /** A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). */
+  private boolean hasStopped(boolean writesOnly) throws InterruptedException {
+    return processes.all().isEmpty()
+        || (writesOnly
+            && processes.activities().values().stream().noneMatch(act -> act.contains("walsender"))
+            && shutDown().isPresent());
+  }
+
+  private void stop(boolean writesOnly, StepContext step) throws InterruptedException {
     List<String> failures = new ArrayList<>();
     for (Command command : stopCommands()) {
       if (!processes.all().isEmpty()) {
@@ -211,25 +245,32 @@ public final class ServerControl {
         if (!result.succeeded()) {
           failures.add(command.arguments().get(0) + ": " + result.lastWords(3));
         }
-        awaitGone(step, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT);
+        if (awaitStop(
+            writesOnly, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT, step)) {
+          break;
+        }
       }
     }
     failures.forEach(step::progress);
   }
 
   /**
-   * Waits until the server is gone. The stop command may have waited for postmaster.pid only, or
-   * not at all. Even when its data is complete, a server still waits for its archiver and for
-   * replicas that do not answer (source, {@code PM_SHUTDOWN_2}). If that makes no progress, the
-   * server is ended, and nothing is lost.
+   * Returns whether the server has stopped in time. The stop command may have waited for
+   * postmaster.pid only, or not at all. Even when its data is complete, a server still waits for
+   * its archiver and for replicas that do not answer (source, {@code PM_SHUTDOWN_2}). If that makes
+   * no progress, the server is ended, and nothing is lost.
    */
-  private void awaitGone(StepContext step, Duration timeout) throws InterruptedException {
+  private boolean awaitStop(boolean writesOnly, Duration timeout, StepContext step)
+      throws InterruptedException {
     Time time = step.time();
     long end = time.nanos() + timeout.toNanos();
     long lastMove = time.nanos();
     long nextCheck = lastMove;
     Map<Long, String> acts = Map.of();
-    while (!processes.all().isEmpty() && time.nanos() - end < 0) {
+    while (!hasStopped(writesOnly)) {
+      if (time.nanos() - end >= 0) {
+        return false;
+      }
       if (time.nanos() - nextCheck >= 0) {
         Map<Long, String> now = processes.activities();
         if (!now.equals(acts)) {
@@ -243,6 +284,7 @@ public final class ServerControl {
       }
       time.sleep(POLL_INTERVAL);
     }
+    return true;
   }
 
   private void endIfComplete(StepContext step, Map<Long, String> acts) throws InterruptedException {
@@ -294,7 +336,7 @@ public final class ServerControl {
     if (!settings.stop().isEmpty()) {
       ways.add(withTimeout(Command.of(settings.stop())));
     } else if (usesUnit() && isUnitActive()) {
-      // awaitGone waits for the end: the unit's own time to stop is an hour or more.
+      // awaitStop waits for the end: the unit's own time to stop is an hour or more.
       ways.add(withTimeout(Command.of(List.of("systemctl", "--no-block", "stop", unit()))));
     }
     // With -w, pg_ctl would poll only every 100 ms.

@@ -50,7 +50,7 @@ public final class ServerPrograms {
   }
 
   /** See {@link Commands#ask}. */
-  CommandResult ask(Command command, String echo) throws InterruptedException {
+  public CommandResult ask(Command command, String echo) throws InterruptedException {
     return commands.ask(command, echo);
   }
 

@@ -20,7 +20,6 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,15 +32,20 @@ import java.util.stream.Collectors;
  * timeline, writes {@code in production} into the control file, and only then takes writes.
  */
 public final class Promotion {
-  private static final int QUICK_POLLS = 50;
-  private static final Duration QUICK_PAUSE = Duration.ofMillis(10);
-
   private final Server server;
   private final Supplier<Assignment> assignment;
 
   public Promotion(Server server, Supplier<Assignment> assignment) {
     this.server = server;
     this.assignment = assignment;
+  }
+
+  /** What can be done before clients wait. */
+  public static List<Step> preparation(Server server) {
+    PgBackRest archive = new PgBackRest(server);
+    return archive.isOn()
+        ? List.of(Step.named("look for later timelines").action(step -> archive.checkTimelines()))
+        : List.of();
   }
 
   public List<Step> steps() {
@@ -110,10 +114,6 @@ public final class Promotion {
   }
 
   private void awaitPromoted(StepContext step) throws InterruptedException {
-    // Usually it takes less than the first pause of the wait below.
-    for (int poll = 0; poll < QUICK_POLLS && server.data().preparedRole() != Role.PRIMARY; poll++) {
-      step.time().sleep(QUICK_PAUSE);
-    }
     try {
       step.await(
           "the server to leave recovery",

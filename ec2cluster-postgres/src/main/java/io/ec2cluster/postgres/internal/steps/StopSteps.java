@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.steps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -30,15 +31,33 @@ public final class StopSteps {
   }
 
   public List<Step> steps() {
-    return List.of(
-        Step.named("stop postgres")
-            .description("Stop the server of " + server.data().path())
-            .check(step -> isStopped() ? Check.State.DONE : Check.State.NEEDED)
-            .action(step -> server.control().stop(step)),
-        Step.named("prove that postgres is stopped")
-            .description("Look for processes of the server of " + server.data().path())
-            .check(step -> isStopped() ? Check.State.DONE : Check.State.NEEDED)
-            .action(step -> prove()));
+    return List.of(stopping(step -> server.control().stop(step)), proving(step -> prove()));
+  }
+
+  /** Stops a primary, and does not wait for its archiver. */
+  public Step untilShutDown() {
+    return stopping(step -> server.control().stopWrites(step));
+  }
+
+  /** The rest of the stop. */
+  public Step afterShutDown() {
+    return proving(this::stopAndProve);
+  }
+
+  private Step stopping(Action action) {
+    return unlessStopped("stop postgres", "Stop the server of ", action);
+  }
+
+  private Step proving(Action action) {
+    return unlessStopped(
+        "prove that postgres is stopped", "Look for processes of the server of ", action);
+  }
+
+  private Step unlessStopped(String name, String description, Action action) {
+    return Step.named(name)
+        .description(description + server.data().path())
+        .check(step -> isStopped() ? Check.State.DONE : Check.State.NEEDED)
+        .action(action);
   }
 
   /**
