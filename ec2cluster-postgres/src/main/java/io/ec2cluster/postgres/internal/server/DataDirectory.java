@@ -149,6 +149,11 @@ public final class DataDirectory {
         : Role.PRIMARY;
   }
 
+  /** The history file of a timeline. */
+  public Path history(int timeline) {
+    return path().resolve("pg_wal").resolve("%08X.history".formatted(timeline));
+  }
+
   /** The highest timeline whose history is here. The first one has none. */
   public int newestHistory() {
     return Stream.ofNullable(path().resolve("pg_wal").toFile().list())

@@ -175,7 +175,7 @@ public final class PgBackRest {
   }
 
   private String nextHistory() {
-    return "%08X.history".formatted(server.data().newestHistory() + 1);
+    return String.valueOf(server.data().history(server.data().newestHistory() + 1).getFileName());
   }
 
   private String call() {

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
@@ -59,7 +60,11 @@ public final class Promotion {
         Step.named("keep the log for the other members")
             .description(
                 "Make a replication slot for every other member, so that it can follow from here")
-            .action(this::makeSlots));
+            .action(
+                step -> {
+                  fillHistories();
+                  makeSlots(step);
+                }));
     steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).stepsOfRoleChange());
     // Only standbys read the settings that change here. So nothing waits for them, and nothing is
     // restarted.
@@ -196,6 +201,24 @@ public final class Promotion {
     return server
         .programs()
         .command("pg_ctl", List.of("promote", "-D", server.data().path().toString(), "-W"));
+  }
+
+  /**
+   * A promotion skips the timelines that the archive has. A standby asks its primary for the
+   * history of each number, and cannot follow without (source, {@code
+   * WalRcvFetchTimeLineHistoryFiles}). One that names no parent is never taken for its own.
+   */
+  private void fillHistories() {
+    DataDirectory data = server.data();
+    int own = data.newestHistory();
+    int first = own;
+    while (first > 2 && !Files.exists(data.history(first - 1))) {
+      first--;
+    }
+    // Upwards, so that a run that is cut off leaves a gap which the next one finds.
+    for (int skipped = first; skipped < own; skipped++) {
+      server.files().write(data.history(skipped), "# This cluster has skipped this timeline.\n");
+    }
   }
 
   /**
