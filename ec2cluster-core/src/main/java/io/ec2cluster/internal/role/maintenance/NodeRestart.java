@@ -7,7 +7,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
-import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
@@ -124,8 +123,7 @@ public final class NodeRestart {
                     Step.named("reload the settings")
                         .description(
                             "Write the server's settings, and let it take those that need no restart")
-                        .action(
-                            step -> maintenance.reload(assignment, new NestedStepContext(step)))));
+                        .action(step -> maintenance.reload(assignment, step))));
     return plan.finalizer("report what waits for a restart", this::publish);
   }
 

@@ -22,10 +22,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files that the server needs for TLS, by the settings that it would start with. */
 public final class Certificates {
+  private static final String TRIAL =
+      """
+      folder=$(mktemp -d) || exit
+      trap 'rm -rf "$folder"' EXIT
+      mkdir "$folder/global"
+      cp "$1/PG_VERSION" "$folder"
+      cp "$1/global/pg_control" "$folder/global"
+      : >"$folder/postgresql.conf"
+      shift
+      LC_ALL=C "$@" -D "$folder" --listen_addresses= --unix_socket_directories= --shared_buffers=1MB
+      """;
+
+  private static final Pattern REFUSAL =
+      Pattern.compile("FATAL: +(.*(SSL|certificate|cipher|key file|DH).*)");
+
   private final Server server;
   private final Map<String, String> settings = new HashMap<>();
 
@@ -60,6 +77,36 @@ public final class Certificates {
         requirePair(certificate, key);
       }
     }
+    if (areUsed() && !asksForPassphrase()) {
+      tryStart();
+    }
+  }
+
+  private boolean asksForPassphrase() {
+    return !settings.getOrDefault("ssl_passphrase_command", "").isEmpty();
+  }
+
+  /**
+   * Lets the server judge the rest. It sets TLS up before its sockets (source, {@code
+   * PostmasterMain}), so without any it ends there, and needs only two files of its data.
+   */
+  private void tryStart() throws InterruptedException {
+    Path data = server.layout().dataDirectory();
+    List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", TRIAL, "sh", data.toString()));
+    words.add(server.layout().binDirectory().resolve("postgres").toString());
+    settings.forEach(
+        (name, value) -> {
+          if (name.startsWith("ssl")) {
+            boolean path = name.matches(".*_(file|dir)") && !value.isEmpty();
+            words.add("--" + name + "=" + (path ? data.resolve(value) : value));
+          }
+        });
+    Matcher refusal = REFUSAL.matcher(run(words.toArray(String[]::new)).errors());
+    if (refusal.find()) {
+      throw new UsageException(
+          "ssl is on, and the server would not start: %s. Correct that, or postgres.settings; nothing was changed"
+              .formatted(refusal.group(1)));
+    }
   }
 
   /** Documentation, "Secure TCP/IP Connections with SSL": 600, or 640 if it belongs to root. */
@@ -81,7 +128,7 @@ public final class Certificates {
   /** By openssl, where it is installed, because Java reads only some of the server's formats. */
   private void requirePair(Path certificate, Path key) throws InterruptedException {
     Optional<Path> openssl = server.machine().find("openssl");
-    if (openssl.isEmpty() || !settings.getOrDefault("ssl_passphrase_command", "").isEmpty()) {
+    if (openssl.isEmpty() || asksForPassphrase()) {
       return;
     }
     String program = openssl.get().toString();

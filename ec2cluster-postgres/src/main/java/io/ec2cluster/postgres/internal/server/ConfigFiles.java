@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -193,13 +194,28 @@ public final class ConfigFiles {
             .contains(owned().toAbsolutePath().normalize());
   }
 
-  /** The lines outside our file that would keep the server from doing what our lines say. */
-  private List<Found> overriding(Map<String, String> ours, Role role) {
+  /** Those of some values of ours that a later line replaces, with the file of that line. */
+  public Map<String, Path> overridden(Map<String, String> ours) {
+    Map<String, Path> files = new TreeMap<>();
+    for (Found found : effective()) {
+      if (!ours.getOrDefault(found.name(), found.value()).equals(found.value())) {
+        files.put(found.name(), found.file());
+      }
+    }
+    return files;
+  }
+
+  /** The lines outside our file that count, because no later one sets the same. */
+  private List<Found> effective() {
     Map<String, Found> last = new LinkedHashMap<>();
     all(layout.configDirectory(), layout.dataDirectory())
         .forEach(found -> last.put(found.name(), found));
-    return last.values().stream()
-        .filter(found -> !found.file().endsWith(NAME))
+    return last.values().stream().filter(found -> !found.file().endsWith(NAME)).toList();
+  }
+
+  /** The lines outside our file that would keep the server from doing what our lines say. */
+  private List<Found> overriding(Map<String, String> ours, Role role) {
+    return effective().stream()
         .filter(
             found ->
                 (OURS_ALONE.contains(found.name())

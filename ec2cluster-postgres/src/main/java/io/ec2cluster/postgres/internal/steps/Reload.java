@@ -157,6 +157,19 @@ public final class Reload implements Maintenance {
       server.control().reload();
       throw refused;
     }
+    server
+        .config()
+        .overridden(server.settings().settings())
+        .forEach(
+            (name, file) ->
+                step.notDone(
+                    "postgres.settings.%s has no effect, because %s sets it too: remove it there%s"
+                        .formatted(
+                            name,
+                            file,
+                            file.endsWith("postgresql.auto.conf")
+                                ? " with ALTER SYSTEM RESET " + name
+                                : "")));
     if (assignment.role() == Role.PRIMARY) {
       run(new VerifySteps(server, () -> assignment).steps(Role.PRIMARY), step);
       run(new UsersAndDatabases(server).steps(), step);
