@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 record AgentCommand(Core core) implements Action {
   private static final String NAME = "agent";
-  private static final String RELOAD = "reload";
+  static final String RELOAD = "reload";
   private static final String SUMMARY =
       "manage this node: watch its role, run tasks, answer load balancers; runs until it is stopped";
 
@@ -42,17 +42,18 @@ record AgentCommand(Core core) implements Action {
     }
     new ReloadingAgent(
             () -> core.configure(call.options()),
-            this::refusal,
-            configured ->
+            this::failedTrial,
+            (configured, started) ->
                 configured.runAgent(
-                    SelectedEngines.of(core, configured, call), new AgentListener(call.progress())),
+                    SelectedEngines.of(core, configured, call),
+                    new AgentListener(call.progress(), started)),
             message -> AgentListener.LOG.warn("{}", message))
         .run();
     return call.printer().served(call.subject());
   }
 
-  /** The agent would write wrong server settings at the next change of role, where they do harm. */
-  private Optional<String> refusal(Configured configured) {
+  /** The dry run of {@code reload}, if there is one and it fails. */
+  Optional<Report> failedTrial(Configured configured) {
     Optional<String> engine =
         configured
             .engine()
@@ -62,8 +63,7 @@ record AgentCommand(Core core) implements Action {
     }
     try (Node node = configured.open(engine.get(), ProgressListener.none())) {
       return Optional.of(node.run(engine.get(), RELOAD, new NoSettings(), true))
-          .filter(report -> report.outcome() == Outcome.BAD_USAGE)
-          .map(Report::message);
+          .filter(report -> report.outcome() != Outcome.DONE);
     }
   }
 }

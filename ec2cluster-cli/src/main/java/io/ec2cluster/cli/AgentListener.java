@@ -7,14 +7,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The listener of {@code agent}. The agent writes its own log, so only what a back end reports is
  * added to it. A signal still has to wait for a clean-up, which the outer listener keeps track of.
+ *
+ * @param started is called when the agent has accepted its settings
  */
-record AgentListener(ProgressListener outer) implements ProgressListener {
+record AgentListener(ProgressListener outer, Runnable started) implements ProgressListener {
   static final Logger LOG = LoggerFactory.getLogger("io.ec2cluster.agent");
 
   @Override
   public void progress(String step, String message) {
     if (!step.equals("agent")) {
       LOG.warn("{}", message);
+    } else if (message.startsWith("listening at ")) {
+      started.run();
     }
   }
 

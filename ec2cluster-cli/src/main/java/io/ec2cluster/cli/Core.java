@@ -9,6 +9,7 @@ import io.ec2cluster.doctor.DoctorReport;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,11 @@ interface Core {
 
     /** The configuration file that was read, if any. */
     Optional<String> file();
+
+    /** Where this node keeps its notes; empty if it keeps none. */
+    default Optional<Path> stateDirectory() {
+      return Optional.empty();
+    }
 
     /** Throws if the configured engine lacks a setting that its commands need. */
     default void requireComplete() {}

@@ -15,6 +15,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.EffectiveSetting;
 import io.ec2cluster.config.OptionBinder;
 import io.ec2cluster.doctor.DoctorReport;
+import io.ec2cluster.host.StateDirectory;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.Operation;
@@ -111,6 +112,11 @@ final class InstalledCore implements Core {
     @Override
     public Optional<String> file() {
       return configuration.file().map(Path::toString);
+    }
+
+    @Override
+    public Optional<Path> stateDirectory() {
+      return Optional.of(StateDirectory.of(configuration.cluster()));
     }
 
     @Override

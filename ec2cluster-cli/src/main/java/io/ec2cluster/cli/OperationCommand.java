@@ -11,10 +11,12 @@ import io.ec2cluster.cli.internal.output.FailureDeduplicator;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandCall.Action;
 import io.ec2cluster.cli.internal.parser.OptionRecord;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -55,9 +57,25 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
     CommandSubject subject = CommandSubject.operation(chosen, meant.id());
     ProgressListener listener = listener(call, meant);
     try (Node node = configured.open(chosen, listener)) {
+      if (configured.engine().equals(Optional.of(chosen))
+          && Set.of(AgentCommand.RELOAD, "restart").contains(meant.id())) {
+        awaitAgent(call, configured);
+      }
       return run(call, node, subject, meant, options);
     } catch (Ec2ClusterException failed) {
       return call.printer().failure(subject, CommandFailure.of(failed));
+    }
+  }
+
+  /** What the server would refuse is left to the operation, which says so at once. */
+  private void awaitAgent(CommandCall call, Configured configured) {
+    AgentVerdict verdict = new AgentVerdict(configured);
+    if (verdict.isLacking() && new AgentCommand(core).failedTrial(configured).isEmpty()) {
+      Interruptible.ask(
+          () -> {
+            verdict.await(call.time(), call.progress());
+            return verdict;
+          });
     }
   }
 

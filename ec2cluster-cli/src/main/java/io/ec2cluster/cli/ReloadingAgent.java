@@ -3,6 +3,8 @@ package io.ec2cluster.cli;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.cli.Core.Configured;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,8 +36,8 @@ final class ReloadingAgent {
   private static final int POLLS_BETWEEN_TRIALS = 5;
 
   private final Supplier<Configured> load;
-  private final Function<Configured, Optional<String>> trial;
-  private final Consumer<Configured> agent;
+  private final Function<Configured, Optional<Report>> trial;
+  private final BiConsumer<Configured, Runnable> agent;
   private final Consumer<String> print;
 
   /** The file's text when it was last loaded. */
@@ -44,13 +47,13 @@ final class ReloadingAgent {
    * Creates it.
    *
    * @param load reads the configuration, and throws a {@link UsageException} if it is wrong
-   * @param trial why the running server would refuse a configuration; empty if it would not
-   * @param agent runs an agent until its thread is interrupted
+   * @param trial why a configuration does not fit the running server; empty if it does
+   * @param agent runs an agent until its thread is interrupted, and reports when it has started
    */
   ReloadingAgent(
       Supplier<Configured> load,
-      Function<Configured, Optional<String>> trial,
-      Consumer<Configured> agent,
+      Function<Configured, Optional<Report>> trial,
+      BiConsumer<Configured, Runnable> agent,
       Consumer<String> print) {
     this.load = load;
     this.trial = trial;
@@ -61,24 +64,32 @@ final class ReloadingAgent {
   /** Runs until the thread is interrupted, or an agent ends by itself. */
   void run() {
     Configured working = load.get();
-    Optional<Configured> next = runUntilChanged(working);
+    loaded = working.file().flatMap(ReloadingAgent::read);
+    Optional<Configured> next = runUntilChanged(working, adopting(working));
     while (next.isPresent()) {
       Configured changed = next.get();
       print.accept("the configuration has changed: the agent starts again with it");
       try {
-        next = runUntilChanged(changed);
+        next = runUntilChanged(changed, adopting(changed));
         working = changed;
       } catch (UsageException wrong) {
         refuse(wrong);
-        next = runUntilChanged(working);
+        new AgentVerdict(changed).write(loaded, String.valueOf(wrong.getMessage()));
+        next = runUntilChanged(working, () -> {});
       }
     }
   }
 
+  private Runnable adopting(Configured configured) {
+    Optional<String> text = loaded;
+    return () -> new AgentVerdict(configured).write(text, "");
+  }
+
   /** Returns the next configuration; empty if the agent has ended by itself. */
-  private Optional<Configured> runUntilChanged(Configured configured) {
+  private Optional<Configured> runUntilChanged(Configured configured, Runnable started) {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    Thread thread = new Thread(() -> ended.completeAsync(() -> serve(configured), Runnable::run));
+    Thread thread =
+        new Thread(() -> ended.completeAsync(() -> serve(configured, started), Runnable::run));
     thread.setName("agent");
     thread.start();
     boolean interrupted = false;
@@ -99,15 +110,14 @@ final class ReloadingAgent {
     }
   }
 
-  private boolean serve(Configured configured) {
-    agent.accept(configured);
+  private boolean serve(Configured configured, Runnable started) {
+    agent.accept(configured, started);
     return true;
   }
 
   private Optional<Configured> awaitChange(Configured configured, CompletableFuture<Boolean> ended)
       throws ExecutionException, InterruptedException {
     Optional<String> before = configured.file().flatMap(ReloadingAgent::read);
-    loaded = loaded.isPresent() ? loaded : before;
     Optional<Configured> refused = Optional.empty();
     for (int poll = 1;
         !hasEnded(ended, before.equals(loaded) ? POLL_INTERVAL : RECHECK_DELAY);
@@ -119,7 +129,7 @@ final class ReloadingAgent {
         refused = Optional.empty();
         try {
           Configured changed = load.get();
-          Optional<String> why = trial.apply(changed);
+          Optional<String> why = refusal(configured, changed);
           if (why.isEmpty()) {
             return Optional.of(changed);
           }
@@ -138,6 +148,17 @@ final class ReloadingAgent {
     return Optional.empty();
   }
 
+  /**
+   * The agent would write wrong server settings at the next change of role, where they do harm.
+   * With a wrong port or name it would lose sight of a server that works.
+   */
+  private Optional<String> refusal(Configured working, Configured changed) {
+    return trial
+        .apply(changed)
+        .filter(report -> report.outcome() == Outcome.BAD_USAGE || trial.apply(working).isEmpty())
+        .map(Report::message);
+  }
+
   private static boolean hasEnded(CompletableFuture<Boolean> ended, Duration pause)
       throws ExecutionException, InterruptedException {
     try {
@@ -153,7 +174,7 @@ final class ReloadingAgent {
   }
 
   /** Empty while it cannot be read, and for a pipe, which can be read only once. */
-  private static Optional<String> read(String file) {
+  static Optional<String> read(String file) {
     try {
       return Files.isRegularFile(Path.of(file))
           ? Optional.of(Files.readString(Path.of(file), StandardCharsets.ISO_8859_1))

@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
+import io.ec2cluster.host.StateDirectory;
 import io.ec2cluster.internal.template.Templates;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;

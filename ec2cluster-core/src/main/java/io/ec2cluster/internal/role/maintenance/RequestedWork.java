@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.maintenance;
 
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
@@ -141,8 +142,9 @@ public final class RequestedWork {
     }
     return switch (request.kind()) {
       case CHECK -> {
+        NodeRestart restart = new NodeRestart(context, engine);
         requireFile(context, engine);
-        new NodeRestart(context, engine).check();
+        restart.check();
         yield report(context, engine.node(context), primary);
       }
       case REPORT -> report(context, engine.node(context), primary);
@@ -181,6 +183,10 @@ public final class RequestedWork {
     CommandResult result = context.commands().run(Command.of(words));
     if (result.exitCode() == Outcome.BAD_USAGE.exitCode()) {
       throw new UsageException(result.lastWords(6));
+    }
+    if (!result.succeeded() && engine.node(context).maintenance().isPresent()) {
+      throw new EnvironmentException(
+          "its configuration file does not work: " + result.lastWords(6));
     }
   }
 }

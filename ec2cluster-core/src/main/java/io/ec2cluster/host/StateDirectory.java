@@ -1,4 +1,4 @@
-package io.ec2cluster.internal.node;
+package io.ec2cluster.host;
 
 import io.ec2cluster.config.ClusterSettings;
 import java.nio.file.Files;
@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /**
  * Finds the directory for ec2cluster's own files on this node, such as locks and password files.
  */
-final class StateDirectory {
+public final class StateDirectory {
   private static final Path SYSTEM = Path.of("/var/lib/ec2cluster");
 
   private StateDirectory() {}
@@ -16,7 +16,7 @@ final class StateDirectory {
    * The setting {@code state-dir}, else a folder in the local back end's directory, else the
    * system's directory, or one in the user's home if the system's is not writable.
    */
-  static Path of(ClusterSettings settings) {
+  public static Path of(ClusterSettings settings) {
     if (settings.stateDir().isPresent()) {
       // The watchdog and the servers have other working directories.
       return settings.stateDir().get().toAbsolutePath();
