@@ -176,7 +176,7 @@ public final class MaintenanceWorker {
     try {
       Report report = engine.run(RoleOperations.requested(engine.engine(), request));
       report.notes().forEach(note -> log.info(SUBJECT + ": " + note));
-      answer = request.answered(report.outcome(), report.conclusion().orElse(report.message()));
+      answer = request.answeredBy(report);
       if (report.outcome() == Outcome.INTERRUPTED && request.isQuestion()) {
         answer = request.renewed(false, time.now());
       } else if (report.outcome() != Outcome.DONE) {

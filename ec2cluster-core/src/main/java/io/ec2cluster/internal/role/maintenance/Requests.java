@@ -32,6 +32,9 @@ public final class Requests {
   private final RecordStore store;
   private final RecordKey key;
 
+  /** That of the last request which this object has given. */
+  private String ownId = "";
+
   public Requests(OperationContext context, RecordTable table) {
     this.context = context;
     this.store = new RecordStore(table, context.time(), context.random());
@@ -100,29 +103,42 @@ public final class Requests {
       if (!write(store, key, seen, request.text())) {
         throw rival();
       }
-      return awaitAnswer(request, AgentClient.of(context, engine, member), step);
+      ownId = request.id();
+      WorkRequest answer = awaitAnswer(request, AgentClient.of(context, engine, member), step);
+      if (!answer.isQuestion() && answer.outcome().equals(Optional.of(Outcome.DONE))) {
+        answer.message().lines().forEach(note -> step.note("on " + answer.member() + ": " + note));
+      }
+      return answer;
     } finally {
       withdraw(request, step);
     }
   }
 
-  /** The request of a run that was interrupted may still be carried out. */
+  /**
+   * The request of a run that was interrupted may still be carried out. Another run's answer is
+   * left for a second, in which that run reads it.
+   */
   private Optional<StoredRecord> awaitFree(StepContext step) throws InterruptedException {
     TimeLimit limit = TimeLimit.of(step.time(), context.settings().roleDeadline(), "role-deadline");
+    Optional<StoredRecord> before = Optional.empty();
     while (true) {
       Optional<StoredRecord> seen = store.read(key);
-      Optional<WorkRequest> live =
+      Optional<WorkRequest> recent =
           seen.map(StoredRecord::value)
               .flatMap(WorkRequest::parse)
-              .filter(last -> last.isLive(step.time().now()));
-      if (live.isEmpty()) {
+              .filter(
+                  last -> !last.id().equals(ownId) && step.time().now().isBefore(last.expires()));
+      if (recent.isEmpty() || (recent.get().outcome().isPresent() && seen.equals(before))) {
         return seen;
       }
       if (limit.isOver()) {
         throw rival();
       }
-      step.progress(
-          limit.words("waiting for the end of an earlier request to " + live.get().member()));
+      if (recent.get().outcome().isEmpty()) {
+        step.progress(
+            limit.words("waiting for the end of an earlier request to " + recent.get().member()));
+      }
+      before = seen;
       step.time().sleep(Duration.ofSeconds(1));
     }
   }

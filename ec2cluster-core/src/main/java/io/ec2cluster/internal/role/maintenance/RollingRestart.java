@@ -106,7 +106,7 @@ public final class RollingRestart {
         others.isEmpty() ? Map.of() : context.cloud().instances(context.cluster(), others.keySet());
     for (Member other : others.values()) {
       InstanceState state = instances.get(other.instanceId());
-      if (state != null && state.life() == OwnerLife.DEAD) {
+      if (state != null && state.life() != OwnerLife.NOT_PROVEN) {
         context
             .progress()
             .note(other.instanceId() + " is left out: its instance is " + state.word());

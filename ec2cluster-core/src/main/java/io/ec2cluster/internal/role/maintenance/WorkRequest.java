@@ -3,6 +3,8 @@ package io.ec2cluster.internal.role.maintenance;
 import com.google.common.base.Ascii;
 import com.google.common.base.Enums;
 import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
+import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.internal.util.QueryString;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +64,16 @@ public record WorkRequest(
   public WorkRequest renewed(boolean isTaken, Instant now) {
     return new WorkRequest(
         id, kind, member, epoch, successor, now.plus(LIFE), isTaken, Optional.empty(), "");
+  }
+
+  /** The answer to a change that is done has text only if a step of it was not: the notes. */
+  public WorkRequest answeredBy(Report report) {
+    if (isQuestion() || report.outcome() != Outcome.DONE) {
+      return answered(report.outcome(), report.conclusion().orElse(report.message()));
+    }
+    boolean whole =
+        report.steps().stream().noneMatch(step -> step.outcome() == StepOutcome.NOT_DONE);
+    return answered(Outcome.DONE, whole ? "" : String.join("\n", report.notes()));
   }
 
   public WorkRequest answered(Outcome result, String text) {

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.util.Parallel;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
@@ -127,12 +128,20 @@ public final class ClientPause {
               AgentClient.of(context, engine, new Member(id, host, 0)).checkReachability();
           if (reply.verdict() != AgentClient.Status.ABSENT) {
             members.put(id, host);
+          } else if (members.containsKey(id) && isOff(id)) {
+            members.remove(id);
+            context.progress().note(id + " is left out: its instance does not run");
           } else if (required && members.containsKey(id)) {
             throw new RefusedException(
                 reply.reason()
                     + ", and only it can point that node's pooler at a new primary: start it. Nothing was stopped");
           }
         });
+  }
+
+  private boolean isOff(String instanceId) {
+    return context.cloud().instances(context.cluster(), Set.of(instanceId)).values().stream()
+        .anyMatch(state -> state.life() != OwnerLife.NOT_PROVEN);
   }
 
   private Optional<String> withoutAgent() {
