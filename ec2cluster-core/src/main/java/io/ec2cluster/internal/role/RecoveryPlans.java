@@ -183,8 +183,12 @@ public final class RecoveryPlans {
         context -> RoleOperations.rejoin(engine, context, new RejoinOptions(true, false)));
   }
 
-  /** Lets a running replica follow the published primary. Whether it is fit is not asked. */
-  public static Change<NoSettings> follow(RoleEngine engine) {
+  /**
+   * Lets a running replica follow the published primary. Whether it is fit is not asked.
+   *
+   * @param known the role record, if it has just been read: the new primary's writes may wait
+   */
+  public static Change<NoSettings> follow(RoleEngine engine, Optional<RoleRecord> known) {
     return change(
         "follow",
         "Let this replica follow the published primary",
@@ -192,9 +196,8 @@ public final class RecoveryPlans {
         context -> {
           EngineNode node = engine.node(context);
           Plan.Builder plan = Plan.builder();
-          RoleSteps.lease(context)
-              .view()
-              .record()
+          known
+              .or(() -> RoleSteps.lease(context).view().record())
               .filter(record -> record.state() == RoleState.PUBLISHED && runsAsReplica(node))
               .filter(record -> !record.isOwnedBy(context.cloud().metadata().instanceId()))
               .ifPresent(record -> new FollowSteps(context, node).addTo(plan, record, true));

@@ -9,6 +9,7 @@ import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NextAction;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.Demotion;
@@ -21,6 +22,7 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +30,9 @@ import java.util.function.Supplier;
 
 /** Carries out the actions that the rules choose. For use by one thread. */
 public final class NodeActions {
+  /** A reading that began so recently is as good as one that begins now. */
+  private static final Duration FRESH = Duration.ofSeconds(1);
+
   private final ManagedEngine engine;
   private final Samples samples;
   private final TaskScheduler tasks;
@@ -174,6 +179,13 @@ public final class NodeActions {
   }
 
   private Result turn() {
-    return ActionResults.logged("follow", engine.run(RecoveryPlans.follow(engine.engine())), log);
+    long now = engine.context().time().nanos();
+    Optional<RoleRecord> known =
+        samples
+            .reading()
+            .filter(read -> now - read.begun() < FRESH.toNanos())
+            .flatMap(NodeSnapshot.Reading::record);
+    return ActionResults.logged(
+        "follow", engine.run(RecoveryPlans.follow(engine.engine(), known)), log);
   }
 }
