@@ -33,6 +33,9 @@ class HostsBenchmark {
   private static final String SESSIONS =
       "cd /; runuser -u postgres -- psql -XAtc 'SELECT sum(sessions) FROM pg_stat_database'";
 
+  private static final String AWAIT_STREAMING =
+      "until pgrep -f '^postgres: .*walreceiver streaming' >/dev/null; do sleep 0.05; done";
+
   private final ListMultimap<String, Double> figures = LinkedListMultimap.create();
   private final Random random = new Random(1);
   private Vpc vpc;
@@ -113,7 +116,7 @@ class HostsBenchmark {
     }
   }
 
-  /** First as the template sets it up. Then like the peer: without an archive or a slow store. */
+  /** With less and less of what the peer does not have: a slow store, and an archive. */
   @Test
   void pooledHandoverBesidePatroni() throws IOException, InterruptedException {
     Contender ours = Contender.ec2cluster(vpc, Engine.POSTGRES, "");
@@ -121,20 +124,24 @@ class HostsBenchmark {
     ours.client().run("systemctl stop haproxy");
     Contender peer = Contender.patroni(vpc);
     try (Application other = peer.write()) {
-      for (int round = 0; round < 2 * ROUNDS; round++) {
-        peer.client().run("systemctl stop haproxy");
-        if (round == ROUNDS) {
+      for (String how : List.of("", ", fast Route 53", ", fast Route 53, no backups")) {
+        if (how.contains("fast")) {
           vpc.delayRoute53(Duration.ZERO);
+        }
+        if (how.contains("no backups")) {
           removeBackups(ours);
         }
-        Host primary = ours.whole().get();
-        note(
-            ours,
-            "s for the longest transaction" + (round < ROUNDS ? "" : ", like the peer"),
-            load.during(() -> primary.run(ours.handover())));
-        assertThat(ours.whole().get()).isNotEqualTo(primary);
-        peer.client().run("systemctl start haproxy");
-        handOver(peer, other);
+        for (int round = 0; round < ROUNDS; round++) {
+          peer.client().run("systemctl stop haproxy");
+          Host primary = ours.whole().get();
+          note(
+              ours,
+              "s for the longest transaction" + how,
+              load.during(() -> primary.run(ours.handover())));
+          assertThat(ours.whole().get()).isNotEqualTo(primary);
+          peer.client().run("systemctl start haproxy");
+          handOver(peer, other);
+        }
       }
     }
   }
@@ -151,6 +158,8 @@ class HostsBenchmark {
     long begun = System.nanoTime();
     primary.run(contender.handover());
     note(contender, "s for the command", Duration.ofNanos(System.nanoTime() - begun));
+    primary.run(AWAIT_STREAMING);
+    note(contender, "s until the old primary streams", Duration.ofNanos(System.nanoTime() - begun));
     note(contender, "s without writes", application.longestBreakSince(begun));
     assertThat(contender.whole().get()).isNotEqualTo(primary);
   }
