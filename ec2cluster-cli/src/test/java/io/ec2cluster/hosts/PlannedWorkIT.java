@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import software.amazon.awssdk.services.ec2.Ec2Client;
 
 /** Three nodes from the template, whose application does not notice planned work. */
 @OnHosts
@@ -23,10 +25,12 @@ class PlannedWorkIT {
       Cluster cluster =
           new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
       PooledLoad load = new PooledLoad(cluster, vpc.launch("application"));
+      String recipe = Manual.section("maintenance.md", "A new minor version").get(0).text();
       Duration longest =
           load.during(
               () -> {
                 changeSettings(cluster);
+                upgrade(cluster, recipe);
                 for (int round = 0; round < HANDOVERS; round++) {
                   Host primary = cluster.awaitAll();
                   // In turn on the primary, and by a request from a replica.
@@ -37,7 +41,22 @@ class PlannedWorkIT {
               });
       System.out.println("the longest transaction: " + longest);
       assertThat(cluster.awaitAll().run("ec2cluster --output json lease show"))
-          .contains("\"epoch\" : " + (2 + HANDOVERS) + ",");
+          .contains("\"epoch\" : " + (3 + HANDOVERS) + ",");
+      workWithoutAReplica(vpc, cluster);
+    }
+  }
+
+  /** A stopped instance stays in the pool, and its agent and PgBouncer are silent. */
+  private static void workWithoutAReplica(Vpc vpc, Cluster cluster) {
+    Host primary = cluster.awaitAll();
+    Host stopped = cluster.nodesBut(primary).get(0);
+    stopped.cutPower();
+    try (Ec2Client ec2 = vpc.client(Ec2Client.builder())) {
+      ec2.stopInstances(request -> request.instanceIds(stopped.instanceId()));
+    }
+    for (String command : List.of("restart --all --pending", "handover")) {
+      assertThat(primary.run("ec2cluster " + command + " 2>&1"))
+          .contains(stopped.instanceId() + " is left out");
     }
   }
 
@@ -55,10 +74,15 @@ class PlannedWorkIT {
                 .hasSize(3));
     cluster.nodesBut(primary).get(0).run("ec2cluster restart --all --pending");
     cluster.nodes().forEach(node -> assertThat(show(node, "shared_buffers")).isEqualTo("48MB"));
-    // As a package replaces it.
-    primary.run("cd /usr/lib/postgresql/15/bin; cp -p postgres new; mv new postgres");
+  }
+
+  /** By the manual, with the same package again. */
+  private static void upgrade(Cluster cluster, String recipe) {
+    Host primary = cluster.awaitAll();
+    Await.each(
+        cluster.nodes(), node -> node.run(recipe.replace("--only-upgrade", "--reinstall --yes")));
     assertThat(primary.run("ec2cluster status")).contains("waits for a restart: upgrade");
-    primary.run("ec2cluster restart --pending");
+    primary.run("ec2cluster restart --all --pending");
     assertThat(primary.run("ec2cluster status")).doesNotContain("waits for a restart");
   }
 
