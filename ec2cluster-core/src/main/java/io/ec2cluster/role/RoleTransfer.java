@@ -98,25 +98,6 @@ public final class RoleTransfer {
             .build());
   }
 
-  /**
-   * Disarms automatic failover before this node stops, so that no replica takes over with less than
-   * its final position. The invitation stays.
-   *
-   * @param view the record with the accepted invitation
-   * @return the view to base the offer on
-   * @throws RefusedException if the record has changed since
-   */
-  public RoleView disarm(RoleView view) throws InterruptedException {
-    RoleRecord own = own(view);
-    if (own.token().isEmpty()) {
-      return view;
-    }
-    RoleRecord next =
-        own.change().inviting(own.invitation().orElseThrow()).nonce(store.nonce()).build();
-    write(view, next, "stop of " + candidate.self().instanceId());
-    return new RoleView(Optional.of(store.stored(next)), Optional.of(next), view.primary());
-  }
-
   /** Withdraws this node's invitation, if there is one. */
   public void disinvite() throws InterruptedException {
     try {

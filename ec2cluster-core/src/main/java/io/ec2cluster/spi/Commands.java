@@ -14,7 +14,7 @@ public interface Commands {
   /**
    * Asks a program that answers one input after the other, such as a database's client. The agent
    * keeps it running for the next question with the same arguments and environment, so the input
-   * must change nothing. By default this is {@link #run}.
+   * must be safe to repeat. By default this is {@link #run}.
    *
    * @param echo the input that makes the program print the rest of that line
    */

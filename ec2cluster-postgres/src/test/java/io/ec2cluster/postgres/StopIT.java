@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Probe;
 import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,15 +31,7 @@ class StopIT {
 
   @Test
   void archiveThatHangsHoldsNobodyUp() {
-    Path hangs = TestCluster.script(cluster.folder().resolve("archive"), "exec sleep 100");
-    Node primary =
-        cluster.node(
-            11,
-            s ->
-                s.settings(
-                    Map.of("fsync", "off", "archive_mode", "on", "archive_command", "" + hangs)));
-    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
-    cluster.sql(primary, "SELECT pg_switch_wal();");
+    Node primary = withHangingArchive();
 
     RunResult stopped = stop(primary);
 
@@ -59,6 +54,44 @@ class StopIT {
     } finally {
       cluster.signal(receiver, "CONT");
     }
+  }
+
+  @Test
+  void theFinalPositionIsKnownWhileTheArchiverHangsAndAStartWaitsForItsEnd() {
+    Node primary = withHangingArchive();
+    EngineNode engine = cluster.engine(primary);
+
+    assertThat(cluster.run(engine.stopWrites()).outcome()).isEqualTo(Outcome.DONE);
+    assertThat(engine.probe().running()).isEqualTo(Probe.Running.UNKNOWN);
+    assertThat(engine.standing().position()).isPresent();
+
+    RunResult started = cluster.run(engine.start(Role.PRIMARY, TestCluster.founder(primary)));
+    assertThat(started.outcome()).as(started.message()).isEqualTo(Outcome.DONE);
+    assertThat(cluster.sql(primary, "SELECT pg_is_in_recovery();")).isEqualTo("f");
+  }
+
+  @Test
+  void aPrimaryThatIgnoresTheStopHasNotStoppedItsWrites() {
+    Node primary = cluster.node(11);
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    Path idle = cluster.binWith("pg_ctl", "exit 0");
+    Node deaf =
+        cluster.again(primary, s -> s.binDirectory(idle).startTimeout(Duration.ofSeconds(1)));
+
+    assertThat(cluster.run(cluster.engine(deaf).stopWrites()).message()).contains("is not stopped");
+  }
+
+  private Node withHangingArchive() {
+    Path hangs = TestCluster.script(cluster.folder().resolve("archive"), "exec sleep 100");
+    Node primary =
+        cluster.node(
+            11,
+            s ->
+                s.settings(
+                    Map.of("fsync", "off", "archive_mode", "on", "archive_command", "" + hangs)));
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    cluster.sql(primary, "SELECT pg_switch_wal();");
+    return primary;
   }
 
   private RunResult stop(Node node) {

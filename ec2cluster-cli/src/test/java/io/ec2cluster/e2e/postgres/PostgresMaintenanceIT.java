@@ -315,8 +315,6 @@ class PostgresMaintenanceIT {
             .formatted(hold));
     startCluster();
     ProcessHandle old = nodes.server(first.data()).orElseThrow();
-    List<String> steps = nodes.run(first, "handover", "--dry-run").expect(0).steps();
-    assertThat(steps).containsSubsequence("disarm failover", "pause the clients", "stop postgres");
     Files.createFile(hold);
     ToolRun handover = nodes.start(first, "handover", "--to", second.id());
     poolers.forEach(pooler -> pooler.awaitServing(second));
@@ -358,20 +356,56 @@ class PostgresMaintenanceIT {
 
   @Test
   @InRotation
-  void aPrimaryThatDiesWhileItPreparesAHandoverIsReplaced() throws Exception {
-    Path reached = nodes.folder().resolve("reached");
-    edit(
-        all,
-        "engine: postgres",
-        "engine: postgres\nhooks: {before-stop: [sh, -c, 'touch %s; sleep 20']}"
-            .formatted(reached));
+  void aPrimaryThatDiesWhileItsClientsArePausedIsReplaced() throws Exception {
+    usePoolers();
+    edit(all, "drain-timeout: 3s", "drain-timeout: 20s");
     startCluster();
+    Process slow = poolers.get(0).sleep(30);
+    nodes.awaitSql(
+        first, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'", "1");
+
     ToolRun handover = nodes.start(first, "handover");
-    Eventually.holds(() -> assertThat(reached).exists());
+    Eventually.holds(() -> assertThat(poolers).allMatch(LoopbackPooler::isPaused));
+    Signals.send("STOP", handover.process().toHandle());
     nodes.die(first, agent(first));
     handover.process().destroyForcibly();
+
+    assertThat(slow.waitFor()).isNotZero();
     Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
+    poolers.forEach(pooler -> pooler.awaitServing(primary()));
     nodes.assertReplicates(primary(), List.of(primary().equals(second) ? third : second));
+  }
+
+  @Test
+  @InRotation
+  void whatTheAgentOrTheServerDoesNotTakeIsReported() throws Exception {
+    startCluster();
+    List<Node> one = List.of(third);
+
+    edit(all, "jit:", "work_mem: 9MB, jit:");
+    edit(one, "agent: {", "agent: {tasks: {pol check: 1m}, ");
+    assertThat(nodes.run(third, "reload").expect(2).toString()).contains("no task 'pol check'");
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(2).text("message"))
+        .contains("on i-13", "no task 'pol check'");
+    assertThat(ask("SHOW work_mem")).containsOnly("4MB");
+    edit(one, "tasks: {pol check: 1m}, ", "");
+
+    edit(one, "primary-name: \"primary.", "primary-name: \"primray.");
+    agent(third).awaitOutput("are wrong: the cluster has no published primary");
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(5).text("message"))
+        .contains("on i-13", "its configuration file does not work");
+    awaitCandidates(first);
+    edit(one, "primray.", "primary.");
+
+    nodes.sql(third, "ALTER SYSTEM SET work_mem = '7MB'");
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
+        .contains(
+            "on i-13: postgres.settings.work_mem has no effect", "ALTER SYSTEM RESET work_mem");
+    assertThat(ask("SHOW work_mem")).containsExactly("9MB", "9MB", "7MB");
+
+    nodes.die(third, agent(third));
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
+        .doesNotContain("on i-13");
   }
 
   @Test
@@ -490,6 +524,13 @@ class PostgresMaintenanceIT {
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     assertThat(nodes.run(first, "restart").expect(2).toString()).contains("expected 600");
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    for (String wrong :
+        List.of("ssl_crl_file: missing", "ssl_ciphers: none", "ssl_ca_file: PG_VERSION")) {
+      edit(List.of(first), "16MB", "16MB, " + wrong);
+      assertThat(nodes.run(first, "restart").expect(2).toString())
+          .contains("would not start: could not");
+      edit(List.of(first), ", " + wrong, "");
+    }
     nodes.die(first, agent(first));
     Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
     nodes.assertReplicates(primary(), List.of(primary().equals(second) ? third : second));

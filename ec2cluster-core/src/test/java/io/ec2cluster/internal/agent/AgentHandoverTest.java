@@ -13,6 +13,8 @@ import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,7 +52,7 @@ class AgentHandoverTest {
   }
 
   @Test
-  void failoverStaysArmedThroughTheInvitationUntilThePrimaryDisarmsIt() throws Exception {
+  void failoverStaysArmedUntilTheRoleIsOffered() throws Exception {
     nodes.swapRoles();
     RoleRecord armed = record().rewritten("0123456789abcdef", OptionalLong.of(7));
     RoleSteps.lease(nodes.context()).swap(other.observe(), armed);
@@ -58,10 +60,7 @@ class AgentHandoverTest {
     assertThat(call("invited").map(Health::yes)).contains(true);
     assertThat(record().token()).hasValue(7);
 
-    assertThat(other.disarm(other.observe())).isEqualTo(other.observe());
-
-    assertThat(record().token()).isEmpty();
-    assertThat(record().invitation().flatMap(Invitation::acceptedBy)).contains("i-1");
+    assertThat(offerTo("i-1").token()).isEmpty();
   }
 
   @Test
@@ -88,6 +87,41 @@ class AgentHandoverTest {
     assertThat(record()).isEqualTo(before);
     assertThat(nodes.samples().record()).contains(before);
     assertThat(nodes.first.running).contains(Role.REPLICA);
+  }
+
+  @Test
+  void nobodyWaitsForAPositionThatWasOnlyTold() throws Exception {
+    accept("invited");
+    nodes.first.standing = at(5);
+    Duration before = nodes.time.elapsed();
+
+    assertThat(call("invited&0123456789abcdef&1:6&2026-01-01T00:00:00Z").orElseThrow().reason())
+        .contains("does not show the offer");
+    assertThat(nodes.time.elapsed()).isEqualTo(before);
+  }
+
+  @Test
+  void aServerThatDoesNotTellItsPositionHasNotReachedTheFinalOne() throws Exception {
+    accept("invited");
+    offerTo("i-1");
+    nodes.first.standing = Standing.silent("it is starting");
+
+    assertThat(call("offered").orElseThrow().reason()).contains("this node to reach");
+
+    assertThat(nodes.first.running).contains(Role.REPLICA);
+    assertThat(record().isOfferedTo("i-1")).isTrue();
+  }
+
+  private static Standing at(long offset) {
+    return new Standing(
+        Standing.Answer.YES,
+        Optional.of(Role.REPLICA),
+        Optional.of("data-1"),
+        Optional.of(new Position(1, offset, "")),
+        Optional.empty(),
+        Optional.empty(),
+        "in memory",
+        Optional.empty());
   }
 
   @Test

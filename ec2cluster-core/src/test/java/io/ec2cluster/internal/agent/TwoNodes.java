@@ -48,6 +48,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
@@ -322,6 +323,7 @@ final class TwoNodes {
     boolean crashed;
     boolean rejoinsInPlace = true;
     Optional<String> removedLog = Optional.empty();
+    Standing standing = Standing.untold("it has no positions");
     final List<Path> keptAside = new ArrayList<>();
 
     /** The names of the steps that have acted. */
@@ -364,6 +366,11 @@ final class TwoNodes {
           OptionalLong.empty(),
           OptionalLong.empty(),
           "in memory");
+    }
+
+    @Override
+    public Standing standing() {
+      return standing;
     }
 
     @Override

@@ -72,6 +72,17 @@ class HandoverTest {
         .startsWith("stop", "(promoted)", "finish the stop", "demote");
   }
 
+  @Test
+  void aLateFailureLeavesTheNewReplicaRunning() {
+    cluster.engine(1).lingers = true;
+    cluster.engine(1).failingAct = Optional.of("verify replica");
+    promoteAfter(2, Duration.ofSeconds(3));
+
+    assertThat(handover(Optional.of("i-2")).outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
+
+    assertThat(cluster.engine(1).acts).endsWith("start replica", "verify replica");
+  }
+
   /** Nobody takes the offer, or the candidate lacks data so that none is made. */
   @ParameterizedTest
   @ValueSource(longs = {100, 101})

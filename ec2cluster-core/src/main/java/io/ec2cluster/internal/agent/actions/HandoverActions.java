@@ -17,6 +17,7 @@ import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.internal.role.transfer.HandoverAgent;
+import io.ec2cluster.internal.role.transfer.OfferNotice;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.OperationContext;
@@ -31,7 +32,10 @@ import java.util.function.Supplier;
 public final class HandoverActions {
   private static final String HANDOVER = "handover";
 
-  /** How long a reading serves for planning. After a wait for the node's lock it is repeated. */
+  /**
+   * How long the reading of an invitation serves. After a wait for the node's lock it is repeated.
+   * That of an offer is not: a later answer may be an older one, and the claim is conditional.
+   */
   private static final Duration FRESH = Duration.ofMillis(500);
 
   private static final Duration POOL_MAX_AGE = Duration.ofSeconds(30);
@@ -113,7 +117,10 @@ public final class HandoverActions {
   private Health play(String reason, RoleView view, long read, Runnable published) {
     log.info(reason);
     Supplier<RoleView> fresh =
-        () -> time.nanos() - read < FRESH.toNanos() ? view : samples.readRecord(engine.context());
+        () ->
+            isOffered(view) || time.nanos() - read < FRESH.toNanos()
+                ? view
+                : samples.readRecord(engine.context());
     Report report =
         engine.run(
             RoleOperations.partInHandover(
@@ -132,9 +139,10 @@ public final class HandoverActions {
       log.warn(HANDOVER + ": not done: " + report.message());
       return Health.no("has failed: " + report.message());
     }
-    if (isOffered(view)) {
-      log.info(HANDOVER + ": " + report.conclusion().orElse("done"));
+    if (!isOffered(view)) {
+      return Health.yes(OfferNotice.ACCEPTED);
     }
+    log.info(HANDOVER + ": " + report.conclusion().orElse("done"));
     return Health.yes("has done its part");
   }
 

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
@@ -28,7 +29,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -64,7 +64,6 @@ public final class PoolerReconciler {
   private final Set<String> toResume = new HashSet<>();
 
   private volatile Optional<Member> tried = Optional.empty();
-  private final AtomicBoolean logInWanted = new AtomicBoolean();
   private long announced;
   private long next;
 
@@ -98,16 +97,18 @@ public final class PoolerReconciler {
   public synchronized void expectPause() {
     if (time.nanos() - announced > RETRY.toNanos()) {
       announced = time.nanos();
-      logInWanted.set(true);
-      changed.raise();
+      // A console that is silent must not hold up the repointing of another.
+      Thread thread = new Thread(() -> tried.ifPresent(this::logIn), "log in to the poolers");
+      thread.setDaemon(true);
+      thread.start();
     }
   }
 
   /** The engine keeps its sessions for a while. */
-  private void logIn(Member primary) throws InterruptedException {
+  private void logIn(Member primary) {
     try {
       for (Pooler pooler : poolers()) {
-        boolean unused = pooler.leadsTo(primary);
+        boolean unused = Interruptible.ask(() -> pooler.leadsTo(primary));
       }
     } catch (EnvironmentException | UsageException later) {
       // Repointing tries again, and reports it.
@@ -169,9 +170,6 @@ public final class PoolerReconciler {
       next = time.nanos();
     } else if (isNew(primary.get()) || time.nanos() - next > 0) {
       repoint(primary.get());
-    }
-    if (logInWanted.getAndSet(false) && tried.isPresent()) {
-      logIn(tried.get());
     }
     if (pausing) {
       endPause();

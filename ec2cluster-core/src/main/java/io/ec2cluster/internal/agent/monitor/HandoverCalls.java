@@ -4,13 +4,14 @@ import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.internal.role.transfer.OfferNotice;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The calls to this agent: from a primary that hands its role over, or from a command that has
- * changed something on this node. Anybody may call, because a call only has the role record read.
+ * changed something on this node. Anybody may call, because only the role record says what is done.
  * Thread-safe.
  */
 public final class HandoverCalls {
@@ -98,11 +99,16 @@ public final class HandoverCalls {
 
   /** A reading that shows nothing to do may be out of date, so it does not end the call. */
   synchronized void onRecord(Optional<String> call, RoleView view, long now) {
+    accepted = accepted.filter(any -> view.record().filter(this::isHandingOver).isPresent());
     open =
         call.filter(id -> !id.isEmpty())
             .or(() -> open.map(Call::id))
             .filter(any -> CandidateTask.of(view.record(), self) != CandidateTask.NONE)
             .map(id -> new Call(id, view, now));
+  }
+
+  private boolean isHandingOver(RoleRecord record) {
+    return record.invitation().isPresent() || record.isOfferedTo(self);
   }
 
   /** The call that waits for its answer. */

@@ -32,6 +32,7 @@ final class AgentCall implements CandidateCall {
   private final AgentClient agent;
   private String call = "";
   private Optional<String> told = Optional.empty();
+  private boolean checksItself;
   private boolean offered;
   private boolean ended;
   private long answered;
@@ -48,8 +49,8 @@ final class AgentCall implements CandidateCall {
   }
 
   @Override
-  public boolean isAgent() {
-    return true;
+  public boolean checksItself() {
+    return checksItself;
   }
 
   @Override
@@ -98,6 +99,7 @@ final class AgentCall implements CandidateCall {
     boolean failed = reply.verdict() == Status.NO || now - answered > LONGEST_ABSENCE.toNanos();
     failure = failed ? reply.whyNot() : Optional.empty();
     ended = failed || reply.verdict() == Status.YES;
+    checksItself |= reply.verdict() == Status.YES && reply.reason().endsWith(OfferNotice.ACCEPTED);
   }
 
   @Override

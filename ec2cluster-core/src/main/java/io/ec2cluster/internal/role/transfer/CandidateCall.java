@@ -8,8 +8,8 @@ interface CandidateCall {
   /** What happens on the candidate, in a sentence. */
   String described();
 
-  /** Whether the candidate's agent is called. */
-  default boolean isAgent() {
+  /** Whether the candidate has said that it takes the role only with the final position. */
+  default boolean checksItself() {
     return false;
   }
 

@@ -13,6 +13,7 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -62,11 +63,6 @@ final class FinalPosition {
     }
   }
 
-  /** Whether the engine reports positions. */
-  boolean isReported() {
-    return node.standing().answer() != Standing.Answer.UNTOLD;
-  }
-
   private static boolean isKnown(Standing standing) {
     return standing.answer() == Standing.Answer.UNTOLD || standing.position().isPresent();
   }
@@ -77,11 +73,22 @@ final class FinalPosition {
         + ")";
   }
 
-  /** On the primary: waits until the candidate has all data. */
-  Step received(Supplier<Member> candidate) {
+  /**
+   * On the primary: waits until the candidate has all data.
+   *
+   * @param leftToCandidate whether the candidate's own check has to do
+   */
+  Step received(Supplier<Member> candidate, BooleanSupplier leftToCandidate) {
     return Step.named("wait until the candidate has everything")
         .description("Compare the final position of this node with that of " + candidate.get())
-        .action(step -> awaitReceived(candidate.get(), step));
+        .action(
+            step -> {
+              if (leftToCandidate.getAsBoolean()) {
+                step.progress("its agent checks that before it takes the role");
+              } else {
+                awaitReceived(candidate.get(), step);
+              }
+            });
   }
 
   private void awaitReceived(Member candidate, StepContext step) throws InterruptedException {
@@ -138,9 +145,12 @@ final class FinalPosition {
                     : Check.State.DECIDED_BY_ACT)
         .action(
             step -> {
-              Optional<String> wanted = verdict.get().flatMap(PromotionVerdict.Allowed::atLeast);
-              if (wanted.isPresent()
-                  && !known.get().map(own -> own.reaches(parsed(wanted.get()))).orElse(false)) {
+              Optional<String> wanted =
+                  verdict
+                      .get()
+                      .filter(allowed -> isLacking(allowed, known.get()))
+                      .flatMap(PromotionVerdict.Allowed::atLeast);
+              if (wanted.isPresent()) {
                 awaitReached(parsed(wanted.get()), force, step);
               }
             });
@@ -158,8 +168,25 @@ final class FinalPosition {
     step.await("this node to reach " + wanted.text(), RECEIVE_TIMEOUT, () -> hasReached(wanted));
   }
 
+  /** An engine that is starting, or does not answer, has proven nothing. */
   private boolean hasReached(Position wanted) {
-    return node.standing().position().map(own -> own.reaches(wanted)).orElse(true);
+    Standing own = node.standing();
+    last = own.position();
+    return own.answer() == Standing.Answer.UNTOLD
+        || last.filter(at -> at.reaches(wanted)).isPresent();
+  }
+
+  /** On the candidate: its position when it last looked for the final one. */
+  Optional<Position> found() {
+    return last;
+  }
+
+  /** Whether a verdict demands a position that this one does not reach. */
+  static boolean isLacking(PromotionVerdict.Allowed verdict, Optional<Position> own) {
+    return verdict
+        .atLeast()
+        .filter(wanted -> own.filter(at -> at.reaches(parsed(wanted))).isEmpty())
+        .isPresent();
   }
 
   private static Position parsed(String recorded) {

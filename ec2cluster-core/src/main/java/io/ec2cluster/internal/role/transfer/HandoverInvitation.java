@@ -78,11 +78,21 @@ final class HandoverInvitation {
         .action(step -> invite(view, step));
   }
 
-  /** The last step before the stop. It fails if a replica has taken over meanwhile. */
-  Step disarming() {
-    return Step.named("disarm failover")
-        .description("Let no replica take over while this node stops")
-        .action(step -> accepted = Optional.of(transfer.disarm(accepted())));
+  /** The last step before clients notice. Agents may have written the record meanwhile. */
+  Step confirming() {
+    return Step.named("check that the invitation stands")
+        .description("Read the role record again, because the offer needs it unchanged")
+        .action(
+            step -> {
+              RoleView now = transfer.observe();
+              requireNoTakeover(accepted(), now);
+              if (!now.record()
+                  .map(RoleRecord::nonce)
+                  .equals(accepted().record().map(RoleRecord::nonce))) {
+                throw new RefusedException(
+                    "the role record has changed meanwhile, so nothing was stopped: run this again");
+              }
+            });
   }
 
   private String instructions() {

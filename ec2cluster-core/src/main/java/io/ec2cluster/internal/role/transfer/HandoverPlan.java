@@ -32,6 +32,7 @@ import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -185,11 +186,13 @@ public final class HandoverPlan {
         plan.steps(node.prepareHandover());
         addPreparation(plan, record, invitation, other::pool);
       }
-      plan.steps(RoleSteps.before(node.stopWrites(), wayBack::onStop));
-      // Clients wait meanwhile, and an agent makes the same check before it takes the role.
-      if (remote.filter(CandidateCall::isAgent).isEmpty() || !last.isReported()) {
-        plan.step(last.received(invitation::chosen));
-      }
+      plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));
+      // Paused clients would wait for two checks of the same thing.
+      BooleanSupplier leftToCandidate =
+          () ->
+              ClientPause.isConfigured(node)
+                  && remote.filter(CandidateCall::checksItself).isPresent();
+      plan.step(last.received(invitation::chosen, leftToCandidate));
       plan.step(offer(invitation, last, remote));
     }
     awaitTaken(plan, invitation::chosen, remote);
@@ -207,7 +210,7 @@ public final class HandoverPlan {
     Optional<Assignment> own = Optional.of(PlannedStop.assignment(context, record));
     plan.steps(new PhaseHooks(context, engine, "handover", () -> own).beforeStop());
     if (automatic) {
-      plan.step(invitation.disarming());
+      plan.step(invitation.confirming());
     }
     clients.addTo(plan, candidate, pool, !leaves);
   }
@@ -232,6 +235,7 @@ public final class HandoverPlan {
                 .formatted(invitation.chosen().instanceId(), Durations.round(options.deadline())))
         .action(
             step -> {
+              wayBack.setStopping(false);
               String chosen = invitation.chosen().instanceId();
               Handover handover =
                   new Handover(

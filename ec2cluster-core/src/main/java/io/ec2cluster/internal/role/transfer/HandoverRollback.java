@@ -64,9 +64,9 @@ final class HandoverRollback {
         .action(step -> steps.announceWork());
   }
 
-  /** Called when the stop begins. The engine cannot start again before that is finished. */
-  void onStop() {
-    stopping = true;
+  /** Says whether a stop is under way, which has to be finished before the engine starts again. */
+  void setStopping(boolean underWay) {
+    stopping = underWay;
   }
 
   /** This node's assignment after it has taken its role back; empty before. */
@@ -87,12 +87,12 @@ final class HandoverRollback {
     if (tenure.filter(Tenure::isPublished).isPresent()) {
       return;
     }
+    if (stopping) {
+      NestedStepContext.run(node.finishStop(), step);
+    }
     if (!isWonBack(step)) {
       step.notDone("the role went to another node: run 'ec2cluster handover' again to follow it");
       return;
-    }
-    if (stopping) {
-      NestedStepContext.run(node.finishStop(), step);
     }
     NestedStepContext.run(asPrimary(), step);
     step.note("this node goes on as the primary");
@@ -124,7 +124,6 @@ final class HandoverRollback {
   }
 
   private void take(StepContext step) throws InterruptedException {
-    stopping = false;
     if (!isWonBack(step)) {
       throw new EnvironmentException(
           "the role was taken after all: run 'ec2cluster handover' again, which"

@@ -15,6 +15,12 @@ import java.util.Optional;
  * unless the record holds exactly this. An older agent takes it for any call, and reads.
  */
 public final class OfferNotice {
+  /**
+   * An agent's answer to an invitation. One that answers otherwise is older, and takes a position
+   * that it does not know for the final one.
+   */
+  public static final String ACCEPTED = "has accepted, and will check the final position";
+
   private static final String SEPARATOR = "&";
   private static final int WORDS = 4;
 
@@ -23,7 +29,7 @@ public final class OfferNotice {
   /**
    * The text for an offer.
    *
-   * @param invitation the call that the agent has answered by accepting; strangers do not know it
+   * @param invitation the call that the agent has answered by accepting
    */
   public static String text(String invitation, RoleRecord offered) {
     Handover offer = offered.handover().orElseThrow();

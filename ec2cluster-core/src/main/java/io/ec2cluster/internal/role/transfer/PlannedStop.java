@@ -154,8 +154,14 @@ public final class PlannedStop {
       end();
       return;
     }
+    Optional<RoleRecord> now = RoleSteps.lease(context).view().record();
+    if (now.flatMap(RoleRecord::handover).isPresent()) {
+      // The rules take an offer back only for a server that is stopped.
+      NestedStepContext.run(node.finishStop(), step);
+    }
     RoleRecord record =
-        published().orElseThrow(() -> new RefusedException("no primary is published yet"));
+        now.filter(found -> found.state() == RoleState.PUBLISHED)
+            .orElseThrow(() -> new RefusedException("no primary is published yet"));
     if (isOwn(record) && node.hasCrashed()) {
       // A takeover goes first, as after any crash.
       end();

@@ -56,6 +56,7 @@ public final class PromotePlan {
   private final RoleOffer offer;
   private final RoleSteps steps;
   private final RepointReplicas repointing;
+  private final FinalPosition finalPosition;
   private final PromoteOptions options;
 
   /** What automatic failover has taken; empty for a promotion by hand. */
@@ -111,6 +112,7 @@ public final class PromotePlan {
             candidate,
             () -> tenure.map(held -> assignment()).or(() -> before));
     this.repointing = new RepointReplicas(context, engine, node, candidate);
+    this.finalPosition = new FinalPosition(node);
     this.options = options;
     this.taken = taken;
   }
@@ -167,10 +169,20 @@ public final class PromotePlan {
       plan.steps(node.preparePromotion());
       plan.step(Step.named("accept the invitation").action(step -> accept(view)));
     } else if (part == CandidateTask.PROMOTE && hasRoleToTake(view)) {
+      requireWritten(view);
       addPromotion(plan);
       steps.end(plan);
     }
     return plan.build();
+  }
+
+  /** An offer that was only told is not worth waiting for, until a reading confirms it. */
+  private void requireWritten(RoleView view) {
+    if (compared.isPresent()
+        && FinalPosition.isLacking(preconditions().verdict(), compared)
+        && !transfer.observe().stored().equals(view.stored())) {
+      throw new RefusedException("the role record does not show the offer that was told");
+    }
   }
 
   /** If a write fails, the record shows whether it has arrived or is not wanted any more. */
@@ -305,11 +317,8 @@ public final class PromotePlan {
 
   private void addPromotion(Plan.Builder plan) {
     plan.step(
-            new FinalPosition(node)
-                .reached(
-                    () -> preconditions.map(Preconditions::verdict),
-                    () -> compared,
-                    options.force()))
+            finalPosition.reached(
+                () -> preconditions.map(Preconditions::verdict), () -> compared, options.force()))
         .step(take())
         .step(recheckStep())
         .steps(
@@ -427,8 +436,9 @@ public final class PromotePlan {
     return RoleSteps.before(
         promotion,
         () -> {
-          if (compared.isPresent() && !promotionBegun) {
-            requireData(compared.get());
+          Optional<Position> had = finalPosition.found().or(() -> compared);
+          if (had.isPresent() && !promotionBegun) {
+            requireData(had.get());
           } else if (!hasEnough) {
             taken
                 .flatMap(TakenRole::floor)

@@ -49,6 +49,11 @@ public record PostmasterPidFile(
     return status.equals("ready") || status.equals("standby");
   }
 
+  /** Whether it has been told to shut down. */
+  public boolean isStopping() {
+    return status.equals("stopping");
+  }
+
   private static String line(List<String> lines, int index) {
     return index < lines.size() ? lines.get(index) : "";
   }

@@ -204,15 +204,15 @@ public final class ServerControl {
 
   /** Stops the server, trying one way after another until it is gone. */
   public void stop(StepContext step) throws InterruptedException {
-    stop(false, step);
+    boolean unused = stop(false, step);
   }
 
   /**
    * Stops a primary until it {@linkplain #shutDown has shut down} and its replicas have all of its
-   * log. Its archiver may go on for seconds.
+   * log. Its archiver may go on for seconds. Returns whether it has got that far.
    */
-  public void stopWrites(StepContext step) throws InterruptedException {
-    stop(true, step);
+  public boolean stopWrites(StepContext step) throws InterruptedException {
+    return stop(true, step);
   }
 
   /**
@@ -221,7 +221,7 @@ public final class ServerControl {
    * starts.
    */
   public Optional<ControlFile> shutDown() throws InterruptedException {
-    if (processes.postmaster().filter(file -> !file.status().equals("stopping")).isPresent()) {
+    if (processes.postmaster().filter(file -> !file.isStopping()).isPresent()) {
       return Optional.empty();
     }
     return Optional.of(new DataDirectory(layout, programs).control())
@@ -236,22 +236,22 @@ public final class ServerControl {
             && shutDown().isPresent());
   }
 
-  private void stop(boolean writesOnly, StepContext step) throws InterruptedException {
-    List<String> failures = new ArrayList<>();
+  private boolean stop(boolean writesOnly, StepContext step) throws InterruptedException {
     for (Command command : stopCommands()) {
-      if (!processes.all().isEmpty()) {
-        step.progress("stopping with " + String.join(" ", command.arguments()));
-        CommandResult result = programs.run(command);
-        if (!result.succeeded()) {
-          failures.add(command.arguments().get(0) + ": " + result.lastWords(3));
-        }
-        if (awaitStop(
-            writesOnly, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT, step)) {
-          break;
-        }
+      if (processes.all().isEmpty()) {
+        return true;
+      }
+      step.progress("stopping with " + String.join(" ", command.arguments()));
+      CommandResult result = programs.run(command);
+      if (!result.succeeded()) {
+        step.progress(command.arguments().get(0) + ": " + result.lastWords(3));
+      }
+      if (awaitStop(
+          writesOnly, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT, step)) {
+        return true;
       }
     }
-    failures.forEach(step::progress);
+    return false;
   }
 
   /**

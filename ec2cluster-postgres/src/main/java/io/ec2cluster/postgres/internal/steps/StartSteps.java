@@ -50,6 +50,9 @@ public final class StartSteps {
 
   private void start(StepContext step) throws InterruptedException {
     requireMadeForRole();
+    if (server.processes().postmaster().filter(PostmasterPidFile::isStopping).isPresent()) {
+      new StopSteps(server).stopAndProve(step);
+    }
     if (server.processes().postmaster().isEmpty()) {
       startStopped(step);
     } else {

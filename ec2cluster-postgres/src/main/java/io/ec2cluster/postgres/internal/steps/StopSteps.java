@@ -36,7 +36,12 @@ public final class StopSteps {
 
   /** Stops a primary, and does not wait for its archiver. */
   public Step untilShutDown() {
-    return stopping(step -> server.control().stopWrites(step));
+    return stopping(
+        step -> {
+          if (!server.control().stopWrites(step)) {
+            prove();
+          }
+        });
   }
 
   /** The rest of the stop. */
