@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -187,8 +188,10 @@ public final class RecoveryPlans {
    * Lets a running replica follow the published primary. Whether it is fit is not asked.
    *
    * @param known the role record, if it has just been read: the new primary's writes may wait
+   * @param pid the server's process by the last probe
    */
-  public static Change<NoSettings> follow(RoleEngine engine, Optional<RoleRecord> known) {
+  public static Change<NoSettings> follow(
+      RoleEngine engine, Optional<RoleRecord> known, OptionalLong pid) {
     return change(
         "follow",
         "Let this replica follow the published primary",
@@ -198,14 +201,21 @@ public final class RecoveryPlans {
           Plan.Builder plan = Plan.builder();
           known
               .or(() -> RoleSteps.lease(context).view().record())
-              .filter(record -> record.state() == RoleState.PUBLISHED && runsAsReplica(node))
+              .filter(record -> record.state() == RoleState.PUBLISHED && runsAsReplica(node, pid))
               .filter(record -> !record.isOwnedBy(context.cloud().metadata().instanceId()))
               .ifPresent(record -> new FollowSteps(context, node).addTo(plan, record, true));
           return plan.build();
         });
   }
 
-  private static boolean runsAsReplica(EngineNode node) {
+  /**
+   * A probe comes last, because it asks the old primary how far that is, and a dead one is silent.
+   */
+  private static boolean runsAsReplica(EngineNode node, OptionalLong pid) {
+    if (pid.stream().anyMatch(id -> ProcessHandle.of(id).isPresent())
+        && node.standing().role().equals(Optional.of(Role.REPLICA))) {
+      return true;
+    }
     Probe probe = node.probe();
     return probe.running() == Probe.Running.YES
         && ServerStatus.role(node, probe).equals(Optional.of(Role.REPLICA));

@@ -148,6 +148,11 @@ public final class ReaderPool {
     return Departure.of(others.members(), Set.of(self), others, false).changes();
   }
 
+  /** The same as a batch of its own. */
+  public void leaveAsPrimary() throws InterruptedException {
+    Departure.Kind unused = leave(viewToPublish(), false);
+  }
+
   private View viewToPublish() {
     List<RecordSet> members = records.members();
     try {

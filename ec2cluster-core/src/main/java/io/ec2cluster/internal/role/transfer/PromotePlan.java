@@ -509,13 +509,21 @@ public final class PromotePlan {
               taken.ifPresent(role -> role.promoted().run());
               report();
               try {
-                held().publish(node.probe().dataIdentity(), this::departing);
+                // After a takeover clients wait for the name, and the other replicas change the
+                // pool.
+                held()
+                    .publish(
+                        node.probe().dataIdentity(),
+                        taken.isPresent() ? List::of : this::departing);
               } catch (RefusedException lost) {
                 steps.stopEngine(step);
                 throw lost;
               }
               taken.ifPresent(role -> role.published().run());
               report();
+              if (taken.isPresent()) {
+                leavePool(step);
+              }
             });
   }
 
@@ -533,6 +541,17 @@ public final class PromotePlan {
             step.notDone(settling.name() + ": " + failed.getMessage());
           }
         });
+  }
+
+  private void leavePool(StepContext step) throws InterruptedException {
+    try {
+      Optional<ReaderPool> pool = ReaderPool.find(context, node);
+      if (pool.isPresent()) {
+        pool.get().leaveAsPrimary();
+      }
+    } catch (EnvironmentException later) {
+      step.note("the pool check takes this node out of the replica pool: " + later.getMessage());
+    }
   }
 
   private List<Change> departing() {
