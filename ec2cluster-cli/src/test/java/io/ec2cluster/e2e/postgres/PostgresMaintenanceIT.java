@@ -314,6 +314,9 @@ class PostgresMaintenanceIT {
         "16MB, archive_mode: \"on\", archive_command: 'while [ -e %s ]; do sleep 0.1; done'"
             .formatted(hold));
     startCluster();
+    assertThat(nodes.run(first, "handover", "--dry-run").expect(0).steps())
+        .containsSubsequence(
+            "check that the invitation stands", "pause the clients", "stop postgres");
     ProcessHandle old = nodes.server(first.data()).orElseThrow();
     Files.createFile(hold);
     ToolRun handover = nodes.start(first, "handover", "--to", second.id());
