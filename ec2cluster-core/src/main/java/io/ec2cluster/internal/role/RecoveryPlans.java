@@ -4,8 +4,8 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
-import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Leader;
@@ -216,9 +216,7 @@ public final class RecoveryPlans {
         && node.standing().role().equals(Optional.of(Role.REPLICA))) {
       return true;
     }
-    Probe probe = node.probe();
-    return probe.running() == Probe.Running.YES
-        && ServerStatus.role(node, probe).equals(Optional.of(Role.REPLICA));
+    return new ReplicaReadiness(node).runsAsReplica();
   }
 
   private static boolean isDown(EngineNode node) {

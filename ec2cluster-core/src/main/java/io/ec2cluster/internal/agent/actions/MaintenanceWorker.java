@@ -92,8 +92,7 @@ public final class MaintenanceWorker {
 
   public void round() throws InterruptedException {
     poll();
-    OptionalLong pid =
-        samples.seen().map(seen -> seen.status().probe().pid()).orElse(OptionalLong.empty());
+    OptionalLong pid = samples.lastPid();
     boolean due =
         !pid.equals(reportedPid)
             || reportedAt.filter(at -> time.nanos() - at < FACTS_INTERVAL.toNanos()).isEmpty();

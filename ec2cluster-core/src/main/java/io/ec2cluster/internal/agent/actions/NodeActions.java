@@ -185,8 +185,7 @@ public final class NodeActions {
             .reading()
             .filter(read -> now - read.begun() < FRESH.toNanos())
             .flatMap(NodeSnapshot.Reading::record);
-    OptionalLong pid =
-        samples.seen().map(seen -> seen.status().probe().pid()).orElse(OptionalLong.empty());
+    OptionalLong pid = samples.lastPid();
     return ActionResults.logged(
         "follow", engine.run(RecoveryPlans.follow(engine.engine(), known, pid)), log);
   }

@@ -17,6 +17,7 @@ import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -209,6 +210,11 @@ public final class Samples {
   public Optional<ServerStatus> statusWithin(Duration bound, long now) {
     return seen.filter(found -> now - found.server().begun() <= bound.toNanos())
         .map(ServerSample::status);
+  }
+
+  /** The server's process by the last probe, however old. */
+  public OptionalLong lastPid() {
+    return seen.map(found -> found.status().probe().pid()).orElse(OptionalLong.empty());
   }
 
   /** The server's state by the last probe, however old. */

@@ -9,12 +9,11 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
-import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.HandoverOptions;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
@@ -24,7 +23,6 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
-import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
 import java.util.ArrayList;
@@ -51,7 +49,7 @@ public final class RequestedWork {
     // Spares the primary a request to the zone.
     if (Membership.instanceId(context).isPresent()
         && new StoredRoleState(context).epoch().isPresent()
-        && !runsAsReplica(engine.node(context))) {
+        && !new ReplicaReadiness(engine.node(context)).runsAsReplica()) {
       return Optional.empty();
     }
     RoleView view = RoleSteps.lease(context).view();
@@ -68,14 +66,8 @@ public final class RequestedWork {
                     .to()
                     .map(found::isOwnedBy)
                     .orElseGet(() -> new UnfinishedHandover(context).ledTo(found)))
-        .filter(any -> runsAsReplica(engine.node(context)))
+        .filter(any -> new ReplicaReadiness(engine.node(context)).runsAsReplica())
         .map(found -> asking(context, engine.id(), found, options, options.to().or(() -> self)));
-  }
-
-  private static boolean runsAsReplica(EngineNode node) {
-    Probe probe = node.probe();
-    return probe.running() == Probe.Running.YES
-        && ServerStatus.role(node, probe).equals(Optional.of(Role.REPLICA));
   }
 
   private static Plan asking(

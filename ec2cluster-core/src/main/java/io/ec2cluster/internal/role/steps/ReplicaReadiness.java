@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ReplicaReadiness {
   private final EngineNode node;
 
-  ReplicaReadiness(EngineNode node) {
+  public ReplicaReadiness(EngineNode node) {
     this.node = node;
   }
 

@@ -128,9 +128,7 @@ public final class PgBouncer implements Pooler {
 
   @Override
   public boolean leadsTo(Member primary) throws InterruptedException {
-    CommandResult result = inSession(SHOW);
-    require(result, "SHOW DATABASES");
-    return entries(result).stream().allMatch(entry -> leadsTo(entry, primary));
+    return shown(inSession(SHOW)).stream().allMatch(entry -> leadsTo(entry, primary));
   }
 
   private static boolean leadsTo(List<String> entry, Member primary) {
@@ -139,7 +137,10 @@ public final class PgBouncer implements Pooler {
 
   /** Our rows of SHOW DATABASES, which begin with name, host and port; none if it does not run. */
   private List<List<String>> entries() throws InterruptedException {
-    CommandResult result = console(SHOW, TIMEOUT);
+    return shown(console(SHOW, TIMEOUT));
+  }
+
+  private List<List<String>> shown(CommandResult result) {
     require(result, "SHOW DATABASES");
     return entries(result);
   }
