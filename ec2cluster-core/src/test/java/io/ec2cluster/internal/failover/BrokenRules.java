@@ -27,7 +27,10 @@ final class BrokenRules {
   boolean lack(NodeAction action) {
     return (action == NodeAction.START && lack(SafetyRule.RESTARTED))
         || (action == NodeAction.RESUME && lack(SafetyRule.RESUMED))
-        || (action == NodeAction.FOLLOW && lack(SafetyRule.FOLLOWED));
+        || (action == NodeAction.FOLLOW && lack(SafetyRule.FOLLOWED))
+        || (action == NodeAction.WITHDRAW && lack(SafetyRule.WITHDRAWN))
+        || (action == NodeAction.BRING_BACK && lack(SafetyRule.BROUGHT_BACK))
+        || (action == NodeAction.TAKE_OFFER && lack(SafetyRule.OFFER_TAKEN));
   }
 
   /** The lease as a candidate sees it that compares itself with the others. */

@@ -64,7 +64,7 @@ class FailoverSimulationTest {
 
   @Test
   void theRulesHealTheClusterOnceTheFaultsAreOver() {
-    heal(FIRST_SEED, SEEDS / 10);
+    assertThat(heal(FIRST_SEED, SEEDS / 10)).as("handovers").isGreaterThanOrEqualTo(SEEDS / 100);
   }
 
   @Test
@@ -74,14 +74,18 @@ class FailoverSimulationTest {
     heal(due.first(), due.count());
   }
 
-  private static void heal(long first, long count) {
+  /** Returns the number of handovers. */
+  private static long heal(long first, long count) {
+    long handovers = 0;
     for (long seed = first; seed < first + Math.max(1, count); seed++) {
       SimulatedCluster world = SimulatedCluster.healing(seed);
       Optional<Throwable> broken = world.run();
       if (broken.isPresent()) {
         fail(story(seed, world, broken.get()), broken.get());
       }
+      handovers += world.handovers();
     }
+    return handovers;
   }
 
   @Test

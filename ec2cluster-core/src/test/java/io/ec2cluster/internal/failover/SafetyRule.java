@@ -26,7 +26,10 @@ enum SafetyRule {
   PROMOTION_GUARDED("a promotion ends with the write lease, and the watchdog outlasts it"),
   RESTARTED("a crashed or fenced engine that nobody has replaced is started again"),
   RESUMED("a takeover that a reboot has cut off is finished"),
-  FOLLOWED("a replica turns to each new primary");
+  FOLLOWED("a replica turns to each new primary"),
+  WITHDRAWN("an invitation does not outlive its handover"),
+  BROUGHT_BACK("nor does the stop of the engine"),
+  OFFER_TAKEN("a candidate finishes a handover although nobody calls it any more");
 
   final String text;
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>In a world that {@link #heals}, an engine that has died stays down until the real rules bring
- * it back. There every node has to follow one primary in the end, with failover armed.
+ * it back. They also carry out handovers, which must lose nothing. In the end every node has to
+ * follow one primary, with failover armed.
  *
  * <p>Times are nanoseconds; data is counted in time of writing.
  */
@@ -145,6 +147,7 @@ final class SimulatedCluster {
   private long overlap;
   private long longest;
   private int takeovers;
+  private int handovers;
   private Optional<Long> back = Optional.empty();
   private @Nullable Throwable failure;
 
@@ -208,6 +211,16 @@ final class SimulatedCluster {
     } else {
       planFaults(tried);
     }
+    if (heals && random.nextBoolean()) {
+      planHandover();
+    }
+  }
+
+  /** Often a fault strikes in the middle of it. */
+  private void planHandover() {
+    long begin = between(10, 55);
+    at(begin, () -> owner().ask(Request.HANDOVER));
+    at(begin + between(0, 12), () -> fault(random.nextBoolean() ? owner() : anyNode()));
   }
 
   /** One after the other: a store is out, a replica dies, an agent is restarted. */
@@ -301,6 +314,7 @@ final class SimulatedCluster {
     return owner.isWriting()
         && zone.value().state() == RoleState.PUBLISHED
         && zone.value().token().isPresent()
+        && zone.value().invitation().isEmpty()
         && nodes.stream()
             .filter(node -> node != owner)
             .allMatch(
@@ -383,6 +397,18 @@ final class SimulatedCluster {
 
   void failed(Throwable error) {
     failure = error;
+  }
+
+  int handovers() {
+    return handovers;
+  }
+
+  /** A node is about to be promoted in a handover, which must lose nothing. */
+  void handedOver(SimulatedNode node) {
+    handovers++;
+    if (node.has() < stored) {
+      throw new AssertionError("the handover to " + node + " loses writes");
+    }
   }
 
   void tookOver() {

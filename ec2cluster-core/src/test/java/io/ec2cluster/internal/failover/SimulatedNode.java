@@ -89,6 +89,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private Optional<SimulatedRules> rules = Optional.empty();
 
   private boolean crashed;
+  private boolean stopped;
   private Role madeFor;
 
   /** The node that it takes for its primary, where rules decide. */
@@ -105,6 +106,11 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   /** The epoch in its state directory. */
   long noted = 1;
+
+  /** The notes of a planned stop and of a demotion, which outlast its agent. */
+  boolean stopNoted;
+
+  boolean demoted;
 
   /** When it last tried to write the role record, by its clock. */
   long written;
@@ -256,7 +262,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       // What /run held is gone.
       runs = false;
       accepts = false;
-      crashed = world.heals;
+      crashed = world.heals && !stopped;
       fenced = false;
       writes = world.rules.writeLease(this::clock);
     }
@@ -318,6 +324,9 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   }
 
   ServerState state() {
+    if (stopped) {
+      return ServerState.STOPPED;
+    }
     return crashed ? ServerState.CRASHED : runs ? ServerState.PRIMARY : ServerState.REPLICA;
   }
 
@@ -351,7 +360,31 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     return true;
   }
 
+  void ask(NodeSnapshot.Request request) {
+    rules.ifPresent(decides -> decides.ask(request));
+  }
+
+  /** Calls another node's agent for a handover. */
+  void call(String candidate) {
+    SimulatedNode other = find(candidate);
+    world.send(place, other.place, () -> other.ask(NodeSnapshot.Request.ANSWER));
+  }
+
+  /** Its replicas get the rest of its data, if they are connected. */
+  void stopInOrder() {
+    stopNoted = true;
+    world.nodes.forEach(other -> other.receives(this));
+    kill("stops in order");
+    crashed = false;
+    stopped = true;
+  }
+
+  boolean hasSentAllTo(String candidate) {
+    return find(candidate).copies(this) == has;
+  }
+
   void startAsReplica() {
+    stopped = false;
     crashed = false;
     fenced = false;
   }
@@ -359,6 +392,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   void startAsPrimary(RoleRecord record, boolean guarded) {
     madeFor = Role.PRIMARY;
     crashed = false;
+    stopped = false;
     unguarded = !guarded;
     begin(record);
   }
@@ -367,7 +401,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     engine.life++;
     runs = false;
     accepts = false;
-    crashed = world.heals;
+    crashed = world.heals && !stopped;
     world.log(id + " " + how);
   }
 
@@ -501,7 +535,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private boolean isConnected(SimulatedNode other) {
     return other != this
         && other.engine.isAwake()
-        && !other.crashed
+        && !other.state().isDown()
         && !world.isCut(place, other.place);
   }
 
@@ -511,7 +545,8 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   public Set<String> fit() {
     Set<String> fit = new LinkedHashSet<>();
     for (SimulatedNode other : world.nodes) {
-      if (isConnected(other)
+      if (!stopped
+          && isConnected(other)
           && other.follows(this)
           && has - other.copies(this) <= SimulatedCluster.LAG) {
         fit.add(other.id);
@@ -570,7 +605,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       }
     }
     return CompletableFuture.completedFuture(
-        isFailed() || crashed
+        isFailed() || state().isDown()
             ? TakeoverPriority.NEVER
             : TakeoverPriority.of(world.rules.judged(lease), id, Optional.of(position()), others));
   }

@@ -10,12 +10,10 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot.Reading;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.agent.rules.RuleState;
 import io.ec2cluster.internal.agent.rules.ServerState;
-import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -24,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One life of a node's agent, in which the real {@link NodeRules} alone start, promote and rejoin
- * its engine. Samples are slow, fail or are out of date, and actions take their time.
+ * One life of a node's agent, in which the real {@link NodeRules} alone start, promote, hand over
+ * and rejoin its engine. Samples are slow, fail or are out of date, and actions take their time.
  */
 final class SimulatedRules {
   private static final Duration TICK = Duration.ofMillis(500);
@@ -36,6 +34,7 @@ final class SimulatedRules {
   private final SimulatedCluster world;
   private final SimulatedNode node;
   private final NodeRules rules;
+  private final SimulatedHandovers handovers;
   private RuleState memory;
   private NodeSnapshot.Server server;
   private Optional<Reading> reading = Optional.empty();
@@ -47,6 +46,7 @@ final class SimulatedRules {
   SimulatedRules(SimulatedCluster world, SimulatedNode node) {
     this.world = world;
     this.node = node;
+    this.handovers = new SimulatedHandovers(world, node);
     this.rules =
         new NodeRules(
             new NodePolicy(node.id(), true, true, SimulatedCluster.AFTER, Duration.ofSeconds(15)));
@@ -65,6 +65,10 @@ final class SimulatedRules {
     boolean resumes = resuming;
     resuming = false;
     return resumes || server.state().isUp();
+  }
+
+  void ask(Request request) {
+    handovers.ask(request);
   }
 
   void ordersPromotion(RoleRecord record) {
@@ -87,7 +91,7 @@ final class SimulatedRules {
             state == ServerState.REPLICA && !node.streams(),
             node.isFenced(),
             Optional.of(node.madeFor()),
-            new Notes(OptionalLong.of(node.noted), false, false));
+            new Notes(OptionalLong.of(node.noted), node.demoted, false));
     node.after(
         slowly(),
         () -> {
@@ -113,7 +117,10 @@ final class SimulatedRules {
   }
 
   private void decide() {
-    Set<Request> requests = promotion ? Set.of(Request.PROMOTION) : Set.of();
+    Set<Request> requests = handovers.requests();
+    if (promotion) {
+      requests.add(Request.PROMOTION);
+    }
     NextAction decision =
         rules.decide(
             new NodeSnapshot(node.clock(), server, reading, node.lease(), requests), memory);
@@ -149,12 +156,17 @@ final class SimulatedRules {
     return switch (decision.action()) {
       case PROMOTE -> promote();
       case START -> node.madeFor() == Role.PRIMARY ? startPrimary() : done(node::startAsReplica);
-      case REJOIN, COPY ->
-          onRecord(record -> node.state() == ServerState.CRASHED && node.follow(record));
+      case REJOIN, COPY -> onRecord(record -> node.state().isDown() && node.follow(record));
       case FOLLOW -> onRecord(record -> node.state() == ServerState.REPLICA && node.follow(record));
       case DEMOTE -> done(() -> node.kill("is demoted"));
       case RESUME -> done(this::resume);
       case REMEMBER -> done(() -> node.noted = decision.memory().history().epoch().orElseThrow());
+      case FORGET -> done(() -> node.demoted = false);
+      case HAND_OVER -> handovers.handOver();
+      case ANSWER -> handovers.answer();
+      case TAKE_OFFER -> handovers.takeOffer();
+      case WITHDRAW -> handovers.withdraw();
+      case BRING_BACK -> handovers.bringBack();
       case REPAIR -> done(() -> {});
       default -> throw new AssertionError("nothing has asked for " + decision);
     };
@@ -190,7 +202,7 @@ final class SimulatedRules {
               node.startAsPrimary(own.get(), !late);
               return own.get().state() == RoleState.PUBLISHED
                   ? CompletableFuture.completedFuture(true)
-                  : node.writes(own.get(), published(own.get()));
+                  : node.writes(own.get(), SimulatedHandovers.published(own.get(), node.nonce()));
             })
         .thenApply(
             published -> {
@@ -209,7 +221,9 @@ final class SimulatedRules {
               if (own.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
               }
-              RoleRecord next = own.get().rewritten(node.nonce(), OptionalLong.empty());
+              RoleRecord next =
+                  SimulatedHandovers.published(own.get(), node.nonce())
+                      .rewritten(node.nonce(), OptionalLong.empty());
               return node.writes(own.get(), next)
                   .thenApply(
                       written -> {
@@ -219,27 +233,5 @@ final class SimulatedRules {
                         return written;
                       });
             });
-  }
-
-  private RoleRecord published(RoleRecord claim) {
-    return new RoleRecord(
-        claim.cluster(),
-        claim.account(),
-        claim.region(),
-        claim.owner(),
-        claim.epoch(),
-        node.nonce(),
-        RoleState.PUBLISHED,
-        true,
-        claim.dataIdentity(),
-        claim.claimedAt(),
-        Optional.of(claim.claimedAt()),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        claim.previous().map(Previous::owner),
-        Optional.empty(),
-        Map.of(),
-        claim.token());
   }
 }
