@@ -367,9 +367,7 @@ public final class RoleOperations {
   private static Plan handover(
       RoleEngine engine, OperationContext context, HandoverOptions options) {
     EngineNode node = engine.node(context);
-    HandoverPlan.Afterwards follow =
-        HandoverPlan.follow(context, engine.id(), node, new LocalCandidate(context).of(node));
-    return handover(engine, context, node, options, follow).plan();
+    return handover(engine, context, node, options, HandoverPlan.follow(context, node)).plan();
   }
 
   private static Plan leave(RoleEngine engine, OperationContext context, LeaveOptions options) {

@@ -31,10 +31,9 @@ public final class LocalCandidate {
 
   public Candidate of(EngineNode node) {
     requireRecordable("cluster", context.cluster());
-    requireRecordable("instance-id", metadata.instanceId());
+    Owner self = self(node);
     metadata.account().ifPresent(account -> requireRecordable("account", account));
     metadata.region().ifPresent(region -> requireRecordable("region", region));
-    Owner self = new Owner(metadata.instanceId(), address(), node.port());
     return new Candidate(
         context.cluster(),
         metadata.account(),
@@ -44,6 +43,11 @@ public final class LocalCandidate {
         hosts(),
         node.data(),
         new DataEpoch(context).find());
+  }
+
+  Owner self(EngineNode node) {
+    requireRecordable("instance-id", metadata.instanceId());
+    return new Owner(metadata.instanceId(), address(), node.port());
   }
 
   /** Checked now, so that an error shows before the role is claimed. */

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.transfer;
 
-import com.google.common.base.Suppliers;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
@@ -46,19 +45,15 @@ final class HandoverCandidate {
       String engine,
       EngineNode node,
       Candidate self,
-      HandoverOptions options) {
+      HandoverOptions options,
+      Supplier<PoolMembers> pool) {
     this.context = context;
     this.engine = engine;
     this.command = new NodeCommand(context, engine);
     this.node = node;
     this.self = self;
     this.options = options;
-    this.pool = Suppliers.memoize(() -> PoolMembers.read(context, self));
-  }
-
-  /** The pool as it was first read. */
-  PoolMembers pool() {
-    return pool.get();
+    this.pool = pool;
   }
 
   /**
@@ -69,7 +64,7 @@ final class HandoverCandidate {
    *     candidates
    */
   Member chosen(RoleRecord record) {
-    PoolMembers roster = pool();
+    PoolMembers roster = pool.get();
     Optional<String> offered = record.handover().map(Handover::candidate);
     if (offered.isPresent()) {
       return roster

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.transfer;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
@@ -58,6 +59,7 @@ public final class HandoverPlan {
   private final UnfinishedHandover unfinished;
   private final ClientPause clients;
   private final PlannedStop stop;
+  private final Supplier<PoolMembers> pool;
   private boolean leaves;
   private Optional<RoleView> outcome = Optional.empty();
 
@@ -90,6 +92,7 @@ public final class HandoverPlan {
     this.transfer = transfer;
     this.options = options;
     this.afterwards = afterwards;
+    this.pool = Suppliers.memoize(() -> PoolMembers.read(context, candidate));
     this.unfinished = new UnfinishedHandover(context);
     this.steps = new RoleSteps(context, engine, "handover", node, candidate, this::assigned);
     this.wayBack =
@@ -105,14 +108,10 @@ public final class HandoverPlan {
   }
 
   /** Brings the former primary back as a replica. */
-  public static Afterwards follow(
-      OperationContext context, String engine, EngineNode node, Candidate candidate) {
+  public static Afterwards follow(OperationContext context, EngineNode node) {
     return (plan, steps, replica) -> {
       plan.steps(steps.demoting(node.demote(replica)));
       steps.startReplica(plan, replica, context.settings().roleDeadline());
-      plan.step(
-          new RepointReplicas(context, engine, node, candidate)
-              .reportStep(() -> replica.get().primary()));
     };
   }
 
@@ -167,7 +166,8 @@ public final class HandoverPlan {
     if (record.state() == RoleState.PUBLISHED) {
       last.requirePossible();
     }
-    HandoverCandidate other = new HandoverCandidate(context, engine, node, candidate, options);
+    HandoverCandidate other =
+        new HandoverCandidate(context, engine, node, candidate, options, pool);
     Member preferred = other.chosen(record);
     Optional<CandidateCall> remote = other.call(preferred);
     remote.ifPresent(call -> plan.finalizer("end the call", call::end));
@@ -184,7 +184,7 @@ public final class HandoverPlan {
     if (record.state() == RoleState.PUBLISHED) {
       if (node.probe().running() != Probe.Running.NO) {
         plan.steps(node.prepareHandover());
-        addPreparation(plan, record, invitation, other::pool);
+        addPreparation(plan, record, invitation);
       }
       plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));
       // Paused clients would wait for two checks of the same thing.
@@ -198,11 +198,7 @@ public final class HandoverPlan {
     awaitTaken(plan, invitation::chosen, remote);
   }
 
-  private void addPreparation(
-      Plan.Builder plan,
-      RoleRecord record,
-      HandoverInvitation invitation,
-      Supplier<PoolMembers> pool) {
+  private void addPreparation(Plan.Builder plan, RoleRecord record, HandoverInvitation invitation) {
     boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
     if (!leaves && automatic) {
       plan.step(stop.noting());
@@ -318,6 +314,10 @@ public final class HandoverPlan {
                   }));
     }
     afterwards.add(plan.steps(node.finishStop()), steps, this::replica);
+    if (!leaves) {
+      plan.step(
+          new RepointReplicas(context, engine, node, pool).reportStep(() -> replica().primary()));
+    }
     close(plan);
   }
 

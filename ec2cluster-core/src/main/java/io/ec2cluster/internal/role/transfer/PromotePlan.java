@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.transfer;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -111,7 +112,9 @@ public final class PromotePlan {
             node,
             candidate,
             () -> tenure.map(held -> assignment()).or(() -> before));
-    this.repointing = new RepointReplicas(context, engine, node, candidate);
+    this.repointing =
+        new RepointReplicas(
+            context, engine, node, Suppliers.memoize(() -> PoolMembers.read(context, candidate)));
     this.finalPosition = new FinalPosition(node);
     this.options = options;
     this.taken = taken;
@@ -508,20 +511,17 @@ public final class PromotePlan {
             step -> {
               taken.ifPresent(role -> role.promoted().run());
               report();
+              // Under agents clients wait for the name, and the other replicas change the pool.
+              boolean nameFirst = taken.isPresent() || agent.isPresent();
               try {
-                // After a takeover clients wait for the name, and the other replicas change the
-                // pool.
-                held()
-                    .publish(
-                        node.probe().dataIdentity(),
-                        taken.isPresent() ? List::of : this::departing);
+                held().publish(node.probe().dataIdentity(), nameFirst ? List::of : this::departing);
               } catch (RefusedException lost) {
                 steps.stopEngine(step);
                 throw lost;
               }
               taken.ifPresent(role -> role.published().run());
               report();
-              if (taken.isPresent()) {
+              if (nameFirst) {
                 leavePool(step);
               }
             });

@@ -3,7 +3,6 @@ package io.ec2cluster.internal.role.transfer;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.role.Candidate;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -28,13 +27,14 @@ final class RepointReplicas {
   private final OperationContext context;
   private final NodeCommand command;
   private final EngineNode node;
-  private final Candidate self;
+  private final Supplier<PoolMembers> pool;
 
-  RepointReplicas(OperationContext context, String engine, EngineNode node, Candidate self) {
+  RepointReplicas(
+      OperationContext context, String engine, EngineNode node, Supplier<PoolMembers> pool) {
     this.context = context;
     this.command = new NodeCommand(context, engine);
     this.node = node;
-    this.self = self;
+    this.pool = pool;
   }
 
   /**
@@ -151,7 +151,7 @@ final class RepointReplicas {
   }
 
   private List<Member> others(PrimaryLocation primary, Optional<String> returning) {
-    return PoolMembers.read(context, self).others().stream()
+    return pool.get().others().stream()
         .filter(member -> !member.instanceId().equals(primary.instanceId()))
         .filter(member -> !returning.equals(Optional.of(member.instanceId())))
         .toList();

@@ -9,7 +9,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.MemoryEngine;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
@@ -119,7 +119,7 @@ class RepointReplicasTest {
               .build());
     }
     RepointReplicas repointing =
-        new RepointReplicas(context, "memory", engine, new LocalCandidate(context).of(engine));
+        new RepointReplicas(context, "memory", engine, () -> PoolMembers.read(context, engine));
     PrimaryLocation primary =
         new PrimaryLocation("i-2", "10.0.0.2", 5432, Optional.empty(), Optional.empty());
     return context.run(
