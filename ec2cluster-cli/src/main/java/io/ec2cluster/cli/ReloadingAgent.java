@@ -15,8 +15,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -94,7 +92,7 @@ final class ReloadingAgent {
     thread.start();
     boolean interrupted = false;
     try {
-      return awaitChange(configured, ended);
+      return awaitChange(configured, thread, ended);
     } catch (ExecutionException failed) {
       Throwables.throwIfUnchecked(failed.getCause() == null ? failed : failed.getCause());
       throw new IllegalStateException(failed);
@@ -115,12 +113,13 @@ final class ReloadingAgent {
     return true;
   }
 
-  private Optional<Configured> awaitChange(Configured configured, CompletableFuture<Boolean> ended)
+  private Optional<Configured> awaitChange(
+      Configured configured, Thread thread, CompletableFuture<Boolean> ended)
       throws ExecutionException, InterruptedException {
     Optional<String> before = configured.file().flatMap(ReloadingAgent::read);
     Optional<Configured> refused = Optional.empty();
     for (int poll = 1;
-        !hasEnded(ended, before.equals(loaded) ? POLL_INTERVAL : RECHECK_DELAY);
+        !hasEnded(thread, ended, before.equals(loaded) ? POLL_INTERVAL : RECHECK_DELAY);
         poll++) {
       Optional<String> now = configured.file().flatMap(ReloadingAgent::read);
       // A file that is still being written differs from one reading to the next.
@@ -159,13 +158,10 @@ final class ReloadingAgent {
         .map(Report::message);
   }
 
-  private static boolean hasEnded(CompletableFuture<Boolean> ended, Duration pause)
+  private static boolean hasEnded(Thread thread, CompletableFuture<Boolean> ended, Duration pause)
       throws ExecutionException, InterruptedException {
-    try {
-      return ended.get(pause.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException runs) {
-      return false;
-    }
+    thread.join(pause.toMillis());
+    return ended.isDone() && ended.get();
   }
 
   private void refuse(UsageException wrong) {

@@ -202,7 +202,7 @@ class HostsBenchmark {
     SECONDS.sleep(Long.getLong("ec2cluster.test.warm-up", 600));
     List<Cost> before =
         List.of(Cost.of(both.get(0), primaries.get(0)), Cost.of(both.get(1), primaries.get(1)));
-    MINUTES.sleep(2);
+    MINUTES.sleep(5);
     for (int number = 0; number < both.size(); number++) {
       Cost now = Cost.of(both.get(number), primaries.get(number));
       Cost then = before.get(number);

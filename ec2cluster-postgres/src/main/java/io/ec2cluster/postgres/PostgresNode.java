@@ -58,12 +58,14 @@ final class PostgresNode implements EngineNode {
   private final PostgresSettings settings;
   private final Supplier<Server> server;
   private final Supplier<ReplicationStatusReader> standings;
+  private final Supplier<ServerProbe> probes;
   private volatile OptionalLong lostCommits = OptionalLong.empty();
 
   PostgresNode(OperationContext context, PostgresSettings settings, Machine machine) {
     this.settings = settings;
     this.server = Suppliers.memoize(() -> server(context, settings, machine));
     this.standings = Suppliers.memoize(() -> new ReplicationStatusReader(server.get()));
+    this.probes = Suppliers.memoize(() -> new ServerProbe(server.get()));
   }
 
   /** Makes the server of this node and finds its layout now. */
@@ -144,12 +146,12 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Probe probe() {
-    return Interruptible.ask(() -> new ServerProbe(server.get()).probe());
+    return Interruptible.ask(() -> probes.get().probe());
   }
 
   @Override
   public Optional<String> unfitForReaders() {
-    return Interruptible.ask(() -> new ServerProbe(server.get()).whyNotReadable());
+    return Interruptible.ask(() -> probes.get().whyNotReadable());
   }
 
   @Override
@@ -238,7 +240,7 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public boolean awaitsDisk() {
-    return Interruptible.ask(() -> new ServerProbe(server.get()).awaitsDisk());
+    return Interruptible.ask(() -> probes.get().awaitsDisk());
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -66,11 +67,14 @@ final class BackupScheduler {
     if (!outdated && time.nanos() - due < 0) {
       return;
     }
+    // On the primary each look at the schedule has the repository listed.
+    Optional<Instant> known = node.samples().backups().last().filter(any -> primary && !outdated);
     outdated = false;
     due = time.nanos() + (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos();
     BackupRepository.find(engine.context())
         .ifPresent(
-            repository -> node.samples().backups(BackupHealth.of(repository, record, primary)));
+            repository ->
+                node.samples().backups(BackupHealth.of(repository, record, primary, known)));
   }
 
   private boolean runsAsPrimary() {

@@ -23,7 +23,7 @@ final class Reconciler {
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** While there is nothing to do. A new sample ends this pause like any other. */
-  private static final Duration IDLE_TICK = Duration.ofSeconds(2);
+  private static final Duration IDLE_TICK = Duration.ofSeconds(3);
 
   private final NodeRules rules;
   private final Samples samples;

@@ -48,7 +48,6 @@ import java.util.function.Supplier;
 
 /** Puts together what manages one role engine: samplers, rules, runner and lease loop. */
 final class RoleAgent {
-  private static final Duration TICK = Duration.ofMillis(500);
 
   /** For a round that pauses by itself, but not if it fails. */
   private static final Duration SHORT_PAUSE = Duration.ofMillis(50);
@@ -83,7 +82,7 @@ final class RoleAgent {
     this.samples =
         new Samples(engine.id(), context.cluster(), context.cloud().metadata().instanceId());
     this.answers = new HealthChecks(samples, maxAges, time);
-    this.calls = new HandoverCalls(samples.self(), time.nanos());
+    this.calls = new HandoverCalls(samples, time.nanos());
     this.server = new ServerSampler(engine, samples, time, log);
     this.records = new RecordSampler(engine, samples, calls, time, log);
     this.members = new MemberSampler(engine, samples, maxAges, time);
@@ -182,7 +181,7 @@ final class RoleAgent {
       loops.add(new Worker.Loop(engine.id() + " requests", work::round, work::pause));
     }
     if (settings.failover() != FailoverPolicy.OFF) {
-      loops.add(every(" candidates", TICK, members::round));
+      loops.add(new Worker.Loop(engine.id() + " candidates", members::round, members::pause));
     }
     observer.ifPresent(
         watch ->

@@ -42,6 +42,19 @@ public record BackupHealth(
    */
   public static BackupHealth of(
       BackupRepository repository, Optional<RoleRecord> record, boolean primary) {
+    return of(repository, record, primary, Optional.empty());
+  }
+
+  /**
+   * The same.
+   *
+   * @param known when the newest backup ended, if the repository need not be asked for that
+   */
+  public static BackupHealth of(
+      BackupRepository repository,
+      Optional<RoleRecord> record,
+      boolean primary,
+      Optional<Instant> known) {
     List<String> problems = new ArrayList<>();
     Optional<Instant> last = Optional.empty();
     Optional<String> archive = Optional.empty();
@@ -55,9 +68,11 @@ public record BackupHealth(
             .ifPresent(why -> problems.add("the last backup has failed: " + why.strip()));
       }
       last =
-          Interruptible.ask(() -> repository.backups().list(repository.to()))
-              .last()
-              .map(Backup::finished);
+          known.or(
+              () ->
+                  Interruptible.ask(() -> repository.backups().list(repository.to()))
+                      .last()
+                      .map(Backup::finished));
       OperationContext context = repository.context();
       Instant overdue =
           context.time().now().minus(context.settings().backup().every()).minus(LEEWAY);

@@ -145,7 +145,9 @@ public final class WriteLeaseFile {
 
   private static void write(Path file, String word) {
     try {
-      Files.createDirectories(file.resolveSibling(""));
+      if (Files.notExists(file)) {
+        Files.createDirectories(file.resolveSibling(""));
+      }
       new AtomicFile(file).write(boot() + " " + word + "\n", MODE);
     } catch (IOException failure) {
       throw new EnvironmentException(

@@ -69,8 +69,6 @@ import java.util.function.Supplier;
 
 /** Nodes i-1 and i-2 with an engine in memory over one zone; i-1 has an agent. */
 final class TwoNodes {
-  private static final ClusterSettings.Dns NAMES =
-      ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty());
 
   final FakeTime time = new FakeTime();
   final FakeHostedZone zone = FakeHostedZone.of("example.com");
@@ -88,12 +86,18 @@ final class TwoNodes {
 
   private final Path folder;
   private final FailoverPolicy failover;
+  private final ClusterSettings.Dns names;
   private final String listen = "127.0.0.1:" + LoopbackPorts.free();
   private final FakeRecordTable records = new FakeRecordTable();
   private RoleAgent agent;
 
   /** i-1 is the primary, i-2 its replica. */
   TwoNodes(Path folder, FailoverPolicy failover) {
+    this(folder, failover, Optional.empty());
+  }
+
+  TwoNodes(Path folder, FailoverPolicy failover, Optional<String> replicaName) {
+    this.names = ClusterSettings.Dns.of("Z1", "primary.example.com", replicaName);
     this.folder = folder;
     this.failover = failover;
     this.agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
@@ -242,7 +246,7 @@ final class TwoNodes {
     return node == 1 ? first : second;
   }
 
-  private ManagedEngine part() {
+  ManagedEngine part() {
     OperationInputs inputs =
         new OperationInputs(
             time, new Random(7), FakeCommands.none(), new AgentLog(listener()).steps(), List.of());
@@ -270,7 +274,7 @@ final class TwoNodes {
   }
 
   private ClusterSettings settings(int node) {
-    return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), NAMES)
+    return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
         .withStateDir(folder.resolve("state" + node))
         .with(
             new AgentSettings(
@@ -324,6 +328,8 @@ final class TwoNodes {
     boolean rejoinsInPlace = true;
     Optional<String> removedLog = Optional.empty();
     Standing standing = Standing.untold("it has no positions");
+    Standing ofOthers = Standing.untold("it cannot ask");
+    int questionsToOthers;
     final List<Path> keptAside = new ArrayList<>();
 
     /** The names of the steps that have acted. */
@@ -371,6 +377,12 @@ final class TwoNodes {
     @Override
     public Standing standing() {
       return standing;
+    }
+
+    @Override
+    public Standing standingOf(Member member) {
+      questionsToOthers++;
+      return ofOthers;
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.RoleOperations;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.internal.role.transfer.HandoverAgent;
@@ -100,7 +99,7 @@ public final class HandoverActions {
     try {
       OperationContext context = engine.context();
       poolRead = time.nanos();
-      pool = Optional.of(PoolMembers.read(context, new LocalCandidate(context).of(engine.node())));
+      pool = Optional.of(PoolMembers.read(context, engine.node()));
     } catch (EnvironmentException later) {
       pool = Optional.empty();
     }

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.ConnectedReplicas;
@@ -17,7 +18,6 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Peers;
 import io.ec2cluster.internal.failover.TakeoverPriority;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -142,29 +142,38 @@ final class PeerAgents implements Peers {
     return samples.term().map(PrimaryTerm::caughtUp).orElse(Optional.of(Set.of()));
   }
 
-  /** An answer counts for {@code failover-after}, which is enough for an agent to restart. */
+  /**
+   * An answer counts for {@code failover-after}, which is enough for an agent to restart. After a
+   * quarter of that time the question is repeated.
+   */
   @Override
   public Set<String> attending(Set<String> instanceIds) {
     if (promotion.isPending()) {
       return instanceIds;
     }
+    ClusterSettings settings = engine.context().settings();
+    long after = settings.failoverAfter().toNanos();
     CompletableFuture.allOf(
             places.values().stream()
                 .filter(member -> instanceIds.contains(member.instanceId()))
+                .filter(member -> !hasAnswered(member.instanceId(), after / 4))
                 .map(member -> CompletableFuture.runAsync(() -> checkReachability(member), threads))
                 .toArray(CompletableFuture[]::new))
         .handle((all, failure) -> true)
         .completeOnTimeout(false, REACHABILITY_MILLIS, TimeUnit.MILLISECONDS)
         .join();
-    long after = engine.context().settings().failoverAfter().toNanos();
     attended.values().removeIf(moment -> time.nanos() - moment > after);
     // A frozen machine closes no connection, and commits would wait for it until it is found unfit.
     members.setDoubtful(
-        engine.context().settings().synchronous().replicas() > 0
-            && instanceIds.stream()
-                .map(id -> Optional.ofNullable(attended.get(id)))
-                .anyMatch(heard -> heard.filter(at -> time.nanos() - at < after / 2).isEmpty()));
+        settings.synchronous().replicas() > 0
+            && !instanceIds.stream().allMatch(id -> hasAnswered(id, after / 2)));
     return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
+  }
+
+  private boolean hasAnswered(String instanceId, long withinNanos) {
+    return Optional.ofNullable(attended.get(instanceId))
+        .filter(at -> time.nanos() - at < withinNanos)
+        .isPresent();
   }
 
   private void checkReachability(Member member) {
@@ -248,9 +257,7 @@ final class PeerAgents implements Peers {
 
   private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
     try {
-      return Optional.of(
-          calls.within(
-              TIMEOUT, () -> PoolMembers.read(context, new LocalCandidate(context).of(node))));
+      return Optional.of(calls.within(TIMEOUT, () -> PoolMembers.read(context, node)));
     } catch (Ec2ClusterException later) {
       return Optional.empty();
     }

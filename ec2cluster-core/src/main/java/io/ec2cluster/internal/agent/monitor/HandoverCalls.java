@@ -21,7 +21,7 @@ public final class HandoverCalls {
   private static final Duration SAVED_UP = BETWEEN_CALLS.multipliedBy(10);
 
   private final String self;
-  private final WakeUpSignal bell = new WakeUpSignal();
+  private final WakeUpSignal bell;
   private Optional<String> waiting = Optional.empty();
   private boolean changed;
   private Optional<Call> open = Optional.empty();
@@ -42,13 +42,15 @@ public final class HandoverCalls {
 
   private record FinishedCall(String id, Health result) {}
 
-  public HandoverCalls(String self, long now) {
-    this.self = self;
+  public HandoverCalls(Samples samples, long now) {
+    this.self = samples.self();
+    this.bell = samples.recordSampler();
     this.free = now - SAVED_UP.toNanos();
   }
 
-  WakeUpSignal bell() {
-    return bell;
+  /** Whether a call has not been admitted yet. */
+  synchronized boolean isWaiting() {
+    return changed || waiting.isPresent();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
+import io.ec2cluster.internal.role.candidates.FailoverCandidates.Roster;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -28,6 +29,12 @@ public final class MemberSampler {
 
   private static final Duration UNFIT = Duration.ofSeconds(5);
 
+  /**
+   * Replicas that are fit and keep up are asked in one of so many rounds, because a login costs
+   * more than all the rest. Before it takes over, a replica checks itself.
+   */
+  private static final int SETTLED_ROUNDS = 4;
+
   private final ManagedEngine engine;
   private final Samples samples;
   private final MaxAges maxAges;
@@ -37,6 +44,8 @@ public final class MemberSampler {
   private long connectedSince;
   private volatile boolean doubtful;
   private Optional<Long> sampledAt = Optional.empty();
+  private Optional<Roster> asked = Optional.empty();
+  private long askedAt;
   private volatile Map<String, Member> fit = Map.of();
   private volatile Optional<Map<String, Member>> alive = Optional.empty();
 
@@ -61,7 +70,21 @@ public final class MemberSampler {
 
   /** While in doubt, the members are asked often. Any thread may call this. */
   public void setDoubtful(boolean now) {
+    if (now && !doubtful) {
+      doubtful = true;
+      samples.memberSampler().raise();
+    }
     doubtful = now;
+  }
+
+  /** Waits until the next round may be due. */
+  public void pause() throws InterruptedException {
+    long now = time.nanos();
+    Duration left =
+        samples.isPublished()
+            ? sampledAt.map(last -> interval(now).minusNanos(now - last)).orElse(NEW)
+            : pace;
+    samples.memberSampler().await(Comparators.max(NEW, left));
   }
 
   /** Asks the members if that is due. */
@@ -71,6 +94,7 @@ public final class MemberSampler {
       fit = Map.of();
       alive = Optional.empty();
       sampledAt = Optional.empty();
+      asked = Optional.empty();
       return;
     }
     if (!samples.isPrimaryWithin(maxAges.probe(), time.nanos())) {
@@ -78,17 +102,24 @@ public final class MemberSampler {
       return;
     }
     long now = time.nanos();
-    Duration pause = pause(now);
+    Duration pause = interval(now);
     if (sampledAt.filter(before -> now - before < pause.toNanos()).isPresent()) {
       return;
     }
     sampledAt = Optional.of(now);
     OperationContext context = engine.context();
     EngineNode node = engine.engine().node(context);
-    List<FailoverCandidates.Row> rows = FailoverCandidates.of(context, node, record.get()).rows();
+    Roster roster = Roster.read(context, node);
+    if (isSettled(roster, now)) {
+      return;
+    }
+    List<FailoverCandidates.Row> rows =
+        FailoverCandidates.of(context, node, record.get(), roster).rows();
     // When a primary dies, its replicas become unfit for readers, and leave the pool. Those that
     // were fit until then are needed now.
     if (node.probe().running() == Probe.Running.YES) {
+      asked = Optional.of(roster);
+      askedAt = now;
       alive = Optional.of(members(rows, FailoverCandidates.Row::alive));
       Set<String> before = fit.keySet();
       fit = members(rows, row -> row.whyNot().isEmpty());
@@ -96,6 +127,16 @@ public final class MemberSampler {
         samples.leaseWanted().raise();
       }
     }
+  }
+
+  /** Whether every member was fit when it was last asked, and nothing has changed since. */
+  private boolean isSettled(Roster roster, long now) {
+    return !doubtful
+        && asked.equals(Optional.of(roster))
+        && askedAt - connectedSince >= 0
+        && now - askedAt < pace.multipliedBy(SETTLED_ROUNDS).toNanos()
+        && connected.containsAll(fit.keySet())
+        && fit.values().containsAll(roster.pool().others());
   }
 
   private static Map<String, Member> members(
@@ -108,7 +149,7 @@ public final class MemberSampler {
   }
 
   /** A replica joins the pool soon after it has connected. */
-  private Duration pause(long now) {
+  private Duration interval(long now) {
     Set<String> caughtUp = samples.term().flatMap(PrimaryTerm::caughtUp).orElse(Set.of());
     if (!caughtUp.equals(connected)) {
       connected = caughtUp;

@@ -35,6 +35,10 @@ final class RecordPollInterval {
     return since.compareTo(differs ? pause : calm) >= 0;
   }
 
+  Duration calm() {
+    return calm;
+  }
+
   /** The engine's role has changed. */
   void onRoleChanged() {
     pause = soonest;

@@ -54,9 +54,13 @@ public final class RecordSampler {
             settings.cloud() == ClusterSettings.CloudKind.LOCAL ? every : MIN_INTERVAL);
   }
 
-  /** Waits a moment, or until somebody calls. */
+  /** Waits until a reading may be due, or somebody calls. */
   public void pause() throws InterruptedException {
-    calls.bell().await(tick);
+    boolean calm = !samples.isReadingWanted() && !calls.isWaiting() && !isUnsettled();
+    Duration left = interval.calm().minusNanos(time.nanos() - last.orElseThrow());
+    samples
+        .recordSampler()
+        .await(calm ? Comparators.max(tick, Comparators.min(left, MIN_INTERVAL)) : tick);
   }
 
   /** Reads the record if that is due. A failed reading has no consequences. */
@@ -73,7 +77,8 @@ public final class RecordSampler {
     boolean early =
         last.filter(before -> !interval.isDue(Duration.ofNanos(now - before), isUnsettled()))
             .isPresent();
-    boolean wanted = samples.takeReadingWanted();
+    boolean rested = last.filter(before -> now - before < tick.toNanos()).isEmpty();
+    boolean wanted = (rested || !early || call.isPresent()) && samples.takeReadingWanted();
     if (early && !wanted && call.isEmpty()) {
       return;
     }

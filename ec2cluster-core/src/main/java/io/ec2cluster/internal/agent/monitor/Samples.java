@@ -33,6 +33,8 @@ public final class Samples {
   private final WakeUpSignal changed = new WakeUpSignal();
   private final WakeUpSignal probeWanted = new WakeUpSignal();
   private final WakeUpSignal leaseWanted = new WakeUpSignal();
+  private final WakeUpSignal recordSampler = new WakeUpSignal();
+  private final WakeUpSignal memberSampler = new WakeUpSignal();
   private final AtomicBoolean readingWanted = new AtomicBoolean();
   private volatile Optional<ServerSample> seen = Optional.empty();
   private volatile Optional<Reading> reading = Optional.empty();
@@ -118,9 +120,24 @@ public final class Samples {
     return leaseWanted;
   }
 
+  /** Raised when the role record may have to be read sooner than planned. */
+  WakeUpSignal recordSampler() {
+    return recordSampler;
+  }
+
+  /** Raised when the members may have to be asked sooner than planned. */
+  WakeUpSignal memberSampler() {
+    return memberSampler;
+  }
+
   /** Has the role record read within half a second. */
   public void wantReading() {
     readingWanted.set(true);
+    recordSampler.raise();
+  }
+
+  boolean isReadingWanted() {
+    return readingWanted.get();
   }
 
   boolean takeReadingWanted() {
@@ -159,6 +176,10 @@ public final class Samples {
       return false;
     }
     seen = Optional.of(new ServerSample(status, known.map(server::after).orElse(server), took));
+    if (server.state() != known.map(NodeSnapshot.Server::state).orElse(ServerState.UNKNOWN)
+        || server.unfit()) {
+      recordSampler.raise();
+    }
     changed.raise();
     return true;
   }
@@ -192,6 +213,7 @@ public final class Samples {
       if (term.isEmpty() && isPublished()) {
         leaseWanted.raise();
       }
+      memberSampler.raise();
       changed.raise();
     }
   }

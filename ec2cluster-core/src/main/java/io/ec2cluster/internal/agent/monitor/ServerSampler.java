@@ -14,6 +14,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.BootClock;
+import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
@@ -29,7 +30,8 @@ import java.util.function.Supplier;
 
 /**
  * Probes this node's server. During a {@link PrimaryTerm} it asks each second how far the server
- * is, and who follows. One thread calls {@link #round}; any thread may call {@link #sample}.
+ * is, and who follows; while nothing is written, once for each heartbeat. One thread calls {@link
+ * #round}; any thread may call {@link #sample}.
  */
 public final class ServerSampler {
   private static final Duration IN_TERM = Duration.ofSeconds(1);
@@ -51,6 +53,9 @@ public final class ServerSampler {
   private final Supplier<EngineNode> remembered;
   private volatile long lastBegun;
   private boolean wanted;
+
+  /** Whether the last round has found the primary and its replicas where they were before. */
+  private boolean quiet;
 
   public ServerSampler(ManagedEngine engine, Samples samples, Time time, AgentLog log) {
     this.engine = engine;
@@ -74,7 +79,11 @@ public final class ServerSampler {
     wanted =
         samples
             .probeWanted()
-            .await(samples.term().isPresent() ? Comparators.min(IN_TERM, every) : every);
+            .await(samples.term().isPresent() ? Comparators.min(pauseInTerm(), every) : every);
+  }
+
+  private Duration pauseInTerm() {
+    return quiet ? Comparators.max(IN_TERM, Heartbeat.pause(settings.failoverAfter())) : IN_TERM;
   }
 
   /** Takes one sample. */
@@ -102,6 +111,7 @@ public final class ServerSampler {
     EngineNode node = remembered.get();
     term.markAsked(begun);
     Optional<Standing> steady = steady(node, begun);
+    quiet = false;
     if (steady.isPresent()) {
       term.markAnswered();
       askReplicas(node, term, steady.get());
@@ -183,11 +193,17 @@ public final class ServerSampler {
     long most = settings.failoverLag().bytes();
     Set<String> before = term.caughtUp().orElse(Set.of());
     try {
-      term.updateReplicas(
+      ConnectedReplicas now =
           own.isPrimary()
               ? ConnectedReplicas.of(own.position(), node.followers(), most)
-              : ConnectedReplicas.NONE);
-      if (!before.containsAll(term.caughtUp().orElse(Set.of()))) {
+              : ConnectedReplicas.NONE;
+      quiet = now.floor().isPresent() && term.replicas().equals(Optional.of(now));
+      term.updateReplicas(now);
+      Set<String> caughtUp = term.caughtUp().orElse(Set.of());
+      if (!caughtUp.equals(before)) {
+        samples.memberSampler().raise();
+      }
+      if (!before.containsAll(caughtUp)) {
         samples.leaseWanted().raise();
       }
       term.disk().onSample(own.position(), node::awaitsDisk, time.nanos());

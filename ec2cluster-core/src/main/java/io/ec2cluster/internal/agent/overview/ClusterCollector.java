@@ -126,7 +126,7 @@ public final class ClusterCollector {
         pause);
   }
 
-  /** Records what is new. To be called every second or so, by one thread. */
+  /** Records what is new. For use by one thread. */
   void round() {
     status.round();
     node.record().get().ifPresent(roles::read);

@@ -7,12 +7,14 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import com.google.common.io.Resources;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,7 @@ public final class OverviewPage implements AutoCloseable {
   private final Supplier<Mustache> template = Suppliers.memoize(OverviewPage::template);
   private final List<ClusterCollector> clusters;
   private final Time time;
+  private final WakeUpSignal watched = new WakeUpSignal();
   private boolean tried;
 
   public OverviewPage(List<ClusterCollector> clusters, Time time) {
@@ -70,10 +73,17 @@ public final class OverviewPage implements AutoCloseable {
   /** The page as it is now, for somebody who looks at it. It is made from known data. */
   public String page() {
     clusters.forEach(ClusterCollector::markWatched);
+    watched.raise();
     return known();
   }
 
-  /** Records what is new. To be called every second or so, by one thread. */
+  /** Waits until the next round. An open page asks for itself often, and each time one follows. */
+  public void pause() throws InterruptedException {
+    time.sleep(Duration.ofSeconds(1));
+    watched.await(Duration.ofSeconds(MOST_SECONDS - 1L));
+  }
+
+  /** Records what is new. For use by one thread. */
   public void round() {
     clusters.forEach(ClusterCollector::round);
     if (!tried) {

@@ -1,18 +1,20 @@
 package io.ec2cluster.internal.role.candidates;
 
+import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -47,16 +49,33 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
     }
   }
 
+  /** The pool, and what the back end knows of its members. Reading it asks no engine. */
+  public record Roster(PoolMembers pool, Map<String, InstanceState> instances) {
+
+    public static Roster read(OperationContext context, EngineNode node) {
+      PoolMembers pool = PoolMembers.read(context, node);
+      Set<String> ids =
+          pool.pool().stream().map(Member::instanceId).collect(ImmutableSet.toImmutableSet());
+      return new Roster(pool, context.cloud().instances(context.cluster(), ids));
+    }
+  }
+
   /** Asks every member, and the zone for who they are. */
   public static FailoverCandidates of(
       OperationContext context, EngineNode node, RoleRecord record) {
-    PoolMembers pool = PoolMembers.read(context, new LocalCandidate(context).of(node));
+    return of(context, node, record, Roster.read(context, node));
+  }
+
+  /** Asks every member of a roster. */
+  public static FailoverCandidates of(
+      OperationContext context, EngineNode node, RoleRecord record, Roster roster) {
+    PoolMembers pool = roster.pool();
     // First, or what is written while a silent member is waited for would count as lag.
     Optional<Position> primary = position(pool, node, record.owner());
     CandidateTable table =
         CandidateTable.of(
             node,
-            ids -> context.cloud().instances(context.cluster(), ids),
+            ids -> roster.instances(),
             Optional.of(pool.self()).filter(self -> pool.find(self).isPresent()),
             pool,
             record.dataIdentity());

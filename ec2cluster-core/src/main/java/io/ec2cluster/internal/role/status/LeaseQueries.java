@@ -4,7 +4,6 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseCheckReport;
@@ -118,10 +117,7 @@ public final class LeaseQueries {
             .flatMap(
                 record ->
                     node.emptyReturn(
-                        lastReplicas()
-                            .with(
-                                PoolMembers.read(context, new LocalCandidate(context).of(node))
-                                    .others())));
+                        lastReplicas().with(PoolMembers.read(context, node).others())));
     if (judged.map(EmptyReturn::harmless).orElse(false)) {
       return Optional.empty();
     }

@@ -73,9 +73,14 @@ public final class ConnectedReplicas {
    * @throws EnvironmentException if it runs and cannot be asked
    */
   public List<Follower> list() throws InterruptedException {
-    return server.processes().postmaster().isPresent()
-        ? server.sql().probeOrFail(QUESTION).stream().map(ConnectedReplicas::replica).toList()
-        : List.of();
+    try {
+      return server.sql().probeOrFail(QUESTION).stream().map(ConnectedReplicas::replica).toList();
+    } catch (EnvironmentException unanswered) {
+      if (server.processes().postmaster().isPresent()) {
+        throw unanswered;
+      }
+      return List.of();
+    }
   }
 
   /** The instances that are connected to a primary; empty if it does not answer. */

@@ -26,6 +26,8 @@ public final class ReplicationStatusReader {
   /** A frozen server accepts the connection and never answers. */
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
 
+  private static final String QUESTION = CandidateStatus.QUESTION + ";";
+
   private static final List<String> TARGETS =
       List.of(
           "recovery_target",
@@ -43,8 +45,9 @@ public final class ReplicationStatusReader {
 
   /** This node's own server. */
   public Standing own() throws InterruptedException {
-    if (server.processes().postmaster().filter(PostmasterPidFile::isUp).isPresent()) {
-      return asked();
+    Optional<Reply<List<List<String>>>> reply = server.sql().probeIfUp(QUESTION);
+    if (reply.isPresent()) {
+      return asked(reply.get());
     }
     if (!server.processes().any()) {
       return server.data().isEmpty()
@@ -52,11 +55,10 @@ public final class ReplicationStatusReader {
           : stopped(server.data().control());
     }
     Optional<ControlFile> shutDown = server.control().shutDown();
-    return shutDown.isPresent() ? stopped(shutDown.get()) : asked();
+    return shutDown.isPresent() ? stopped(shutDown.get()) : asked(server.sql().probe(QUESTION));
   }
 
-  private Standing asked() throws InterruptedException {
-    Reply<List<List<String>>> reply = server.sql().probe(CandidateStatus.QUESTION + ";");
+  private Standing asked(Reply<List<List<String>>> reply) throws InterruptedException {
     if (reply.answer().isPresent()) {
       return running(CandidateStatus.of(reply.answer().get().get(0)));
     }

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
+import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -33,7 +34,13 @@ public final class ServerProbe {
       WHERE wait_event_type = 'IO' AND wait_event ~* '^wal(init)?(write|sync)$';
       """;
 
+  /** The agent asks for the probe and the fitness in a row, and a login is the dearest part. */
+  private static final Duration POSITION_VALID = Duration.ofMillis(100);
+
   private final Server server;
+  private volatile Optional<PrimaryPosition> last = Optional.empty();
+
+  private record PrimaryPosition(ServerState.Sender sender, Lsn position, long read) {}
 
   public ServerProbe(Server server) {
     this.server = server;
@@ -159,14 +166,27 @@ public final class ServerProbe {
       return OptionalLong.empty();
     }
     ServerState.Sender sender = state.sender().get();
+    long now = server.context().time().nanos();
+    return last
+        .filter(
+            known -> known.sender().equals(sender) && now - known.read() < POSITION_VALID.toNanos())
+        .or(() -> askPrimary(sender, timeout))
+        .stream()
+        .mapToLong(known -> known.position().bytesAheadOf(state.replayed().get()))
+        .findAny();
+  }
+
+  private Optional<PrimaryPosition> askPrimary(ServerState.Sender sender, Duration timeout) {
     try (ReplicationConnection primary =
         ReplicationConnection.tryOpen(
             server.address(sender.host(), sender.port()),
             Comparators.min(timeout, server.settings().connectTimeout()))) {
-      return OptionalLong.of(primary.identify().position().bytesAheadOf(state.replayed().get()));
+      Lsn position = primary.identify().position();
+      last = Optional.of(new PrimaryPosition(sender, position, server.context().time().nanos()));
+      return last;
     } catch (SQLException | EnvironmentException unreachable) {
       // An unknown lag is a valid answer. Callers that need the lag report that it is unknown.
-      return OptionalLong.empty();
+      return Optional.empty();
     }
   }
 }

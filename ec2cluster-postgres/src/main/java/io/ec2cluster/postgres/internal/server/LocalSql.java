@@ -85,18 +85,28 @@ public final class LocalSql {
    * which also answers while logins are slow or the server is full.
    */
   public Reply<List<List<String>>> probe(String sql) throws InterruptedException {
-    return reply(inSession(sql));
+    return reply(inSession(up(), sql));
+  }
+
+  /** Like {@link #probe}; empty without asking if the server is not up. */
+  public Optional<Reply<List<List<String>>>> probeIfUp(String sql) throws InterruptedException {
+    Optional<PostmasterPidFile> up = up();
+    return up.isPresent() ? Optional.of(reply(inSession(up, sql))) : Optional.empty();
   }
 
   /** Like {@link #probe}, and fails without an answer. */
   public List<List<String>> probeOrFail(String sql) throws InterruptedException {
-    return required(inSession(sql));
+    return required(inSession(up(), sql));
+  }
+
+  private Optional<PostmasterPidFile> up() {
+    return processes.postmaster().filter(PostmasterPidFile::isUp);
   }
 
   /** An open session would not show that the postmaster is frozen, or that it stops. */
-  private CommandResult inSession(String sql) throws InterruptedException {
-    Optional<PostmasterPidFile> server =
-        processes.postmaster().filter(file -> file.isUp() && !processes.isFrozen(file.pid()));
+  private CommandResult inSession(Optional<PostmasterPidFile> up, String sql)
+      throws InterruptedException {
+    Optional<PostmasterPidFile> server = up.filter(file -> !processes.isFrozen(file.pid()));
     return server.isPresent() ? programs.ask(command(server.get(), sql), "\\echo") : psql(sql);
   }
 
@@ -120,7 +130,7 @@ public final class LocalSql {
    * refusing, unlike one that starts.
    */
   public void requireAccess() throws InterruptedException {
-    boolean up = processes.postmaster().filter(PostmasterPidFile::isUp).isPresent();
+    boolean up = up().isPresent();
     CommandResult result = psql("SELECT;");
     if (up && !result.succeeded() && !isSilence(result)) {
       throw failed(result);
