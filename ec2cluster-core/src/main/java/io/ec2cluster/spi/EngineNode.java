@@ -63,8 +63,9 @@ public interface EngineNode {
 
   /**
    * Steps that make a promotion short, such as a question to a slow service. The candidate's agent
-   * runs them in a handover while the primary still serves, so no promotion may follow. None by
-   * default.
+   * runs them in a handover while the primary still serves, and while heartbeats are missing. They
+   * must leave the engine as it is: there may be no promotion, or one that does not wait for them.
+   * None by default.
    */
   default List<Step> preparePromotion() {
     return List.of();

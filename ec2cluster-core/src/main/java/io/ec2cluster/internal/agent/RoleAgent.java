@@ -49,9 +49,6 @@ import java.util.function.Supplier;
 /** Puts together what manages one role engine: samplers, rules, runner and lease loop. */
 final class RoleAgent {
 
-  /** For a round that pauses by itself, but not if it fails. */
-  private static final Duration SHORT_PAUSE = Duration.ofMillis(50);
-
   private final ManagedEngine engine;
   private final Time time;
   private final AgentLog log;
@@ -191,7 +188,7 @@ final class RoleAgent {
 
   /** The loop that keeps the write lease. It has to end last. */
   Optional<Worker.Loop> heartbeats() {
-    return lease.map(loop -> every(" failover", SHORT_PAUSE, loop::round));
+    return lease.map(loop -> new Worker.Loop(engine.id() + " failover", loop::round, loop::pause));
   }
 
   private Worker.Loop every(String name, Duration pause, Worker.Work round) {

@@ -50,6 +50,8 @@ public final class FailoverLoop {
   private static final String WRITES = "write lease";
   private static final Duration IDLE = Duration.ofSeconds(1);
 
+  private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
+
   /** How long a new primary may take to publish itself, while the others watch for it. */
   private static final Duration SUCCESSION = Duration.ofSeconds(15);
 
@@ -91,6 +93,9 @@ public final class FailoverLoop {
 
   /** The last write of the role record after which a reading was asked for. */
   private long reread;
+
+  /** The pause before the next round. */
+  private Duration next = Duration.ZERO;
 
   /** Creates it without starting anything. */
   public FailoverLoop(
@@ -135,8 +140,14 @@ public final class FailoverLoop {
             new PrimaryState(writes));
   }
 
-  /** Does this node's part, and then pauses. */
+  /** Waits until the next round is due or wanted. */
+  public void pause() throws InterruptedException {
+    samples.leaseWanted().await(next);
+  }
+
+  /** Does this node's part. */
   public void round() throws InterruptedException {
+    next = AFTER_FAILURE;
     if (node.role().isEmpty()) {
       // Before any request, because it cancels a promotion.
       publish();
@@ -162,7 +173,7 @@ public final class FailoverLoop {
     if (node.role().isEmpty()) {
       seen.last().ifPresent(this::checkForNewPrimary);
     }
-    samples.leaseWanted().await(pause);
+    next = pause;
   }
 
   /**

@@ -6,6 +6,7 @@ import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -24,6 +25,7 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Standing.Answer;
@@ -75,6 +77,9 @@ final class PeerAgents implements Peers {
 
   /** The last question to the old primary under this lease. */
   private Optional<Future<Standing>> question = Optional.empty();
+
+  /** The same under one lease, because it may remember what has cost a login. */
+  private Optional<EngineNode> comparing = Optional.empty();
 
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
@@ -245,14 +250,30 @@ final class PeerAgents implements Peers {
 
   @Override
   public CompletableFuture<TakeoverPriority> turn(Heartbeat now, RoleRecord record) {
-    OperationContext context = engine.context();
-    EngineNode node = engine.engine().node(context);
     if (!now.isStoredAs(lease)) {
+      OperationContext context = engine.context();
+      EngineNode node = engine.engine().node(context);
+      comparing = Optional.of(node);
       lease = Optional.of(now);
+      now.holder().ifPresent(silent -> threads.execute(this::preparePromotion));
       pool = readPool(context, node);
       question = Optional.empty();
     }
-    return CompletableFuture.completedFuture(compare(now, record, node));
+    return CompletableFuture.completedFuture(compare(now, record, comparing.orElseThrow()));
+  }
+
+  /** Does, while the lease runs out, what clients would wait for afterwards. */
+  private void preparePromotion() {
+    try {
+      OperationContext context = engine.context();
+      Report unused =
+          context.run(
+              Plan.builder().steps(engine.engine().node(context).preparePromotion()).build());
+    } catch (Ec2ClusterException unprepared) {
+      // The promotion works without it, and reports what is wrong.
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
