@@ -67,7 +67,7 @@ final class BackupScheduler {
     if (!outdated && time.nanos() - due < 0) {
       return;
     }
-    // On the primary each look at the schedule has the repository listed.
+    // The primary lists the repository only after each run of its schedule.
     Optional<Instant> known = node.samples().backups().last().filter(any -> primary && !outdated);
     outdated = false;
     due = time.nanos() + (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos();

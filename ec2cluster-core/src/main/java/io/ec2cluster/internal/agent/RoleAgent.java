@@ -48,7 +48,6 @@ import java.util.function.Supplier;
 
 /** Puts together what manages one role engine: samplers, rules, runner and lease loop. */
 final class RoleAgent {
-
   private final ManagedEngine engine;
   private final Time time;
   private final AgentLog log;

@@ -49,7 +49,6 @@ public final class FailoverLoop {
   private static final String HEARTBEAT = "heartbeat lease";
   private static final String WRITES = "write lease";
   private static final Duration IDLE = Duration.ofSeconds(1);
-
   private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
   /** How long a new primary may take to publish itself, while the others watch for it. */

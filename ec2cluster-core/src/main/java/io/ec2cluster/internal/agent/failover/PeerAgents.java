@@ -78,7 +78,7 @@ final class PeerAgents implements Peers {
   /** The last question to the old primary under this lease. */
   private Optional<Future<Standing>> question = Optional.empty();
 
-  /** The same under one lease, because it may remember what has cost a login. */
+  /** The engine for all comparisons under this lease: it may remember what has cost a login. */
   private Optional<EngineNode> comparing = Optional.empty();
 
   private volatile Optional<Heartbeat> lease = Optional.empty();

@@ -70,11 +70,10 @@ public final class MemberSampler {
 
   /** While in doubt, the members are asked often. Any thread may call this. */
   public void setDoubtful(boolean now) {
-    if (now && !doubtful) {
-      doubtful = true;
+    doubtful = now;
+    if (now) {
       samples.memberSampler().raise();
     }
-    doubtful = now;
   }
 
   /** Waits until the next round may be due. */

@@ -35,6 +35,7 @@ final class RecordPollInterval {
     return since.compareTo(differs ? pause : calm) >= 0;
   }
 
+  /** The interval while engine and record agree. */
   Duration calm() {
     return calm;
   }

@@ -57,7 +57,7 @@ public final class RecordSampler {
   /** Waits until a reading may be due, or somebody calls. */
   public void pause() throws InterruptedException {
     boolean calm = !samples.isReadingWanted() && !calls.isWaiting() && !isUnsettled();
-    Duration left = interval.calm().minusNanos(time.nanos() - last.orElseThrow());
+    Duration left = last.map(at -> interval.calm().minusNanos(time.nanos() - at)).orElse(tick);
     samples
         .recordSampler()
         .await(calm ? Comparators.max(tick, Comparators.min(left, MIN_INTERVAL)) : tick);

@@ -77,7 +77,7 @@ public final class OverviewPage implements AutoCloseable {
     return known();
   }
 
-  /** Waits until the next round. An open page asks for itself often, and each time one follows. */
+  /** Waits until the next round, which comes sooner after a request for the page. */
   public void pause() throws InterruptedException {
     time.sleep(Duration.ofSeconds(1));
     watched.await(Duration.ofSeconds(MOST_SECONDS - 1L));

@@ -34,7 +34,9 @@ public final class ServerProbe {
       WHERE wait_event_type = 'IO' AND wait_event ~* '^wal(init)?(write|sync)$';
       """;
 
-  /** The agent asks for the probe and the fitness in a row, and a login is the dearest part. */
+  /**
+   * The agent asks for the probe and the fitness in a row, and each would log in to the primary.
+   */
   private static final Duration POSITION_VALID = Duration.ofMillis(100);
 
   private final Server server;
