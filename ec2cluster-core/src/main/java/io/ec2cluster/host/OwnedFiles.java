@@ -236,9 +236,6 @@ public final class OwnedFiles {
    * any encoding, each byte becomes one character.
    */
   public static String read(Path path) {
-    if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return "";
-    }
     try {
       return text(OpenFolder.read(path, Integer.MAX_VALUE));
     } catch (NoSuchFileException absent) {

@@ -2,8 +2,6 @@ package io.ec2cluster.internal.file;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -22,10 +20,6 @@ import java.util.Set;
 public record AtomicFile(Path path) {
   /** The file's text; empty if it does not exist. Invalid UTF-8 is replaced. */
   public Optional<String> find() throws IOException {
-    // The agent looks for some notes every second, and mostly there are none.
-    if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return Optional.empty();
-    }
     try {
       return Optional.of(
           new String(OpenFolder.read(path, Integer.MAX_VALUE), StandardCharsets.UTF_8));

@@ -97,6 +97,10 @@ public final class OpenFolder implements Closeable {
         return in.readNBytes(most);
       }
     }
+    // The agent often looks for files that are not there, and opening each folder costs more.
+    if (Files.notExists(real, LinkOption.NOFOLLOW_LINKS)) {
+      throw new NoSuchFileException(path.toString());
+    }
     try (OpenFolder folder = hold(real.resolveSibling(""))) {
       return folder.bytes(real.getFileName(), most);
     } catch (NoSuchFileException absent) {
