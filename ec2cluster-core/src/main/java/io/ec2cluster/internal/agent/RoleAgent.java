@@ -36,7 +36,6 @@ import io.ec2cluster.internal.role.transfer.ClientPause;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -179,19 +178,15 @@ final class RoleAgent {
     if (settings.failover() != FailoverPolicy.OFF) {
       loops.add(new Worker.Loop(engine.id() + " candidates", members::round, members::pause));
     }
+    Worker.Work beat = () -> time.sleep(Heartbeat.pause(settings.failoverAfter()));
     observer.ifPresent(
-        watch ->
-            loops.add(every(" failover", Heartbeat.pause(settings.failoverAfter()), watch::round)));
+        watch -> loops.add(new Worker.Loop(engine.id() + " failover", watch::round, beat)));
     return loops;
   }
 
   /** The loop that keeps the write lease. It has to end last. */
   Optional<Worker.Loop> heartbeats() {
     return lease.map(loop -> new Worker.Loop(engine.id() + " failover", loop::round, loop::pause));
-  }
-
-  private Worker.Loop every(String name, Duration pause, Worker.Work round) {
-    return new Worker.Loop(engine.id() + name, round, () -> time.sleep(pause));
   }
 
   /** Called when all loops have ended. */

@@ -139,7 +139,7 @@ final class InitPlan {
    */
   private void checkEmptyReturn(RoleView view) {
     Optional<EmptyReturn> judged =
-        node.emptyReturn(lastReplicas().with(PoolMembers.read(context, candidate).others()));
+        node.emptyReturn(lastReplicas().with(PoolMembers.read(context, node).others()));
     if (judged.isEmpty()) {
       return;
     }

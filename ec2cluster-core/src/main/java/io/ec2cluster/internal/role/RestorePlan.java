@@ -280,7 +280,7 @@ final class RestorePlan {
   /** What is discarded; empty if the latest state is restored and no node can have more. */
   private Optional<String> loss(BackupRepository.Source source) {
     Set<String> others =
-        PoolMembers.read(context, candidate).others().stream()
+        PoolMembers.read(context, node).others().stream()
             .map(Member::instanceId)
             .collect(Collectors.toCollection(TreeSet::new));
     record.filter(any -> !isOwn()).ifPresent(found -> others.add(found.owner().instanceId()));

@@ -357,7 +357,7 @@ public final class RoleOperations {
     Optional<String> other =
         options.candidate().filter(id -> !id.equals(candidate.self().instanceId()));
     return other.isPresent()
-        ? new RemotePromotePlan(context, engine.id(), candidate, transfer(context, candidate))
+        ? new RemotePromotePlan(context, engine.id(), node, transfer(context, candidate))
             .plan(other.get(), options)
         : new PromotePlan(
                 context, engine.id(), node, candidate, transfer(context, candidate), options)

@@ -69,7 +69,6 @@ import java.util.function.Supplier;
 
 /** Nodes i-1 and i-2 with an engine in memory over one zone; i-1 has an agent. */
 final class TwoNodes {
-
   final FakeTime time = new FakeTime();
   final FakeHostedZone zone = FakeHostedZone.of("example.com");
   final TinyEngine first = new TinyEngine();

@@ -78,10 +78,11 @@ public final class RecordSampler {
         last.filter(before -> !interval.isDue(Duration.ofNanos(now - before), isUnsettled()))
             .isPresent();
     boolean rested = last.filter(before -> now - before < tick.toNanos()).isEmpty();
-    boolean wanted = (rested || !early || call.isPresent()) && samples.takeReadingWanted();
+    boolean wanted = rested && samples.isReadingWanted();
     if (early && !wanted && call.isEmpty()) {
       return;
     }
+    samples.clearReadingWanted();
     last = Optional.of(now);
     try {
       Optional<RoleView> told = call.flatMap(calls::takeOffer);

@@ -140,8 +140,9 @@ public final class Samples {
     return readingWanted.get();
   }
 
-  boolean takeReadingWanted() {
-    return readingWanted.getAndSet(false);
+  /** Called before a reading begins. */
+  void clearReadingWanted() {
+    readingWanted.set(false);
   }
 
   public Optional<ServerSample> seen() {

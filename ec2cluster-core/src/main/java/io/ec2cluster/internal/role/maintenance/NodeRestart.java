@@ -162,7 +162,7 @@ public final class NodeRestart {
   private void addPrimaryRestart(Plan.Builder plan) {
     ClientPause clients = new ClientPause(context, engine, node);
     plan.steps(node.prepareHandover()).steps(hooks.beforeStop());
-    clients.addTo(plan, self, () -> PoolMembers.read(context, self), true);
+    clients.addTo(plan, self, () -> PoolMembers.read(context, node), true);
     stopAndStart(plan);
     plan.steps(clients.ending(assignment::primary))
         .steps(node.verify(Role.PRIMARY, () -> assignment))
@@ -171,7 +171,7 @@ public final class NodeRestart {
 
   private void addReplicaRestart(Plan.Builder plan) {
     strictHoldsUp(
-            context, PoolMembers.read(context, self).others().size(), self.self().instanceId())
+            context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
         .ifPresent(context.progress()::note);
     Optional<ReaderPool> pool =
         ReaderPool.find(context, node).filter(any -> !new PoolExclusion(context).isByHand());

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.role.steps;
 
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -23,18 +22,11 @@ public record PoolMembers(String self, List<Member> places, List<Member> pool) {
   }
 
   /** Reads the pool. If the cluster has no replica name, there are no members. */
-  public static PoolMembers read(OperationContext context, Candidate candidate) {
-    return read(context, candidate.self(), candidate.target());
-  }
-
-  /** The same without a look at this node's data, which may start a program. */
   public static PoolMembers read(OperationContext context, EngineNode node) {
     LocalCandidate local = new LocalCandidate(context);
-    return read(context, local.self(node), local.target());
-  }
-
-  private static PoolMembers read(OperationContext context, Owner own, String target) {
-    List<Member> places = List.of(of(own), new Member(own.instanceId(), target, own.port()));
+    Owner own = local.self(node);
+    List<Member> places =
+        List.of(of(own), new Member(own.instanceId(), local.target(), own.port()));
     if (context.names().replica().isEmpty()) {
       return new PoolMembers(own.instanceId(), places, List.of());
     }

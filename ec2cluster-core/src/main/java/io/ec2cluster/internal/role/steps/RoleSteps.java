@@ -251,7 +251,7 @@ public final class RoleSteps {
       plan.steps(
           node.synchronise(
               () ->
-                  PoolMembers.read(context, candidate).others().stream()
+                  PoolMembers.read(context, node).others().stream()
                       .map(Member::instanceId)
                       .collect(ImmutableSet.toImmutableSet())));
     }

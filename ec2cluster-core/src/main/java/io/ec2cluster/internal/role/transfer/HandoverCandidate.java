@@ -130,7 +130,7 @@ final class HandoverCandidate {
     if (chosen.instanceId().equals(instanceId)) {
       return chosen;
     }
-    PoolMembers roster = PoolMembers.read(context, self);
+    PoolMembers roster = PoolMembers.read(context, node);
     return checked(instanceId, roster, table(roster, self.data().identity()));
   }
 

@@ -92,7 +92,7 @@ public final class HandoverPlan {
     this.transfer = transfer;
     this.options = options;
     this.afterwards = afterwards;
-    this.pool = Suppliers.memoize(() -> PoolMembers.read(context, candidate));
+    this.pool = Suppliers.memoize(() -> PoolMembers.read(context, node));
     this.unfinished = new UnfinishedHandover(context);
     this.steps = new RoleSteps(context, engine, "handover", node, candidate, this::assigned);
     this.wayBack =

@@ -114,7 +114,7 @@ public final class PromotePlan {
             () -> tenure.map(held -> assignment()).or(() -> before));
     this.repointing =
         new RepointReplicas(
-            context, engine, node, Suppliers.memoize(() -> PoolMembers.read(context, candidate)));
+            context, engine, node, Suppliers.memoize(() -> PoolMembers.read(context, node)));
     this.finalPosition = new FinalPosition(node);
     this.options = options;
     this.taken = taken;
@@ -277,7 +277,7 @@ public final class PromotePlan {
     return taken
         .flatMap(TakenRole::members)
         .or(() -> agent.flatMap(HandoverAgent::pool))
-        .orElseGet(() -> PoolMembers.read(context, candidate));
+        .orElseGet(() -> PoolMembers.read(context, node));
   }
 
   /** What this run has read and judged. */

@@ -3,9 +3,9 @@ package io.ec2cluster.internal.role.transfer;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RoleTransfer;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -18,20 +18,20 @@ import java.util.Optional;
 public final class RemotePromotePlan {
   private final OperationContext context;
   private final NodeCommand command;
-  private final Candidate candidate;
+  private final EngineNode node;
   private final RoleTransfer transfer;
 
   public RemotePromotePlan(
-      OperationContext context, String engine, Candidate candidate, RoleTransfer transfer) {
+      OperationContext context, String engine, EngineNode node, RoleTransfer transfer) {
     this.context = context;
     this.command = new NodeCommand(context, engine);
-    this.candidate = candidate;
+    this.node = node;
     this.transfer = transfer;
   }
 
   /** A plan with one step, which runs the command on the other node. */
   public Plan plan(String chosen, PromoteOptions options) {
-    PoolMembers roster = PoolMembers.read(context, candidate);
+    PoolMembers roster = PoolMembers.read(context, node);
     Member member =
         roster
             .find(chosen)
