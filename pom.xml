@@ -91,7 +91,7 @@
     <!-- Every cell and every step of the long tests instead of a sample: -Pfull. -->
     <ec2cluster.test.full>false</ec2cluster.test.full>
     <!-- Chooses the share of the long tests that runs. Add one with each change that lands. -->
-    <ec2cluster.test.share>6</ec2cluster.test.share>
+    <ec2cluster.test.share>7</ec2cluster.test.share>
     <!-- Tests with this tag run under -Pci only; -Pci -Dgroups=ci runs them alone. -->
     <test.left-out>ci</test.left-out>
     <!-- Virtual machines that share a module's unit tests, and its integration tests. One each is enough for an
