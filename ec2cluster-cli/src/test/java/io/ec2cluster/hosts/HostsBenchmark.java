@@ -102,8 +102,7 @@ class HostsBenchmark {
     try (Application one = ours.write();
         Application other = peer.write()) {
       for (int round = 0; round < ROUNDS; round++) {
-        Instant begun = Instant.now();
-        handOver(ours, one);
+        Instant begun = handOver(ours, one);
         Host primary = ours.whole().get();
         for (Host replica : ours.cluster().nodesBut(primary)) {
           note(
@@ -152,9 +151,12 @@ class HostsBenchmark {
     ours.whole().get().run("ec2cluster restart --all");
   }
 
-  private void handOver(Contender contender, Application application) throws InterruptedException {
+  /** Returns when the command began: a replica may have reconnected shortly before. */
+  private Instant handOver(Contender contender, Application application)
+      throws InterruptedException {
     Host primary = contender.whole().get();
     MILLISECONDS.sleep(1000 + random.nextInt(2000));
+    Instant moment = Instant.now();
     long begun = System.nanoTime();
     primary.run(contender.handover());
     note(contender, "s for the command", Duration.ofNanos(System.nanoTime() - begun));
@@ -162,6 +164,7 @@ class HostsBenchmark {
     note(contender, "s until the old primary streams", Duration.ofNanos(System.nanoTime() - begun));
     note(contender, "s without writes", application.longestBreakSince(begun));
     assertThat(contender.whole().get()).isNotEqualTo(primary);
+    return moment;
   }
 
   /** By the server's log. */
