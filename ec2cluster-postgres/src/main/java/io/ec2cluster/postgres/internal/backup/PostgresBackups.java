@@ -180,7 +180,7 @@ public final class PostgresBackups implements Backups {
 
   @Override
   public Optional<String> archiveProblem() throws InterruptedException {
-    List<String> archiver = servers.get().sql().row(ARCHIVER).orElseThrow();
+    List<String> archiver = servers.get().sql().probeOrFail(ARCHIVER).get(0);
     return notArchiving(archiver)
         .or(
             () ->

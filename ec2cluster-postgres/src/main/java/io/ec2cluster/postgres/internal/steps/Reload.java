@@ -59,7 +59,7 @@ public final class Reload implements Maintenance {
         server.settings().manage() ? server.config().ownedValues() : wanted;
     Map<String, String> pending = new TreeMap<>();
     String version = "";
-    for (List<String> row : server.sql().rows(FIXED)) {
+    for (List<String> row : server.sql().probeOrFail(FIXED)) {
       String name = row.get(0);
       if (name.equals("server_version")) {
         version = row.get(2);
