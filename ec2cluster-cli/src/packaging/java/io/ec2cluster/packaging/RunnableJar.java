@@ -44,6 +44,8 @@ import javax.tools.ToolProvider;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
@@ -155,8 +157,13 @@ public final class RunnableJar {
     for (Map.Entry<String, Entry> entry : Zip.read(jar).entrySet()) {
       String file = entry.getKey();
       Entry content = entry.getValue();
-      boolean old = file.startsWith("picocli/") && file.endsWith(".class");
-      add(ours ? "" : name, file, old ? Entry.of(stackMaps.addTo(content.bytes())) : content);
+      if (file.startsWith("picocli/") && file.endsWith(".class")) {
+        content = Entry.of(stackMaps.addTo(content.bytes()));
+      } else if (file.equals(LazyServiceTable.NAME + ".class")) {
+        content = Entry.of(LazyServiceTable.of(content.bytes()));
+        notices.add(LazyServiceTable.NOTICE);
+      }
+      add(ours ? "" : name, file, content);
     }
   }
 
@@ -535,6 +542,85 @@ public final class RunnableJar {
           };
       new ClassReader(type).accept(modern, ClassReader.SKIP_FRAMES);
       return writer.toByteArray();
+    }
+  }
+
+  /**
+   * Rewrites the AWS SDK's table of services so that it creates only the entry that is asked for.
+   * The original creates all 300, which stay in an agent's memory. Remove this with an SDK whose
+   * clients no longer use the table (aws-sdk-java-v2, issue 3664 and pull request 7161).
+   */
+  private static final class LazyServiceTable {
+    static final String NAME = "software/amazon/awssdk/regions/GeneratedServiceMetadataProvider";
+    static final String NOTICE =
+        "The class " + NAME + " of the AWS SDK was changed to create its entries on demand.\n";
+
+    private static final String OBJECT = "java/lang/Object";
+
+    private LazyServiceTable() {}
+
+    static byte[] of(byte[] original) {
+      ClassReader reader = new ClassReader(original);
+      ClassWriter type = new ClassWriter(ClassWriter.COMPUTE_FRAMES);
+      type.visit(Opcodes.V1_8, reader.getAccess(), NAME, null, OBJECT, reader.getInterfaces());
+      MethodVisitor constructor = type.visitMethod(Opcodes.ACC_PUBLIC, "<init>", "()V", null, null);
+      constructor.visitVarInsn(Opcodes.ALOAD, 0);
+      constructor.visitMethodInsn(Opcodes.INVOKESPECIAL, OBJECT, "<init>", "()V", false);
+      constructor.visitInsn(Opcodes.RETURN);
+      constructor.visitMaxs(0, 0);
+      String descriptor = "(Ljava/lang/String;)Lsoftware/amazon/awssdk/regions/ServiceMetadata;";
+      MethodVisitor lookUp =
+          type.visitMethod(Opcodes.ACC_PUBLIC, "serviceMetadata", descriptor, null, null);
+      classesByService(reader).forEach((service, entry) -> addCase(lookUp, service, entry));
+      lookUp.visitInsn(Opcodes.ACONST_NULL);
+      lookUp.visitInsn(Opcodes.ARETURN);
+      lookUp.visitMaxs(0, 0);
+      return type.toByteArray();
+    }
+
+    /** Adds {@code if (SERVICE.equals(argument)) return new ENTRY();}. */
+    private static void addCase(MethodVisitor code, String service, String entry) {
+      Label other = new Label();
+      code.visitLdcInsn(service);
+      code.visitVarInsn(Opcodes.ALOAD, 1);
+      code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, OBJECT, "equals", "(L" + OBJECT + ";)Z", false);
+      code.visitJumpInsn(Opcodes.IFEQ, other);
+      code.visitTypeInsn(Opcodes.NEW, entry);
+      code.visitInsn(Opcodes.DUP);
+      code.visitMethodInsn(Opcodes.INVOKESPECIAL, entry, "<init>", "()V", false);
+      code.visitInsn(Opcodes.ARETURN);
+      code.visitLabel(other);
+    }
+
+    /** The original's code is a chain of {@code put(SERVICE, new ENTRY())}. */
+    private static Map<String, String> classesByService(ClassReader original) {
+      Map<String, String> classes = new LinkedHashMap<>();
+      MethodVisitor code =
+          new MethodVisitor(Opcodes.ASM9) {
+            private String service = "";
+
+            @Override
+            public void visitLdcInsn(Object constant) {
+              service = constant.toString();
+            }
+
+            @Override
+            public void visitTypeInsn(int opcode, String type) {
+              if (opcode == Opcodes.NEW) {
+                classes.put(service, type);
+              }
+            }
+          };
+      original.accept(
+          new ClassVisitor(Opcodes.ASM9) {
+            @Override
+            public MethodVisitor visitMethod(
+                int access, String name, String descriptor, String signature, String[] thrown) {
+              return code;
+            }
+          },
+          0);
+      return classes;
     }
   }
 }

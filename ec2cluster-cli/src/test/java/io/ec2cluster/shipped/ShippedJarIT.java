@@ -8,6 +8,9 @@ import io.ec2cluster.cli.ScriptNode;
 import io.ec2cluster.shipped.Processes.Running;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.regions.GeneratedServiceMetadataProvider;
+import software.amazon.awssdk.regions.ServiceMetadata;
 
 /** {@code java -jar ec2cluster.jar}. */
 @Timeout(180)
@@ -57,6 +62,23 @@ class ShippedJarIT {
     ProcessResult ended = jar("--version");
 
     assertThat(ended).isEqualTo(new ProcessResult(0, "ec2cluster " + version + "\n", ""));
+  }
+
+  @Test
+  void rewrittenTableOfAwsServicesHasTheEntriesOfTheSdk() throws Exception {
+    URL[] jar = {Shipped.jar().toUri().toURL()};
+    try (URLClassLoader shipped = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+      Class<?> table = shipped.loadClass(GeneratedServiceMetadataProvider.class.getName());
+      Method lookUp =
+          shipped.loadClass(ServiceMetadata.class.getName()).getMethod("of", String.class);
+
+      assertThat(table.getDeclaredFields()).as("what it keeps").isEmpty();
+      for (String service :
+          List.of("access-analyzer", "dynamodb", "ec2", "route53", "s3", "xray", "unheard-of")) {
+        assertThat(lookUp.invoke(null, service).getClass().getName())
+            .isEqualTo(ServiceMetadata.of(service).getClass().getName());
+      }
+    }
   }
 
   @Test
