@@ -29,8 +29,8 @@ final class BackupScheduler {
   private static final Duration PRIMARY_CHECK_INTERVAL = Duration.ofMinutes(2);
   private static final Duration REPLICA_CHECK_INTERVAL = Duration.ofMinutes(5);
 
-  /** A check takes processor time that reconnecting clients need. */
-  private static final Duration AFTER_ROLE_CHANGE = Duration.ofSeconds(3);
+  /** A backup or a check takes processor time that reconnecting clients and replicas need. */
+  private static final Duration AFTER_ROLE_CHANGE = Duration.ofSeconds(5);
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
   private static final Duration LAST_RETRY = Duration.ofMinutes(5);
@@ -44,6 +44,10 @@ final class BackupScheduler {
   private boolean wasPrimary;
   private long next;
   private long epoch;
+
+  /** Whether the last run has left nothing to do. */
+  private boolean settled;
+
   private Duration retry = FIRST_RETRY;
 
   BackupScheduler(ManagedEngine engine, Endpoints.Engine node, AgentLog log, Time time) {
@@ -90,15 +94,30 @@ final class BackupScheduler {
     RoleRecord record = published.get();
     OperationContext context = engine.context();
     if (node.samples().isPublished(record) && runsAsPrimary()) {
-      run(
-          BackupOperations.scheduled(engine.engine(), record),
-          record,
-          Comparators.min(LAST_RETRY, context.settings().backup().every().dividedBy(10)));
-      outdated = true;
+      backUp(record, context.settings().backup().every());
     } else if (!record.isOwnedBy(node.samples().self())
         && new DataEpoch(context).isOutdatedBy(record)) {
       run(BackupOperations.catchUp(engine.engine(), record), record, FIRST_RETRY);
     }
+  }
+
+  private void backUp(RoleRecord record, Duration every) {
+    if (record.epoch() != epoch) {
+      epoch = record.epoch();
+      settled = false;
+      retry = FIRST_RETRY;
+      next = time.nanos() + AFTER_ROLE_CHANGE.toNanos();
+      return;
+    }
+    Duration pause = Comparators.min(LAST_RETRY, every.dividedBy(10));
+    Instant recently = time.now().minus(every.dividedBy(2));
+    if (settled && node.samples().backups().last().filter(recently::isBefore).isPresent()) {
+      // The next check lists the repository anyway.
+      next = time.nanos() + pause.toNanos();
+    } else {
+      run(BackupOperations.scheduled(engine.engine(), record), record, pause);
+    }
+    outdated = true;
   }
 
   private void run(Change<NoSettings> change, RoleRecord record, Duration pause) {
@@ -113,6 +132,7 @@ final class BackupScheduler {
     boolean again = report.outcome() == Outcome.ENVIRONMENT_FAILED && record.epoch() == epoch;
     retry = again ? Comparators.min(LAST_RETRY, retry.multipliedBy(2)) : FIRST_RETRY;
     epoch = record.epoch();
+    settled = done;
     next = time.nanos() + (done ? pause : retry).toNanos();
   }
 }

@@ -9,6 +9,7 @@ import io.ec2cluster.ProgressListener;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.AgentSettings;
+import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
@@ -39,6 +40,7 @@ import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
@@ -88,6 +90,7 @@ final class TwoNodes {
   private final ClusterSettings.Dns names;
   private final String listen = "127.0.0.1:" + LoopbackPorts.free();
   private final FakeRecordTable records = new FakeRecordTable();
+  private BackupSettings backups = BackupSettings.off();
   private RoleAgent agent;
 
   /** i-1 is the primary, i-2 its replica. */
@@ -107,6 +110,13 @@ final class TwoNodes {
   /** The agent's process dies, and another one begins. */
   void restartAgent() {
     agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
+  }
+
+  /** The schedule of backups for the agent of i-1. */
+  BackupScheduler backUpTo(Backups repository) {
+    first.backups = Optional.of(repository);
+    backups = BackupSettings.of("/backups");
+    return new BackupScheduler(part(), agent.endPoints(), new AgentLog(listener()), time);
   }
 
   Samples samples() {
@@ -275,6 +285,7 @@ final class TwoNodes {
   private ClusterSettings settings(int node) {
     return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
         .withStateDir(folder.resolve("state" + node))
+        .with(backups)
         .with(
             new AgentSettings(
                 listen,
@@ -336,6 +347,12 @@ final class TwoNodes {
 
     final List<Follower> followers = new ArrayList<>();
     private NodeData data = NodeData.empty("nothing");
+    private Optional<Backups> backups = Optional.empty();
+
+    @Override
+    public Optional<Backups> backups(OperationContext context) {
+      return backups;
+    }
 
     @Override
     public String id() {
