@@ -100,6 +100,13 @@ class PostgresMaintenanceIT {
     poolers.add(new LoopbackPooler(nodes, third.folder(), third.address(), poolerPort));
   }
 
+  private Path useBackups() throws IOException {
+    Path repository = Files.createDirectory(nodes.folder().resolve("backups"));
+    Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwxrwxrwx"));
+    edit(all, "engine: postgres", "engine: postgres\nbackup: {to: %s}".formatted(repository));
+    return repository;
+  }
+
   private void startCluster() throws IOException {
     nodes.init(first).expect(0);
     nodes.initAtOnce(List.of(second, third)).forEach(result -> result.expect(0));
@@ -330,10 +337,21 @@ class PostgresMaintenanceIT {
 
   @Test
   @InRotation
+  void aSuccessorAsksTheArchiveWhileTheLeaseRunsOut() throws Exception {
+    useBackups();
+    startCluster();
+
+    nodes.die(first, agent(first));
+
+    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
+    assertThat(primary().folder().resolve("data.ec2cluster-pgbackrest/missing-history"))
+        .hasContent("00000002.history");
+  }
+
+  @Test
+  @InRotation
   void aCandidateAsksTheArchiveAheadAndTakesNoTimelineThatIsThere() throws Exception {
-    Path repository = Files.createDirectory(nodes.folder().resolve("backups"));
-    Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwxrwxrwx"));
-    edit(all, "engine: postgres", "engine: postgres\nbackup: {to: %s}".formatted(repository));
+    Path repository = useBackups();
     startCluster();
     String timeline = "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
 

@@ -63,6 +63,17 @@ class TrustedPathTest {
     assertThatThrownBy(() -> TrustedPath.resolve(nowhere)).hasMessageContaining("nobody");
   }
 
+  @Test
+  void aMissingFileBehindAnotherUsersLinkIsRefusedAndNotAbsent() throws Exception {
+    assumeTrue(Files.isWritable(Path.of("/etc")), "needs root");
+    Path roots = Files.createDirectory(folder.resolve("roots"));
+    Path link = giveAway(Files.createSymbolicLink(folder.resolve("link"), roots));
+
+    assertThat(new AtomicFile(roots.resolve("missing")).find()).isEmpty();
+    assertThatThrownBy(new AtomicFile(link.resolve("missing"))::find)
+        .hasMessageContaining("placed by user nobody");
+  }
+
   private static Path giveAway(Path path) throws IOException {
     Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
         .setOwner(
