@@ -1,16 +1,18 @@
 package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.EnvironmentException;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The time since the machine was booted, including any time that it was suspended (proc(5), {@code
  * /proc/uptime}). The clock of {@link System#nanoTime} stands still meanwhile.
  */
 public final class BootClock implements MachineClock {
-  private static final Path UPTIME = Path.of("/proc/uptime");
+  private static final String UPTIME = "/proc/uptime";
+  private static final int LONGEST = 64;
   private static final long TICK = 10_000_000;
 
   @Override
@@ -20,8 +22,8 @@ public final class BootClock implements MachineClock {
 
   /** The hundredths of a second in which the kernel reports the time. */
   private static long ticks() {
-    try {
-      String text = Files.readString(UPTIME);
+    try (InputStream in = new FileInputStream(UPTIME)) {
+      String text = new String(in.readNBytes(LONGEST), StandardCharsets.US_ASCII);
       return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", ""));
     } catch (IOException | RuntimeException unusable) {
       throw new EnvironmentException(

@@ -48,7 +48,7 @@ public final class Watchdog {
           *) [ "$now" -lt "$end" ] || { "$@" && [ ! -d "$home" ] && exit; }
              [ "$now" -gt $((end - 125)) ] || pause=1 ;;
         esac
-        sleep $pause
+        LC_ALL=C sleep $pause
       done
       """;
 

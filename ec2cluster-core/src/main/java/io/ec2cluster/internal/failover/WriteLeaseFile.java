@@ -39,6 +39,9 @@ public final class WriteLeaseFile {
   private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
+  /** Empty until it is read. No process outlives its boot. */
+  private static volatile String boot = "";
+
   private final Path file;
   private final Path retirement;
   private final Path stateDirectory;
@@ -173,6 +176,9 @@ public final class WriteLeaseFile {
   }
 
   private static String boot() throws IOException {
-    return Files.readString(BOOT).strip();
+    if (boot.isEmpty()) {
+      boot = Files.readString(BOOT).strip();
+    }
+    return boot;
   }
 }

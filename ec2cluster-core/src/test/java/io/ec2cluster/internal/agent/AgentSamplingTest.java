@@ -46,17 +46,17 @@ class AgentSamplingTest {
   }
 
   @Test
-  void aReplicaThatKeepsUpIsAskedEveryTwoMinutes() {
+  void aReplicaThatKeepsUpIsAskedEveryFiveMinutes() {
     watch(600);
 
     assertThat(members.fit()).containsOnlyKeys("i-2");
-    assertThat(nodes.first.questionsToOthers).isEqualTo(5);
+    assertThat(nodes.first.questionsToOthers).isEqualTo(2);
   }
 
   @Test
   void oneThatHasBecomeUnfitIsFoundThenAndAskedOften() {
     nodes.first.ofOthers = standing(Role.REPLICA, Optional.of("its replay is paused"));
-    watch(120);
+    watch(300);
     assertThat(members.fit()).isEmpty();
 
     nodes.first.ofOthers = standing(Role.REPLICA, Optional.empty());

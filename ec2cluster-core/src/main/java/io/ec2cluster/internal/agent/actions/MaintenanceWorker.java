@@ -157,7 +157,7 @@ public final class MaintenanceWorker {
 
   private boolean isStopNoted() {
     try {
-      return stopped.find().isPresent();
+      return stopped.exists() && stopped.find().isPresent();
     } catch (EnvironmentException unreadable) {
       // The server's sampler reports the state directory, and the rules have to go on.
       return false;

@@ -33,7 +33,7 @@ public final class MemberSampler {
    * Replicas that are fit and keep up are asked in one of so many rounds, because a login costs
    * more than all the rest. Before it takes over, a replica checks itself.
    */
-  private static final int SETTLED_ROUNDS = 4;
+  private static final int SETTLED_ROUNDS = 10;
 
   private final ManagedEngine engine;
   private final Samples samples;

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.steps;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.spi.OperationContext;
@@ -10,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +23,7 @@ public final class StateFile {
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   private final OperationContext context;
-  private final String kind;
+  private final Supplier<Path> file;
 
   /**
    * Creates a note, without writing it.
@@ -30,21 +32,26 @@ public final class StateFile {
    */
   public StateFile(OperationContext context, String kind) {
     this.context = context;
-    this.kind = kind;
+    this.file = Suppliers.memoize(() -> path(context, kind));
   }
 
   public Optional<String> find() {
     try {
-      return new AtomicFile(file()).find();
+      return new AtomicFile(file.get()).find();
     } catch (IOException failure) {
       throw failed("read", failure);
     }
   }
 
+  /** Cheaper than {@link #find}, and false if the state directory cannot be read. */
+  public boolean exists() {
+    return file.get().toFile().exists();
+  }
+
   public void write(String text) {
     try {
       Files.createDirectories(context.stateDirectory());
-      new AtomicFile(file()).write(text, MODE);
+      new AtomicFile(file.get()).write(text, MODE);
     } catch (IOException failure) {
       throw failed("write", failure);
     }
@@ -52,7 +59,7 @@ public final class StateFile {
 
   public void delete() {
     try {
-      new AtomicFile(file()).delete();
+      new AtomicFile(file.get()).delete();
     } catch (IOException failure) {
       throw failed("remove", failure);
     }
@@ -62,11 +69,11 @@ public final class StateFile {
     return new EnvironmentException(
         ("cannot %s %s: %s. Expected a state directory that this user may write: see the "
                 + "setting state-dir")
-            .formatted(what, file(), failure),
+            .formatted(what, file.get(), failure),
         failure);
   }
 
-  private Path file() {
+  private static Path path(OperationContext context, String kind) {
     String name = context.cluster() + "-" + context.cloud().metadata().instanceId();
     return context.stateDirectory().resolve(AWKWARD.matcher(name).replaceAll("_") + "." + kind);
   }

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -49,7 +51,7 @@ public final class LayoutFinder {
 
   public PostgresLayout find() throws InterruptedException {
     List<DebianCluster> clusters = DebianCluster.all(machine);
-    List<RpmUnit> units = RpmUnit.all(machine);
+    Supplier<List<RpmUnit>> units = Suppliers.memoize(() -> RpmUnit.all(machine));
     Path data = dataDirectory(clusters, units);
     Optional<DebianCluster> debian =
         clusters.stream().filter(cluster -> isOf(cluster, data)).findFirst();
@@ -58,7 +60,9 @@ public final class LayoutFinder {
             .configDirectory()
             .orElseGet(() -> debian.map(DebianCluster::configDirectory).orElse(data));
     Optional<RpmUnit> unit =
-        debian.isPresent() ? Optional.empty() : unitOf(config, units).filter(this::fitsSettings);
+        debian.isPresent()
+            ? Optional.empty()
+            : unitOf(config, units.get()).filter(this::fitsSettings);
     OptionalInt wanted = wantedVersion(data, debian);
     Optional<Path> ofUnit =
         unit.flatMap(RpmUnit::binDirectory)
@@ -118,7 +122,7 @@ public final class LayoutFinder {
         .orElseGet(() -> normal(cluster.dataDirectory()).equals(data));
   }
 
-  private Path dataDirectory(List<DebianCluster> clusters, List<RpmUnit> units) {
+  private Path dataDirectory(List<DebianCluster> clusters, Supplier<List<RpmUnit>> units) {
     if (settings.dataDirectory().isPresent()) {
       return normal(settings.dataDirectory().get());
     }
@@ -141,7 +145,7 @@ public final class LayoutFinder {
     // neither exists nor is missing.
     List<Path> packaged =
         Stream.concat(
-                units.stream()
+                units.get().stream()
                     .map(RpmUnit::dataDirectory)
                     .filter(path -> Files.exists(path) || Files.notExists(path)),
                 packagedDirectories().filter(Files::isDirectory))
@@ -150,7 +154,7 @@ public final class LayoutFinder {
     // The package of another major version brings an empty directory, which must not win. Nor must
     // the data that pg_upgrade has left, while the directory of the enabled unit is being copied.
     Stream<Path> enabled =
-        units.stream()
+        units.get().stream()
             .filter(unit -> machine.enabled(unit.name()).isPresent())
             .map(unit -> normal(unit.dataDirectory()))
             .filter(packaged::contains);

@@ -4,15 +4,21 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -24,7 +30,22 @@ public final class ServerProcesses {
   private static final Path PROC = Path.of("/proc");
   private static final List<String> NAMES = List.of("postgres", "postmaster");
 
+  private static final int LONGEST = 1024;
+  private static final boolean HAS_PROC = Files.isDirectory(PROC);
+
+  /** A file that is younger may be written again without getting a new time stamp. */
+  private static final Duration SETTLED = Duration.ofSeconds(2);
+
   private final Path dataDirectory;
+  private volatile Optional<Reading> last = Optional.empty();
+
+  /** The text of postmaster.pid, and the attributes that the file had before it was read. */
+  private record Reading(String text, BasicFileAttributes of) {
+    boolean isCurrent(BasicFileAttributes now) {
+      return Objects.equals(of.fileKey(), now.fileKey())
+          && of.lastModifiedTime().equals(now.lastModifiedTime());
+    }
+  }
 
   public ServerProcesses(Path dataDirectory) {
     this.dataDirectory = dataDirectory;
@@ -36,13 +57,28 @@ public final class ServerProcesses {
    * it. Its command line is empty then (proc(5), /proc/pid/cmdline).
    */
   public Optional<PostmasterPidFile> postmaster() {
-    return recorded()
-        .filter(file -> !Files.isDirectory(PROC) || !commandLine(file.pid()).isEmpty());
+    return recorded().filter(file -> !HAS_PROC || !commandLine(file.pid()).isEmpty());
   }
 
   private Optional<PostmasterPidFile> recorded() {
-    return PostmasterPidFile.parse(OwnedFiles.read(dataDirectory.resolve("postmaster.pid")))
-        .filter(file -> isServer(file.pid()));
+    return PostmasterPidFile.parse(pidFile()).filter(file -> isServer(file.pid()));
+  }
+
+  /** The agent asks every second, and reading as root opens each folder on the way. */
+  private String pidFile() {
+    Path file = dataDirectory.resolve("postmaster.pid");
+    Instant settled = Instant.now().minus(SETTLED);
+    BasicFileAttributes now;
+    try {
+      now = Files.readAttributes(file, BasicFileAttributes.class);
+    } catch (IOException absent) {
+      return OwnedFiles.read(file);
+    }
+    Reading reading =
+        last.filter(known -> known.isCurrent(now))
+            .orElseGet(() -> new Reading(OwnedFiles.read(file), now));
+    last = Optional.of(reading).filter(any -> now.lastModifiedTime().toInstant().isBefore(settled));
+    return reading.text();
   }
 
   /**
@@ -75,8 +111,8 @@ public final class ServerProcesses {
   }
 
   private static String read(long pid, String file) {
-    try {
-      return new String(Files.readAllBytes(PROC.resolve(pid + "/" + file)), StandardCharsets.UTF_8);
+    try (InputStream in = new FileInputStream(PROC + "/" + pid + "/" + file)) {
+      return new String(in.readNBytes(LONGEST), StandardCharsets.UTF_8);
     } catch (IOException ended) {
       return "";
     }
@@ -100,17 +136,13 @@ public final class ServerProcesses {
 
   /** The process id may belong to another program by now, so its name and directory are checked. */
   private boolean isServer(long pid) {
-    boolean alive = ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false);
-    return alive && (!Files.isDirectory(PROC) || (isPostgres(pid) && worksHere(pid).orElse(true)));
+    return HAS_PROC
+        ? isPostgres(pid) && worksHere(pid).orElse(true)
+        : ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false);
   }
 
   private static boolean isPostgres(long pid) {
-    try {
-      String name = Files.readString(PROC.resolve(pid + "/comm")).strip();
-      return NAMES.contains(name);
-    } catch (IOException ended) {
-      return false;
-    }
+    return NAMES.contains(read(pid, "comm").strip());
   }
 
   /** Empty if this process may not see the other's working directory. */
@@ -125,7 +157,7 @@ public final class ServerProcesses {
 
   private static List<Long> processes() {
     List<Long> pids = new ArrayList<>();
-    if (!Files.isDirectory(PROC)) {
+    if (!HAS_PROC) {
       return pids;
     }
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
