@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.monitor;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Time;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Finds out, on the primary, which members could take over. This asks every member and the zone, so
@@ -36,6 +39,10 @@ public final class MemberSampler {
   private static final int SETTLED_ROUNDS = 10;
 
   private final ManagedEngine engine;
+
+  /** For the roster, which needs only the server's port. */
+  private final Supplier<EngineNode> remembered;
+
   private final Samples samples;
   private final MaxAges maxAges;
   private final Duration pace;
@@ -52,6 +59,7 @@ public final class MemberSampler {
   public MemberSampler(ManagedEngine engine, Samples samples, MaxAges maxAges, Time time) {
     ClusterSettings settings = engine.context().settings();
     this.engine = engine;
+    this.remembered = Suppliers.memoizeWithExpiration(engine::node, 5, TimeUnit.MINUTES);
     this.samples = samples;
     this.maxAges = maxAges;
     this.pace = settings.agent().recordEvery(settings.cloud());
@@ -107,11 +115,11 @@ public final class MemberSampler {
     }
     sampledAt = Optional.of(now);
     OperationContext context = engine.context();
-    EngineNode node = engine.engine().node(context);
-    Roster roster = Roster.read(context, node);
+    Roster roster = Roster.read(context, remembered.get());
     if (isSettled(roster, now)) {
       return;
     }
+    EngineNode node = engine.engine().node(context);
     List<FailoverCandidates.Row> rows =
         FailoverCandidates.of(context, node, record.get(), roster).rows();
     // When a primary dies, its replicas become unfit for readers, and leave the pool. Those that

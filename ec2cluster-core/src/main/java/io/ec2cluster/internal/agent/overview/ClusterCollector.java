@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.overview;
 
+import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -13,6 +14,7 @@ import io.ec2cluster.internal.role.status.StatusSnapshot;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +45,10 @@ public final class ClusterCollector {
   private final Node node;
   private final RoleEngine engine;
   private final Supplier<OperationContext> contexts;
+
+  /** For the followers: a new one has to find its server first, which costs more than asking. */
+  private final Supplier<EngineNode> remembered;
+
   private final Time time;
   private final Instant since;
   private final Duration pause;
@@ -78,6 +85,8 @@ public final class ClusterCollector {
     this.node = node;
     this.engine = engine;
     this.contexts = contexts;
+    this.remembered =
+        Suppliers.memoizeWithExpiration(() -> engine.node(contexts.get()), 5, TimeUnit.MINUTES);
     this.time = time;
     this.since = time.now();
     this.pause = pace.compareTo(LONGEST_PAUSE) < 0 ? pace : LONGEST_PAUSE;
@@ -142,7 +151,7 @@ public final class ClusterCollector {
 
   private List<Follower> followers() {
     try {
-      return engine.node(contexts.get()).followers();
+      return remembered.get().followers();
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (Ec2ClusterException notReported) {
