@@ -3,6 +3,7 @@ package io.ec2cluster.e2e.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
@@ -17,6 +18,7 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -333,6 +336,30 @@ class PostgresMaintenanceIT {
     Files.delete(hold);
     handover.await().expect(0);
     assertThat(primary()).isEqualTo(second);
+  }
+
+  @Test
+  @InRotation
+  void afterAHandoverTheNewPrimaryWakesTheOtherReplica() throws Exception {
+    startCluster();
+    agent(third).process().destroy();
+    agent(third).await();
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpServer standIn = HttpServer.create(new InetSocketAddress(third.address(), agentPort), 0);
+    standIn.createContext(
+        "/wake",
+        exchange -> {
+          requests.add(exchange.getRequestURI().toString());
+          exchange.close();
+        });
+    standIn.start();
+    try {
+      nodes.run(first, "handover", "--to", second.id()).expect(0);
+
+      Eventually.holds(() -> assertThat(requests).contains("/wake/postgres?"));
+    } finally {
+      standIn.stop(0);
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.monitor.HandoverCalls;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -19,8 +20,10 @@ import io.ec2cluster.internal.role.transfer.HandoverAgent;
 import io.ec2cluster.internal.role.transfer.OfferNotice;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -130,6 +133,7 @@ public final class HandoverActions {
                     record -> {
                       if (samples.isPublished(record)) {
                         published.run();
+                        wakeReplicas();
                       }
                       samples.recordReading(Optional.of(record), time.nanos());
                       server.sample();
@@ -143,6 +147,16 @@ public final class HandoverActions {
     }
     log.info(HANDOVER + ": " + report.conclusion().orElse("done"));
     return Health.yes("has done its part");
+  }
+
+  /** Commits may wait for them to follow, and the heartbeat lease would tell them seconds later. */
+  private void wakeReplicas() {
+    for (Member replica : pool.map(PoolMembers::others).orElse(List.of())) {
+      AgentClient agent = AgentClient.of(engine.context(), engine.id(), replica);
+      Thread call = new Thread(agent::wake, "wake " + replica.instanceId());
+      call.setDaemon(true);
+      call.start();
+    }
   }
 
   private boolean isOffered(RoleView view) {
