@@ -137,7 +137,14 @@ final class PeerAgents implements Peers {
     }
     places.putAll(members.fit());
     Set<String> fit = members.fit().keySet();
-    return caughtUp().<Set<String>>map(caughtUp -> Sets.intersection(fit, caughtUp)).orElse(fit);
+    Set<String> slipping = replicas().map(ConnectedReplicas::slipping).orElse(Set.of());
+    return caughtUp()
+        .<Set<String>>map(caughtUp -> Sets.intersection(fit, Sets.union(caughtUp, slipping)))
+        .orElse(fit);
+  }
+
+  private Optional<ConnectedReplicas> replicas() {
+    return samples.term().flatMap(PrimaryTerm::replicas);
   }
 
   /**
@@ -209,7 +216,7 @@ final class PeerAgents implements Peers {
 
   @Override
   public Optional<Position> floor() {
-    return samples.term().flatMap(PrimaryTerm::replicas).flatMap(ConnectedReplicas::floor);
+    return replicas().flatMap(ConnectedReplicas::floor);
   }
 
   @Override

@@ -7,39 +7,53 @@ import io.ec2cluster.spi.Position;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The replicas as the primary last saw them.
  *
  * @param caughtUp those that are connected, and either within {@code failover-lag} or waited for by
  *     commits: such a one has the commits, however far its replay is behind
+ * @param slipping those that are beyond {@code failover-lag} only since the sample before. A backup
+ *     makes Postgres skip whole log files, which a replica makes up for at once. They remain
+ *     candidates, because the floor excludes one that does not
  * @param floor a position that each of them has to have. One that lacks it has fallen behind since,
  *     or has lost data in a restart
  */
-public record ConnectedReplicas(Set<String> caughtUp, Optional<Position> floor) {
-  static final ConnectedReplicas NONE = new ConnectedReplicas(Set.of(), Optional.empty());
+public record ConnectedReplicas(
+    Set<String> caughtUp, Set<String> slipping, Optional<Position> floor) {
+  static final ConnectedReplicas NONE = new ConnectedReplicas(Set.of(), Set.of(), Optional.empty());
 
   /**
-   * Evaluates the primary's answers.
+   * Evaluates the primary's next answers.
    *
    * @param primary its position, read before its followers
    */
-  static ConnectedReplicas of(Optional<Position> primary, List<Follower> followers, long mostLag) {
-    List<Follower> caughtUp =
-        followers.stream()
-            .filter(Follower::connected)
-            .filter(follower -> follower.synchronous() || lag(follower) <= mostLag)
-            .toList();
-    long lag = caughtUp.stream().mapToLong(ConnectedReplicas::lag).max().orElse(mostLag);
+  ConnectedReplicas next(Optional<Position> primary, List<Follower> followers, long mostLag) {
+    Predicate<Follower> within = follower -> follower.synchronous() || lag(follower) <= mostLag;
+    Predicate<Follower> was =
+        follower -> primary.isPresent() && caughtUp.contains(follower.instanceId());
+    List<Follower> candidates =
+        followers.stream().filter(Follower::connected).filter(within.or(was)).toList();
+    long lag = candidates.stream().mapToLong(ConnectedReplicas::lag).max().orElse(mostLag);
     return new ConnectedReplicas(
-        caughtUp.stream().map(Follower::instanceId).collect(ImmutableSet.toImmutableSet()),
+        ids(candidates, within),
+        ids(candidates, within.negate()),
         primary.map(at -> less(at, Math.min(lag, mostLag))));
+  }
+
+  private static Set<String> ids(List<Follower> followers, Predicate<Follower> chosen) {
+    return followers.stream()
+        .filter(chosen)
+        .map(Follower::instanceId)
+        .collect(ImmutableSet.toImmutableSet());
   }
 
   /** The same replicas, of which nothing new is known, after the primary has gone on. */
   ConnectedReplicas behind(Optional<Position> primary, long mostLag) {
     return new ConnectedReplicas(
         caughtUp,
+        slipping,
         primary
             .map(at -> less(at, mostLag))
             .map(least -> Comparators.max(least, floor.orElse(least)))

@@ -195,7 +195,9 @@ public final class ServerSampler {
     try {
       ConnectedReplicas now =
           own.isPrimary()
-              ? ConnectedReplicas.of(own.position(), node.followers(), most)
+              ? term.replicas()
+                  .orElse(ConnectedReplicas.NONE)
+                  .next(own.position(), node.followers(), most)
               : ConnectedReplicas.NONE;
       quiet = now.floor().isPresent() && term.replicas().equals(Optional.of(now));
       term.updateReplicas(now);

@@ -7,6 +7,7 @@ import io.ec2cluster.spi.Position;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ConnectedReplicasTest {
@@ -38,8 +39,23 @@ class ConnectedReplicasTest {
     assertThat(known.behind(at(5000), MOST_LAG).floor()).isEqualTo(at(4900));
   }
 
+  @Test
+  void aReplicaThatFallsBehindHasOneSampleToCatchUpAndStillNeedsTheFloor() {
+    ConnectedReplicas known = of(follower("i-2", false, 0), follower("i-3", false, 0));
+    List<Follower> behind = List.of(follower("i-2", false, 0), follower("i-3", false, 200));
+
+    ConnectedReplicas first = known.next(at(1200), behind, MOST_LAG);
+    ConnectedReplicas second = first.next(at(1200), behind, MOST_LAG);
+
+    assertThat(first).isEqualTo(new ConnectedReplicas(Set.of("i-2"), Set.of("i-3"), at(1100)));
+    assertThat(second).isEqualTo(new ConnectedReplicas(Set.of("i-2"), Set.of(), at(1200)));
+    assertThat(known.next(Optional.empty(), behind, MOST_LAG).slipping())
+        .as("without a floor")
+        .isEmpty();
+  }
+
   private static ConnectedReplicas of(Follower... followers) {
-    return ConnectedReplicas.of(at(1000), List.of(followers), MOST_LAG);
+    return ConnectedReplicas.NONE.next(at(1000), List.of(followers), MOST_LAG);
   }
 
   private static Optional<Position> at(long offset) {
