@@ -132,7 +132,7 @@ public final class WriteLeaseFile {
 
   /** Whether nothing is enforced. */
   public boolean isRetired() {
-    return retirement.toFile().exists() && read(retirement).isPresent();
+    return read(retirement).isPresent();
   }
 
   private void write(long end) {

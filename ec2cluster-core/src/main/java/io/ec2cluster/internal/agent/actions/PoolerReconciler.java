@@ -155,7 +155,7 @@ public final class PoolerReconciler {
   }
 
   public void round() throws InterruptedException {
-    boolean pausing = paused.exists() && paused.find().isPresent();
+    boolean pausing = paused.find().isPresent();
     // While this primary hands over, its last samples may be out of date.
     Optional<Member> primary =
         primary()
