@@ -10,12 +10,9 @@ import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
-import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.spi.Backups.Catalog;
-import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.testing.FakeOperationContext;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,11 +29,11 @@ class BackupRepositoryTest {
   @Test
   void aBackupIsDueAfterADayAndAfterEachChangeOfThePrimary() {
     BackupRepository repository = repository(5);
-    Catalog catalog = new OneBackup(backup(5, 1)).list("");
+    Catalog catalog = holding(backup(5, 1)).list("");
 
     assertThat(repository.isDue(catalog, record(6))).isFalse();
     assertThat(repository.isDue(catalog, record(4))).isTrue();
-    assertThat(repository.isDue(new OneBackup(backup(25, 1)).list(""), record(99))).isTrue();
+    assertThat(repository.isDue(holding(backup(25, 1)).list(""), record(99))).isTrue();
     assertThat(repository.isDue(new Catalog(List.of(), Optional.empty()), record(0))).isTrue();
   }
 
@@ -98,7 +95,7 @@ class BackupRepositoryTest {
   }
 
   private BackupRepository repository(int hoursAgo) {
-    return new BackupRepository(context, new OneBackup(backup(hoursAgo, 1)), "/backups");
+    return new BackupRepository(context, holding(backup(hoursAgo, 1)), "/backups");
   }
 
   private Backup backup(int hoursAgo, long bytes) {
@@ -124,30 +121,9 @@ class BackupRepositoryTest {
         false);
   }
 
-  private record OneBackup(Backup backup) implements Backups {
-    @Override
-    public Catalog list(String location) {
-      return new Catalog(List.of(backup), Optional.empty());
-    }
-
-    @Override
-    public Path folder() {
-      return Path.of("not-made-yet").toAbsolutePath();
-    }
-
-    @Override
-    public void take(StepContext step) {}
-
-    @Override
-    public void fetch(String location, Optional<Instant> time, StepContext step) {}
-
-    @Override
-    public void install(StepContext step) {}
-
-    @Override
-    public void discard() {}
-
-    @Override
-    public void verify(StepContext step) {}
+  private InMemoryBackups holding(Backup backup) {
+    InMemoryBackups backups = new InMemoryBackups(context.time());
+    backups.taken.add(backup);
+    return backups;
   }
 }
