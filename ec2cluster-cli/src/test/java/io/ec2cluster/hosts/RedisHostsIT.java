@@ -106,7 +106,10 @@ class RedisHostsIT {
   }
 
   private static void acceptedLossPassesTheGuard(Host primary, Host replica) {
-    primary.run("systemctl stop ec2cluster-agent ec2cluster-init");
+    // Outside of the pool, the replica is known only because it is connected.
+    Await.until(() -> replica.run("systemctl is-active ec2cluster-init"));
+    Await.until(() -> replica.run("ec2cluster pool leave --allow-empty"));
+    primary.run("systemctl stop ec2cluster-agent ec2cluster-init; ec2cluster pool check");
     redis(primary, "SAVE");
     redis(primary, "SET lost 1");
     awaitKeys(replica, 4);

@@ -181,7 +181,8 @@ public interface EngineNode {
    * Asked before the role record is written, so that a replica can still take over. Empty by
    * default.
    *
-   * @param replicas those that were in the pool when this node last ran as the primary
+   * @param replicas those that were in the pool, or among the {@link #followers}, when this node
+   *     last ran as the primary. One whose id is not known has its host for an id
    */
   default Optional<String> outdatedReturn(List<Member> replicas) {
     return Optional.empty();
@@ -192,7 +193,7 @@ public interface EngineNode {
    * this node's files, and no less than any other. With {@code failover: automatic} the agent
    * offers it the role. Empty by default.
    *
-   * @param replicas as for {@link #outdatedReturn}
+   * @param replicas as for {@link #outdatedReturn}, without those whose id is not known
    */
   default Optional<Member> successor(List<Member> replicas) {
     return Optional.empty();

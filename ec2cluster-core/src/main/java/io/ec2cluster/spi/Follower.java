@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 /**
  * A replica as its primary sees it.
  *
- * @param instanceId its instance id, or the name that the engine knows it by
+ * @param instanceId its instance id, or else the name that the engine knows it by, such as {@code
+ *     HOST:PORT}
  * @param connected whether it is connected now; false if the primary only keeps something for it,
  *     such as a replication slot
  * @param state the engine's own word, such as {@code streaming}

@@ -91,7 +91,7 @@ final class InitPlan {
     if (comesBackEmpty(view)) {
       checkEmptyReturn(view);
     } else if (comesBack(view)) {
-      node.outdatedReturn(lastReplicas().with(List.of())).ifPresent(this::acceptLoss);
+      node.outdatedReturn(lastReplicas().all()).ifPresent(this::acceptLoss);
     }
     Verdict verdict = election.judge(view);
     new BootstrapGuard(context, candidate).require(view, verdict);

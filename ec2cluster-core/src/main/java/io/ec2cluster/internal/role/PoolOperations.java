@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.PoolExclusion;
@@ -74,8 +75,8 @@ final class PoolOperations {
   }
 
   /**
-   * The plan of the periodic check. It makes at most two requests to the zone and one to the back
-   * end, and writes nothing if nothing has changed.
+   * The plan of the periodic check. In a settled cluster it makes at most two requests to the zone
+   * and one to the back end, and writes nothing.
    */
   Plan check(boolean allowEmpty) {
     RoleRecord record = record();
@@ -126,16 +127,35 @@ final class PoolOperations {
       return;
     }
     List<Member> replicas =
-        view.members().stream()
-            .flatMap(set -> PoolMembers.member(set, node.port()).stream())
-            .filter(member -> !member.instanceId().equals(self))
-            .toList();
+        LastReplicas.distinct(
+            view.members().stream()
+                .flatMap(set -> PoolMembers.member(set, node.port()).stream())
+                .filter(member -> !member.instanceId().equals(self)));
     LastReplicas last = new LastReplicas(context, node.port());
-    if (!last.are(replicas) && node.probe().running() == Probe.Running.YES) {
+    boolean samePool = last.pool().equals(replicas);
+    List<Member> before = last.outsiders();
+    // The engine may need a request to name its followers, which a settled pool is spared.
+    List<Member> outsiders =
+        samePool && !replicas.isEmpty() && before.isEmpty() ? before : outsiders(last, replicas);
+    if (!(samePool && outsiders.equals(before)) && node.probe().running() == Probe.Running.YES) {
       plan.step(
           Step.named("note the replicas")
-              .description("Remember the members of " + pool.name() + " for the next start")
-              .action(step -> last.note(replicas)));
+              .description(
+                  "Remember the replicas in and outside of " + pool.name() + " for the next start")
+              .action(
+                  step -> {
+                    last.noteOutsiders(outsiders);
+                    last.notePool(replicas);
+                  }));
+    }
+  }
+
+  private List<Member> outsiders(LastReplicas last, List<Member> members) {
+    try {
+      return last.outsidersAmong(node.followers(), members);
+    } catch (EnvironmentException notAsked) {
+      // Then any replica that was noted may still be connected.
+      return last.all().stream().filter(replica -> !members.contains(replica)).toList();
     }
   }
 

@@ -74,7 +74,10 @@ public final class RecoveryPlans {
         context -> {
           EngineNode node = engine.node(context);
           Plan.Builder plan = Plan.builder();
-          node.successor(new LastReplicas(context, node.port()).with(List.of()))
+          List<Member> named =
+              new LastReplicas(context, node.port())
+                  .all().stream().filter(LastReplicas::isNamed).toList();
+          node.successor(named)
               .ifPresent(member -> offerTo(context, node, member, floor).ifPresent(plan::step));
           return plan.build();
         });

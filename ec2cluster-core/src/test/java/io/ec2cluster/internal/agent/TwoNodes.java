@@ -340,6 +340,7 @@ final class TwoNodes {
     Standing standing = Standing.untold("it has no positions");
     Standing ofOthers = Standing.untold("it cannot ask");
     int questionsToOthers;
+    Runnable afterListing = () -> {};
     final List<Path> keptAside = new ArrayList<>();
 
     /** The names of the steps that have acted. */
@@ -403,6 +404,7 @@ final class TwoNodes {
 
     @Override
     public List<Follower> followers() {
+      afterListing.run();
       return followers;
     }
 

@@ -23,7 +23,6 @@ import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -117,7 +116,7 @@ public final class NodeActions {
         && RoleSteps.isSynchronisedHere(context, node)
         && node.canSynchronise()) {
       boolean before = hadReplicas;
-      hadReplicas = !new LastReplicas(context, node.port()).are(List.of());
+      hadReplicas = !new LastReplicas(context, node.port()).pool().isEmpty();
       if (before && !hadReplicas && !context.settings().synchronous().strict()) {
         samples.counters().asynchronousFallbacks.incrementAndGet();
         log.warn(

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.monitor;
 
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,6 +19,7 @@ public final class PrimaryTerm {
   private final DiskStallDetector disk = new DiskStallDetector();
   private volatile boolean leaving;
   private boolean alone;
+  private Optional<List<String>> noted = Optional.empty();
 
   PrimaryTerm(Member self, long begun) {
     this.self = self;
@@ -84,6 +86,15 @@ public final class PrimaryTerm {
       replicas = Optional.of(now);
     }
     alone = now.caughtUp().isEmpty();
+  }
+
+  /** Whether these followers are the ones that were last compared with the state directory. */
+  boolean isNoted(List<String> followers) {
+    return noted.filter(followers::equals).isPresent();
+  }
+
+  void markNoted(List<String> followers) {
+    noted = Optional.of(followers);
   }
 
   void moveOn(Optional<Position> primary, long mostLag) {

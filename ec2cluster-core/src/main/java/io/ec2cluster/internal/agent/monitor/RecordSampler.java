@@ -112,7 +112,7 @@ public final class RecordSampler {
           samples
               .record()
               .filter(samples::isPublished)
-              .map(own -> new LastReplicas(engine.context(), own.owner().port()).with(List.of()))
+              .map(own -> new LastReplicas(engine.context(), own.owner().port()).pool())
               .orElse(List.of());
     } catch (EnvironmentException unreadable) {
       // The server's sampler reports the state directory.

@@ -16,13 +16,17 @@ import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +47,7 @@ public final class ServerSampler {
   private static final Duration REMEMBERED = Duration.ofSeconds(30);
 
   private static final String REPLICAS = "replicas";
+  private static final String OUTSIDERS = "replicas outside of the pool";
   private static final String NOTES = "state directory";
 
   private final ManagedEngine engine;
@@ -193,11 +198,10 @@ public final class ServerSampler {
     long most = settings.failoverLag().bytes();
     Set<String> before = term.caughtUp().orElse(Set.of());
     try {
+      List<Follower> followers = own.isPrimary() ? node.followers() : List.of();
       ConnectedReplicas now =
           own.isPrimary()
-              ? term.replicas()
-                  .orElse(ConnectedReplicas.NONE)
-                  .next(own.position(), node.followers(), most)
+              ? term.replicas().orElse(ConnectedReplicas.NONE).next(own.position(), followers, most)
               : ConnectedReplicas.NONE;
       quiet = now.floor().isPresent() && term.replicas().equals(Optional.of(now));
       term.updateReplicas(now);
@@ -211,9 +215,34 @@ public final class ServerSampler {
       term.disk().onSample(own.position(), node::awaitsDisk, time.nanos());
       term.disk().markError(own.problem().isPresent() && node.hasDiskError(), time.nanos());
       log.clearWarning(REPLICAS);
+      noteOutsiders(node, term, followers);
     } catch (EnvironmentException notAsked) {
       term.moveOn(own.position(), most);
       log.warn(REPLICAS, "not known, so nothing changes for them: " + notAsked.getMessage());
+    }
+  }
+
+  /** A replica has data before it is in the pool, and the primary may crash at any moment. */
+  private void noteOutsiders(EngineNode node, PrimaryTerm term, List<Follower> followers) {
+    List<String> connected =
+        followers.stream().filter(Follower::connected).map(Follower::instanceId).toList();
+    if (term.isNoted(connected)) {
+      return;
+    }
+    try {
+      LastReplicas last = new LastReplicas(engine.context(), term.self().port());
+      List<Member> outsiders = last.outsidersAmong(followers, last.pool());
+      if (!outsiders.equals(last.outsiders())) {
+        // A server that has just died lists no followers either.
+        if (!node.standing().isPrimary()) {
+          return;
+        }
+        last.noteOutsiders(outsiders);
+      }
+      term.markNoted(connected);
+      log.clearWarning(OUTSIDERS);
+    } catch (EnvironmentException notNoted) {
+      log.warn(OUTSIDERS, String.valueOf(notNoted.getMessage()));
     }
   }
 

@@ -18,7 +18,6 @@ import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
-import java.util.List;
 import java.util.Optional;
 
 /** The queries {@code lease show} and {@code lease check}. */
@@ -80,7 +79,7 @@ public final class LeaseQueries {
     if (unprepared.isPresent()) {
       return new LeaseCheckReport(false, unprepared.get() + ": run 'ec2cluster init'");
     }
-    Optional<String> outdated = node.outdatedReturn(lastReplicas().with(List.of()));
+    Optional<String> outdated = node.outdatedReturn(lastReplicas().all());
     if (outdated.isPresent()) {
       LeaseCheckReport owner = owner(lease().view());
       return owner.entitled() ? new LeaseCheckReport(false, outdated.get()) : owner;

@@ -23,7 +23,6 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -136,7 +135,7 @@ public final class PlannedStop {
         published().filter(this::isOwn).isEmpty()
             ? Optional.of(
                 "the role record no longer names this node as the primary: run 'ec2cluster init'")
-            : node.outdatedReturn(new LastReplicas(context, node.port()).with(List.of()));
+            : node.outdatedReturn(new LastReplicas(context, node.port()).all());
     if (refusal.isPresent()) {
       end();
       throw new RefusedException(refusal.get());

@@ -36,8 +36,18 @@ final class KnownReplicas {
         .members(context.cluster())
         .forEach((id, host) -> members.put(id, new Member(id, host, server.layout().port())));
     pool.forEach(member -> members.put(member.instanceId(), member));
+    // One that was noted without its id has its host for one.
+    members.values().stream()
+        .filter(KnownReplicas::isNamed)
+        .map(Member::host)
+        .toList()
+        .forEach(members::remove);
     members.remove(context.cloud().metadata().instanceId());
     return List.copyOf(members.values());
+  }
+
+  private static boolean isNamed(Member member) {
+    return !member.instanceId().equals(member.host());
   }
 
   /** Whether the back end knows every node, so that a node that it does not name is none. */
@@ -48,7 +58,7 @@ final class KnownReplicas {
   /** Whether a member that does not answer is gone for good. If that is not known, it is not. */
   boolean isTerminated(Member member) {
     // In the local back end a node whose server has ended counts as dead, but can come back.
-    if (context.settings().cloud() == CloudKind.LOCAL) {
+    if (context.settings().cloud() == CloudKind.LOCAL || !isNamed(member)) {
       return false;
     }
     try {
