@@ -129,10 +129,11 @@ final class BackupScheduler {
     } else if (report.outcome() != Outcome.INTERRUPTED) {
       log.warn(change.id(), "not done, tried again: " + report.message());
     }
-    boolean again = report.outcome() == Outcome.ENVIRONMENT_FAILED && record.epoch() == epoch;
-    retry = again ? Comparators.min(LAST_RETRY, retry.multipliedBy(2)) : FIRST_RETRY;
+    boolean backsOff = report.outcome() == Outcome.ENVIRONMENT_FAILED;
+    Duration wait = backsOff && record.epoch() == epoch ? retry : FIRST_RETRY;
+    retry = backsOff ? Comparators.min(LAST_RETRY, wait.multipliedBy(2)) : FIRST_RETRY;
     epoch = record.epoch();
     settled = done;
-    next = time.nanos() + (done ? pause : retry).toNanos();
+    next = time.nanos() + (done ? pause : wait).toNanos();
   }
 }

@@ -34,6 +34,19 @@ class BackupSchedulerTest {
   }
 
   @Test
+  void oneThatFailsIsTriedAgainAfter5AndThen10Seconds() {
+    backups.failures = 2;
+    watch(6 + 5, SECOND);
+    assertThat(backups.failures).isZero();
+
+    watch(9, SECOND);
+    assertThat(backups.taken).isEmpty();
+
+    watch(1, SECOND);
+    assertThat(backups.taken).hasSize(1);
+  }
+
+  @Test
   void whileNoneIsDueTheRepositoryIsListedEveryFiveMinutes() {
     watch(10, MINUTE);
     backups.listings = 0;

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.backup;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.StepContext;
@@ -13,6 +14,7 @@ import java.util.Optional;
 public final class InMemoryBackups implements Backups {
   public final List<Backup> taken = new ArrayList<>();
   public int listings;
+  public int failures;
 
   private final Time time;
 
@@ -33,6 +35,10 @@ public final class InMemoryBackups implements Backups {
 
   @Override
   public void take(StepContext step) {
+    if (failures > 0) {
+      failures--;
+      throw new EnvironmentException("the repository is out of reach");
+    }
     taken.add(new Backup("one", "full", time.now(), time.now(), 1));
   }
 

@@ -137,10 +137,7 @@ final class PeerAgents implements Peers {
     }
     places.putAll(members.fit());
     Set<String> fit = members.fit().keySet();
-    Set<String> slipping = replicas().map(ConnectedReplicas::slipping).orElse(Set.of());
-    return caughtUp()
-        .<Set<String>>map(caughtUp -> Sets.intersection(fit, Sets.union(caughtUp, slipping)))
-        .orElse(fit);
+    return samples.term().map(term -> term.candidatesAmong(fit)).orElse(Set.of());
   }
 
   private Optional<ConnectedReplicas> replicas() {

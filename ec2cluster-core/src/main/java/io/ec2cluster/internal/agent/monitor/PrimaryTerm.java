@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.monitor;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
 import java.util.List;
@@ -47,6 +48,14 @@ public final class PrimaryTerm {
     return unreported
         ? Optional.empty()
         : Optional.of(replicas.orElse(ConnectedReplicas.NONE).caughtUp());
+  }
+
+  /** Those of the fit members that may take over, as far as the server's replicas show it. */
+  public Set<String> candidatesAmong(Set<String> fit) {
+    ConnectedReplicas known = replicas.orElse(ConnectedReplicas.NONE);
+    return unreported
+        ? fit
+        : Sets.intersection(fit, Sets.union(known.caughtUp(), known.slipping()));
   }
 
   /** Since when a question to the server has been waiting for its answer. */

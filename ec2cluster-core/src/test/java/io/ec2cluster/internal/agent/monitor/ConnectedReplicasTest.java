@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,16 @@ class ConnectedReplicasTest {
     assertThat(known.next(Optional.empty(), behind, MOST_LAG).slipping())
         .as("without a floor")
         .isEmpty();
+  }
+
+  @Test
+  void aSlippingReplicaRemainsACandidateWhileItIsFit() {
+    PrimaryTerm term = new PrimaryTerm(new Member("i-1", "10.0.0.1", 5432), 0);
+
+    term.updateReplicas(new ConnectedReplicas(Set.of("i-2"), Set.of("i-3", "i-4"), at(1100)));
+
+    assertThat(term.candidatesAmong(Set.of("i-2", "i-3", "i-5"))).containsOnly("i-2", "i-3");
+    assertThat(term.caughtUp()).contains(Set.of("i-2"));
   }
 
   private static ConnectedReplicas of(Follower... followers) {
