@@ -169,16 +169,20 @@ abstract class ByManual {
   /** Nor does the resolver answer meanwhile. */
   @Test
   @InRotation(share = 4)
-  void anOutageOfAwsStopsNobody() throws InterruptedException {
+  void anOutageOfAwsStopsNobody() {
     Host primary = cluster.awaitAll();
     String server = "systemctl show --property=MainPID " + engine.unit;
     String before = primary.run(server);
 
     cluster.nodes().forEach(node -> vpc.network().cut(node.address(), Network.GATEWAY));
-    // Three times as long as a silent primary is waited for.
-    TimeUnit.SECONDS.sleep(30);
+    // For longer than the agent remembers the pool, and then trusts its last probe.
+    String answers =
+        primary.run(
+            "for i in $(seq 60); do sleep 1;"
+                + " curl -so /dev/null -w '%{http_code}\\n' localhost:8008/primary; done");
     cluster.nodes().forEach(node -> vpc.network().repair(node.address(), Network.GATEWAY));
 
+    assertThat(answers.lines()).as("what load balancers are told").hasSize(60).containsOnly("200");
     assertThat(cluster.awaitAll()).isEqualTo(primary);
     assertThat(primary.run(server)).isEqualTo(before);
   }

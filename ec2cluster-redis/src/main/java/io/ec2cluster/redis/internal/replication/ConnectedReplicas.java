@@ -1,5 +1,8 @@
 package io.ec2cluster.redis.internal.replication;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -12,6 +15,8 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +30,15 @@ import java.util.stream.Stream;
 public final class ConnectedReplicas {
   /** Stands for several members with one address, which does not tell them apart. */
   private static final String SEVERAL = "";
+
+  private static final int MOST_SERVERS = 100;
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
+
+  /** By the server's directory. Those of this process, because an agent makes its nodes anew. */
+  private static final LoadingCache<Path, LastNames> NAMES =
+      CacheBuilder.newBuilder()
+          .maximumSize(MOST_SERVERS)
+          .build(CacheLoader.from(() -> new LastNames(LOOKUP_TIMEOUT)));
 
   private final Server server;
 
@@ -62,10 +76,11 @@ public final class ConnectedReplicas {
   }
 
   private List<Follower> list(ServerInfo info) {
-    if (info.role() != Role.PRIMARY) {
+    if (info.role() != Role.PRIMARY || info.replicas().isEmpty()) {
       return List.of();
     }
-    Map<String, String> members = members(info.replicas());
+    Map<String, String> members =
+        NAMES.getUnchecked(server.layout().directory()).find(() -> members(info.replicas()));
     return info.replicas().stream()
         .map(replica -> replica(replica, info.offset(), members))
         .toList();
