@@ -91,7 +91,7 @@ public final class LastReplicas {
         .or(() -> Optional.of(new Member(host, host, port)));
   }
 
-  /** The replicas in the order of the notes; of two with one id, the later one. */
+  /** Sorts by id. Keeps the later of two with one id, and the named of two with one host. */
   public static List<Member> distinct(Stream<Member> replicas) {
     Map<String, Member> members = new TreeMap<>();
     replicas.forEach(member -> members.put(member.instanceId(), member));
