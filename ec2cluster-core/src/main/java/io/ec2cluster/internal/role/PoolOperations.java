@@ -134,10 +134,13 @@ final class PoolOperations {
     LastReplicas last = new LastReplicas(context, node.port());
     boolean samePool = last.pool().equals(replicas);
     List<Member> before = last.outsiders();
-    // The engine may need a request to name its followers, which a settled pool is spared.
-    List<Member> outsiders =
-        samePool && !replicas.isEmpty() && before.isEmpty() ? before : outsiders(last, replicas);
-    if (!(samePool && outsiders.equals(before)) && node.probe().running() == Probe.Running.YES) {
+    if (samePool && !replicas.isEmpty() && before.isEmpty()) {
+      // The engine may need a request to name its followers, which a settled pool is spared.
+      return;
+    }
+    List<Member> outsiders = outsiders(last, replicas);
+    boolean changed = !samePool || !outsiders.equals(before);
+    if (changed && node.probe().running() == Probe.Running.YES) {
       plan.step(
           Step.named("note the replicas")
               .description(

@@ -1,16 +1,14 @@
 package io.ec2cluster.internal.agent;
 
+import static io.ec2cluster.internal.agent.TwoNodes.standing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
-import io.ec2cluster.internal.agent.monitor.Samples;
-import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Follower;
-import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,17 +28,13 @@ class AgentSamplingTest {
     nodes.first.ofOthers = standing(Role.REPLICA, Optional.empty());
     nodes.first.followers.add(
         new Follower("i-2", true, "streaming", false, OptionalLong.of(0), Optional.empty()));
-    Samples samples = nodes.samples();
     members =
         new MemberSampler(
-            nodes.part(), samples, MaxAges.of(nodes.context().settings().agent()), nodes.time);
-    nodes.watchOnce();
-    samples.recordLease(
-        new Samples.LeaseSample(
-            new NodeSnapshot.Lease(samples.record(), 1, Optional.empty(), 0, false),
-            Optional.empty(),
-            Optional.empty()),
-        nodes.time.nanos());
+            nodes.part(),
+            nodes.samples(),
+            MaxAges.of(nodes.context().settings().agent()),
+            nodes.time);
+    nodes.beginTerm();
     watch(1);
     nodes.first.questionsToOthers = 0;
   }
@@ -90,17 +84,5 @@ class AgentSamplingTest {
       nodes.watchOnce();
       members.round();
     }
-  }
-
-  private static Standing standing(Role role, Optional<String> unfit) {
-    return new Standing(
-        Standing.Answer.YES,
-        Optional.of(role),
-        Optional.of("data-1"),
-        Optional.of(new Position(1, 5, "")),
-        Optional.empty(),
-        unfit,
-        "in memory",
-        Optional.empty());
   }
 }

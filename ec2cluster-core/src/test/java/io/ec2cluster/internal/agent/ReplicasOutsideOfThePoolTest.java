@@ -3,15 +3,12 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.agent.monitor.Samples;
-import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,16 +27,7 @@ class ReplicasOutsideOfThePoolTest {
 
   ReplicasOutsideOfThePoolTest(@TempDir Path folder) {
     nodes = new TwoNodes(folder, FailoverPolicy.AUTOMATIC, Optional.of("replica.example.com"));
-    nodes.first.standing =
-        new Standing(
-            Standing.Answer.YES,
-            Optional.of(Role.PRIMARY),
-            Optional.of("data-1"),
-            Optional.of(new Position(1, 5, "")),
-            Optional.empty(),
-            Optional.empty(),
-            "in memory",
-            Optional.empty());
+    nodes.first.standing = TwoNodes.standing(Role.PRIMARY, Optional.empty());
     connect("i-2");
     checkPool();
   }
@@ -105,14 +93,7 @@ class ReplicasOutsideOfThePoolTest {
   }
 
   private void beginTerm() {
-    nodes.watchOnce();
-    Samples samples = nodes.samples();
-    samples.recordLease(
-        new Samples.LeaseSample(
-            new NodeSnapshot.Lease(samples.record(), 1, Optional.empty(), 0, false),
-            Optional.empty(),
-            Optional.empty()),
-        nodes.time.nanos());
+    nodes.beginTerm();
     sample();
   }
 

@@ -26,6 +26,7 @@ import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
+import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
@@ -46,6 +47,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
 import io.ec2cluster.spi.Rejoining;
@@ -121,6 +123,31 @@ final class TwoNodes {
 
   Samples samples() {
     return agent.endPoints().samples();
+  }
+
+  /** The agent of i-1 takes up the primary's role, as its lease loop would. */
+  void beginTerm() {
+    watchOnce();
+    Samples samples = samples();
+    samples.recordLease(
+        new Samples.LeaseSample(
+            new NodeSnapshot.Lease(samples.record(), 1, Optional.empty(), 0, false),
+            Optional.empty(),
+            Optional.empty()),
+        time.nanos());
+  }
+
+  /** The answer of a server that has the cluster's data. */
+  static Standing standing(Role role, Optional<String> unfit) {
+    return new Standing(
+        Standing.Answer.YES,
+        Optional.of(role),
+        Optional.of("data-1"),
+        Optional.of(new Position(1, 5, "")),
+        Optional.empty(),
+        unfit,
+        "in memory",
+        Optional.empty());
   }
 
   /** A context of i-1. */

@@ -215,7 +215,9 @@ public final class ServerSampler {
       term.disk().onSample(own.position(), node::awaitsDisk, time.nanos());
       term.disk().markError(own.problem().isPresent() && node.hasDiskError(), time.nanos());
       log.clearWarning(REPLICAS);
-      noteOutsiders(node, term, followers);
+      if (own.isPrimary()) {
+        noteOutsiders(node, term, followers);
+      }
     } catch (EnvironmentException notAsked) {
       term.moveOn(own.position(), most);
       log.warn(REPLICAS, "not known, so nothing changes for them: " + notAsked.getMessage());
