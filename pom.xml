@@ -90,10 +90,8 @@
     <argLine/>
     <!-- Every cell and every step of the long tests instead of a sample: -Pfull. -->
     <ec2cluster.test.full>false</ec2cluster.test.full>
-    <!-- Chooses the share of the long tests that runs. Add one with each change that lands. -->
-    <ec2cluster.test.share>7</ec2cluster.test.share>
-    <!-- Tests with this tag run under -Pci only; -Pci -Dgroups=ci runs them alone. -->
-    <test.left-out>ci</test.left-out>
+    <!-- Tests tagged "ci" run under -Pci, and those tagged "full" under -Pci,full. -->
+    <test.left-out>ci,full</test.left-out>
     <!-- Virtual machines that share a module's unit tests, and its integration tests. One each is enough for an
          engine, because three engines are built at once (.mvn/maven.config). -->
     <test.forks>1</test.forks>
@@ -400,7 +398,6 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
-              <ec2cluster.test.share>${ec2cluster.test.share}</ec2cluster.test.share>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
@@ -420,7 +417,6 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
-              <ec2cluster.test.share>${ec2cluster.test.share}</ec2cluster.test.share>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
@@ -515,10 +511,10 @@
       </modules>
     </profile>
     <profile>
-      <!-- All tests: beside the short ones those of every step, version, stranger and soak. -->
+      <!-- The short tests, and the long ones that run for every commit. -->
       <id>ci</id>
       <properties>
-        <test.left-out/>
+        <test.left-out>full</test.left-out>
         <test.jvm.compiler/>
       </properties>
     </profile>
@@ -585,8 +581,10 @@
       </build>
     </profile>
     <profile>
+      <!-- Beside -Pci: all tests, each with all of its cases. -->
       <id>full</id>
       <properties>
+        <test.left-out/>
         <ec2cluster.test.full>true</ec2cluster.test.full>
       </properties>
     </profile>

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -42,7 +41,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void demosAtTheSameTimeShowAPrimaryAndTwoReplicasEach() throws Exception {
     Process one = demo("demo", "--directory", folder.toString());
     Process kept = demo("demo", "postgres", "--keep", "--directory", folder.toString());
@@ -103,7 +102,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void demoOfEtcdReplacesAKilledMemberAndIsStoppedLater() throws Exception {
     Process demo = demo("demo", "etcd", "--keep", "--directory", folder.toString());
     List<String> lines = linesOf(demo);
@@ -123,7 +122,7 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void interruptedDemoOfEtcdLeavesNothing() throws Exception {
     Process demo = demo("demo", "etcd", "--directory", folder.toString());
     BufferedReader reader = reader(demo);
@@ -142,7 +141,7 @@ class DemoIT {
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143"})
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void interruptedDemoLeavesNothing(String signal, int exitCode) throws Exception {
     Process demo = demo("demo", "--directory", folder.toString());
     BufferedReader reader = reader(demo);

@@ -2,7 +2,6 @@ package io.ec2cluster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RehearsalIT {
   /** The server is told by its name; its certificate is checked; both sides have all they need. */
   private static final List<String> OF_HTTPS =

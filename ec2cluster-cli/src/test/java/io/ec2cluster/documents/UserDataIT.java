@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PythonProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +45,7 @@ class UserDataIT {
 
   @ParameterizedTest
   @MethodSource("snippets")
-  @InRotation
+  @Tag("full")
   void cloudInitTakesIt(Path snippet) throws IOException, InterruptedException {
     assertThat(Files.readString(snippet)).startsWith("#cloud-config\n").hasSizeLessThan(16 << 10);
 

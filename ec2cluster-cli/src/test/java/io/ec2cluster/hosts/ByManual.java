@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.hosts.Application.Row;
 import io.ec2cluster.hosts.Manual.Block;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +76,6 @@ abstract class ByManual {
   }
 
   @Test
-  @Tag("essential")
   void theApplicationConnectsAsTheManualSays() {
     cluster.awaitAll();
 
@@ -87,7 +85,6 @@ abstract class ByManual {
   }
 
   @Test
-  @Tag("essential")
   void aSuccessorWhoseAgentStallsDuringItsPromotionNeverWrites() throws InterruptedException {
     String signal = "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service";
     overtake(
@@ -95,19 +92,18 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 11)
+  @Tag("full")
   void aSuccessorThatIsCutOffDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::isolate, node -> {});
   }
 
   @Test
-  @InRotation(share = 8)
+  @Tag("full")
   void aSuccessorThatFreezesDuringItsPromotionNeverWrites() throws InterruptedException {
     overtake(Host::freeze, Host::thaw);
   }
 
   @Test
-  @InRotation(share = 1)
   void aPrimaryThatIsCutOffStopsBeforeItIsReplaced() {
     Host first = cluster.awaitAll();
     application.writeBeside(first);
@@ -121,7 +117,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 9)
+  @Tag("full")
   void aPrimaryThatWakesUpAfterItsWriteLeaseLeavesTheRoleToAReplica() throws InterruptedException {
     Host first = cluster.awaitAll();
     application.awaitWriteTo(first);
@@ -142,7 +138,7 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 7)
+  @Tag("full")
   void aReplicaThatHasMoreThanTheSuccessorComesBack() {
     Host first = cluster.awaitAll();
     Host ahead = cluster.nodesBut(first).get(0);
@@ -168,7 +164,6 @@ abstract class ByManual {
 
   /** Nor does the resolver answer meanwhile. */
   @Test
-  @InRotation(share = 4)
   void anOutageOfAwsStopsNobody() {
     Host primary = cluster.awaitAll();
     String server = "systemctl show --property=MainPID " + engine.unit;
@@ -188,7 +183,6 @@ abstract class ByManual {
   }
 
   @Test
-  @InRotation(share = 10)
   void aFormerPrimaryThatBootsWithoutAwsStaysDownUntilItCanAsk() {
     Host first = cluster.awaitAll();
     first.cutPower();
@@ -208,7 +202,7 @@ abstract class ByManual {
 
   /** The start of a unit that is skipped would succeed, and nobody would look. */
   @Test
-  @InRotation(share = 2)
+  @Tag("full")
   void aBrokenConfigurationFailsTheStartOfTheServersUnit() {
     Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
     replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);

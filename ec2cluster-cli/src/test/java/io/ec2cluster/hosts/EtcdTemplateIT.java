@@ -2,7 +2,6 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ class EtcdTemplateIT {
       """;
 
   @Test
-  @Tag("essential")
   void threeHostsFoundAClusterAndANewOneReplacesAMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-template")) {
       Host client = vpc.launch("client");
@@ -55,7 +53,7 @@ class EtcdTemplateIT {
 
   /** An archive in S3 stands for the volume that is kept. */
   @Test
-  @InRotation(share = 11)
+  @Tag("full")
   void newNodeWaitsForTheDataOfTheLastMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-kept-volume")) {
       Host client = vpc.launch("client");

@@ -2,7 +2,6 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node of a template whose set-up fails tells its stack and its group. */
 @OnHosts
 @Timeout(300)
-@InRotation(share = 9)
+@Tag("full")
 class FailedLaunchIT {
   @Test
   void jarWithoutUnitsIsNamed(@TempDir Path folder) throws IOException, InterruptedException {

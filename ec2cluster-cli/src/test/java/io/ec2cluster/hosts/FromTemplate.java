@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +32,6 @@ abstract class FromTemplate {
   }
 
   @Test
-  @Tag("essential")
   void anApplicationKeepsItsDataThroughUpgradesAndThreeFailures(@TempDir Path folder)
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc(engine.id + "-template")) {

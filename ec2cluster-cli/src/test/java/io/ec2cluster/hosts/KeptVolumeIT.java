@@ -2,10 +2,10 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @OnHosts
 @Timeout(900)
-@InRotation(share = 5)
+@Tag("full")
 class KeptVolumeIT {
   private static final String PASSWORD = "/etc/ec2cluster/app.password";
   private static final String VOLUME = "s3://programs/volume.tar";

@@ -3,11 +3,11 @@ package io.ec2cluster.hosts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,7 +21,7 @@ class OutsideIT {
   private final List<String> output = new CopyOnWriteArrayList<>();
 
   @Test
-  @InRotation(share = 4)
+  @Tag("full")
   void theApplicationKeepsWritingThroughADeadMachineAndAHandover()
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("outside")) {

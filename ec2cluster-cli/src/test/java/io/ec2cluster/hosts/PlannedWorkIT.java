@@ -2,17 +2,17 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 
 /** Three nodes from the template, whose application does not notice planned work. */
 @OnHosts
-@InRotation(share = 6)
+@Tag("full")
 @Timeout(1500)
 class PlannedWorkIT {
   private static final int HANDOVERS = 10;

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.ec2cluster.hosts.Application.Row;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The template's backups in S3 bring back a dropped table, and then a cluster that is gone. */
 @OnHosts
 @Timeout(1500)
-@InRotation(share = 10)
+@Tag("full")
 class PostgresBackupsIT {
   private static final Engine ENGINE = Engine.POSTGRES;
   private static final String PASSWORD = "/etc/ec2cluster/app.password";

@@ -3,7 +3,6 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.hosts.Application.Row;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
@@ -30,7 +29,6 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @Tag("essential")
   void aHandoverKeepsTheSettingsThatCameAfterTheAgentsStart() {
     Host first = cluster.awaitAll();
     for (Host node : cluster.nodes()) {
@@ -50,13 +48,13 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @InRotation(share = 6)
+  @Tag("full")
   void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
     rejoinAndLoseTheSuccessor("while [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
   }
 
   @Test
-  @InRotation(share = 4)
+  @Tag("full")
   void aFormerPrimaryComesBackThoughItsSuccessorDiesDuringTheRewind() {
     rejoinAndLoseTheSuccessor("sleep 0.5");
   }
@@ -91,7 +89,6 @@ class PostgresManualIT extends ByManual {
   /** Last, because commits wait for replicas from here on. */
   @Test
   @Order(Integer.MAX_VALUE)
-  @Tag("essential")
   void nobodyTakesOverWithoutTheCommitsThatARebootedReplicaHasYetToReplay()
       throws InterruptedException {
     cluster.awaitAll();

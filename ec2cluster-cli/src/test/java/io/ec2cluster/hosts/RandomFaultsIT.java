@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.hosts.Application.Row;
-import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,37 +27,31 @@ class RandomFaultsIT {
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
   @Test
-  @InRotation(share = 8)
   void threePostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 3, false);
   }
 
   @Test
-  @InRotation(share = 1)
   void twoPostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 2, false);
   }
 
   @Test
-  @InRotation(share = 3)
   void threeSynchronousPostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 3, true);
   }
 
   @Test
-  @InRotation(share = 10)
   void twoSynchronousPostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 2, true);
   }
 
   @Test
-  @InRotation(share = 11)
   void threeRedisNodes() throws IOException, InterruptedException {
     meetFaults(Engine.REDIS, 3, false);
   }
 
   @Test
-  @InRotation(share = 6)
   void twoRedisNodes() throws IOException, InterruptedException {
     meetFaults(Engine.REDIS, 2, false);
   }
@@ -79,7 +72,7 @@ class RandomFaultsIT {
       try (Application application =
           new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
         List<Row> lost = List.of();
-        for (long seed = Share.seed(); seed < Share.seed() + SCHEDULES; seed++) {
+        for (long seed = Sample.seed(); seed < Sample.seed() + SCHEDULES; seed++) {
           System.out.printf("%s, seed %d: ", name, seed);
           lost =
               meet(new FaultSchedule(cluster, seed + name.hashCode()), cluster, application, lost);

@@ -2,15 +2,15 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The template's backups and the answers to Sentinel's clients, under the shipped units. */
 @OnHosts
 @Timeout(1200)
-@InRotation(share = 9)
+@Tag("full")
 class RedisBackupsIT {
   private static final Engine ENGINE = Engine.REDIS;
 

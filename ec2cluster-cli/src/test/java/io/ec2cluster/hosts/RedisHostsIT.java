@@ -2,7 +2,6 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 /** What only systemd and Debian's unit can show: Redis through stops, crashes and boots. */
 @OnHosts
 @Timeout(900)
-@InRotation(share = 7)
 class RedisHostsIT {
   private static final String CONFIGURATION =
       """

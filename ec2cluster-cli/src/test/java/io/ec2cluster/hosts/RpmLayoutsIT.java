@@ -2,10 +2,10 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @OnHosts
 @Timeout(900)
-@InRotation(share = 0)
+@Tag("full")
 class RpmLayoutsIT {
   private static final String CONFIGURATION =
       """

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.shipped.TerraformProject;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1200)
 class TerraformIT {
   @Test
-  @InRotation(share = 11)
+  @Tag("full")
   void postgresFailsOver(@TempDir Path folder) throws IOException, InterruptedException {
     failsOver(Engine.POSTGRES, folder);
   }
 
   @Test
-  @InRotation(share = 1)
+  @Tag("full")
   void redisFailsOver(@TempDir Path folder) throws IOException, InterruptedException {
     failsOver(Engine.REDIS, folder);
   }

@@ -2,7 +2,6 @@ package io.ec2cluster.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The verdicts of the program {@code ec2cluster-arrival} that take minutes on a real machine. */
 @Tag("ci")
 @Timeout(60)
-@InRotation
+@Tag("full")
 class ArrivalIT {
   private static final Path PROGRAM =
       Path.of("src/packaging/lib/ec2cluster-arrival").toAbsolutePath();

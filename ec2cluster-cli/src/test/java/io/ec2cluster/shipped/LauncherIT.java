@@ -7,7 +7,6 @@ import com.google.common.collect.MoreCollectors;
 import io.ec2cluster.Time;
 import io.ec2cluster.shipped.Processes.Running;
 import io.ec2cluster.testing.standin.ImdsStandIn;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53StandIn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,7 +111,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void archiveHasWhatAStartOnEc2Loads() throws Exception {
     LoopbackCertificate certificate = new LoopbackCertificate(folder);
     Path loaded = folder.resolve("loaded.txt");
@@ -173,7 +172,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void archivesAreMadeOnRequestAndReplacedWhereTheyDoNotFit() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
 
@@ -254,7 +253,7 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void manyFirstRunsAtOnceMakeOneArchiveInTheBackground() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
     Path cache = folder.resolve("cache");

@@ -3,7 +3,6 @@ package io.ec2cluster.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Terraform module with a load balancer against moto, from the first apply to the destroy. */
 @Tag("ci")
-@InRotation(share = 8)
+@Tag("full")
 @Timeout(1200)
 class TerraformApplyIT {
   private static final String ARGUMENTS =

@@ -12,7 +12,6 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSettings;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code coordination create}, as an engine that coordinates has it, over DynamoDB Local. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class CoordinationCreateIT {
   private static final DynamoDbLocal DYNAMO_DB = DynamoDbLocal.start();
   private static final RecordKey KEY = RecordKey.of("some", "record");

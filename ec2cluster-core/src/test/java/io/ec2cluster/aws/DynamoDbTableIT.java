@@ -11,7 +11,6 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.testing.contract.RecordTableContract;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /** Over the real SDK client, HTTP and DynamoDB Local. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class DynamoDbTableIT extends RecordTableContract {
   private static final DynamoDbLocal DYNAMO_DB = DynamoDbLocal.start();
   private static final AtomicInteger TABLES = new AtomicInteger();

@@ -19,7 +19,6 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.SsmFault;
 import io.ec2cluster.testing.standin.SsmNode;
 import io.ec2cluster.testing.standin.SsmNode.Agent;
@@ -47,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code remote: ssm} by the real SDK client, over a stand-in that really runs the commands. */
 @Timeout(60)
 @Tag("ci")
-@InRotation
+@Tag("full")
 class SsmShellIT {
   private static final Member OTHER = new Member("i-0aaaaaaaaaaaaaaaa", "10.0.0.2", 5432);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -3,7 +3,6 @@ package io.ec2cluster.calendar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The translation, read by systemd itself. */
 @Tag("ci")
-@InRotation(share = 5)
+@Tag("full")
 class SystemdCalendarIT {
   private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
   private static final int ELAPSES = 40;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -44,7 +43,7 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void oneOfFortyProcessesWinsACreateAndTheOthersSeeWhoDid() throws Exception {
     Path barrier = directory.resolveSibling("barrier");
     List<BufferedReader> contenders = new ArrayList<>();
@@ -73,7 +72,7 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void processesKilledInTheMiddleOfChangesLeaveAWholeZone() throws Exception {
     zone.apply(
         ChangeBatch.commented("given")

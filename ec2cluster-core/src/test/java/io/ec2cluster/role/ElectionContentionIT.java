@@ -6,7 +6,6 @@ import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsHostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53StandIn;
 import io.ec2cluster.testing.standin.Route53Zone;
 import io.ec2cluster.testing.standin.TestJvm;
@@ -74,7 +73,6 @@ class ElectionContentionIT {
 
   @Test
   @Tag("ci")
-  @InRotation
   void oneOfTwentyBecomesThePrimaryAtFiveRequestsPerSecond() throws Exception {
     try (Route53StandIn standIn = Route53StandIn.start()) {
       Route53Zone zone = standIn.createZone("Z1", "example.com", false);
@@ -88,7 +86,6 @@ class ElectionContentionIT {
 
   @Test
   @Tag("ci")
-  @InRotation
   void oneOfFortyProcessesBecomesThePrimaryInOneDirectory() throws Exception {
     Path barrier = directory.resolve("barrier");
     List<BufferedReader> outputs = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.ec2cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -14,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The simulation notices a protocol that is broken on purpose: what it lets pass means something.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class BrokenProtocolTest {
   private static final long FIRST_SEED = 20260101L;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +31,8 @@ class LeaseSimulationTest {
   @Test
   @Tag("ci")
   void theRulesHoldInEveryOtherSchedule(TestReporter reporter) {
-    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(24);
-    run(due.first(), due.count(), false, reporter);
-    run(due.first(), due.count(), true, reporter);
+    run(FIRST_SEED + SEEDS, Sample.count(OTHERS, 24), false, reporter);
+    run(FIRST_SEED + SEEDS, Sample.count(OTHERS, 24), true, reporter);
   }
 
   private static void run(long first, long count, boolean election, TestReporter reporter) {

@@ -3,8 +3,7 @@ package io.ec2cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -28,13 +27,11 @@ class LifeSimulationTest {
   @Test
   @Tag("ci")
   void everyOtherScheduleKeepsTheRules(TestReporter reporter) {
-    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(24);
-    run(due.first(), due.count(), reporter);
+    run(FIRST_SEED + SEEDS, Sample.count(OTHERS, 24), reporter);
   }
 
   @Test
   @Tag("ci")
-  @InRotation
   void sameSeedGivesTheSameTrace() {
     try (Simulation one = new Simulation();
         Simulation other = new Simulation()) {

@@ -2,7 +2,7 @@ package io.ec2cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +60,7 @@ class TwoNodesExhaustivelyTest {
             new Case(InitialState.FRESH, 0, false, 300),
             new Case(InitialState.FOREIGN_NAME, 1, false, 200));
 
-    assertThat(new AllProcessors().map(Share.of(cases, 10), one -> one.explore(reporter)))
+    assertThat(new AllProcessors().map(Sample.of(cases, 10), one -> one.explore(reporter)))
         .allSatisfy(failure -> assertThat(failure).isEmpty());
   }
 }

@@ -33,7 +33,6 @@ import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.standin.IamPolicy;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code doctor} finds, with a real HAProxy, a real supervisord, and the stand-in of AWS. */
 @Tag("ci")
 @Timeout(120)
-@InRotation(share = 5)
+@Tag("full")
 class DoctorIT {
   private static final String BALANCERS = "load balancers";
   private static final String EARLIER = "earlier restart";

@@ -3,7 +3,6 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class AdoptionIT {
   private static final Map<String, String> NODES =
       Map.of("i-1", "127.79.0.1", "i-2", "127.79.0.2", "i-3", "127.79.0.3");

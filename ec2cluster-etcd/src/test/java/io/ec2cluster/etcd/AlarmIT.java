@@ -3,7 +3,6 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdRefusal;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real member whose database is full. */
 @Tag("ci")
 @Timeout(120)
-@InRotation
+@Tag("full")
 class AlarmIT {
   private static final String A = "127.80.0.1";
 

@@ -1,7 +1,6 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -21,19 +20,14 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
   public static final String V3_5 = "3.5.35";
   public static final String V3_6 = "3.6.16";
 
-  /** The share of the tests that need one, because a build takes minutes. */
-  public static final int SHARE = 0;
-
-  /** The servers that no package has, in their share. */
-  public static Stream<Path> due() {
-    return Stream.of(V3_5, V3_6)
-        .filter(version -> Share.isDue("etcd " + version, SHARE, InRotation.SHARES))
-        .map(version -> version(version).etcd());
+  /** The servers that no package has. A build takes minutes, so only the full run uses them. */
+  public static Stream<Path> built() {
+    return Stream.of(V3_5, V3_6).map(version -> version(version).etcd());
   }
 
-  /** The packaged server, and the built ones that are due. */
-  public static Stream<Path> packagedAndDue() {
-    return Stream.concat(Stream.of(RealEtcd.packaged()), due());
+  /** The packaged server, and in the full run the built ones too. */
+  public static Stream<Path> packagedAndBuilt() {
+    return Stream.concat(Stream.of(RealEtcd.packaged()), Sample.FULL ? built() : Stream.empty());
   }
 
   public static BuiltEtcd version(String version) {

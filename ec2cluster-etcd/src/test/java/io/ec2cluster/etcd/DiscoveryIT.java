@@ -3,7 +3,6 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class DiscoveryIT {
   static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final String SERVER = "127.73.0.53";

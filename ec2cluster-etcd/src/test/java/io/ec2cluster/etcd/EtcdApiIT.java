@@ -15,7 +15,6 @@ import io.ec2cluster.etcd.api.MemberList;
 import io.ec2cluster.etcd.internal.cluster.FoundedIds;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ class EtcdApiIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @ParameterizedTest
-  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndDue")
+  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
   void memberJoinsAsLearnerIsPromotedLeadsAndIsRemoved(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {
@@ -119,8 +118,8 @@ class EtcdApiIT {
   }
 
   @ParameterizedTest
-  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#due")
-  @InRotation(share = BuiltEtcd.SHARE)
+  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#built")
+  @Tag("full")
   void newerVersionsDoNotListMembersWithoutAQuorum(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {

@@ -23,7 +23,6 @@ import io.ec2cluster.etcd.group.ScalingGroup;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.IamPolicy;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PolicyLink;
@@ -56,7 +55,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@InRotation(share = 9)
+@Tag("full")
 class EtcdPolicyIT {
   private static final String REGION = "eu-west-1";
   private static final Set<String> UNKNOWN_TO_MOTO =

@@ -6,7 +6,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Founders that begin at the same time, or die or hang while they found: one cluster, ever. */
 @Tag("ci")
-@InRotation
 @Timeout(300)
 class FoundingIT {
   /** Five rounds; a hundred under {@code -Pfull}. */
   static IntStream rounds() {
-    return IntStream.rangeClosed(1, Boolean.getBoolean("ec2cluster.test.full") ? 100 : 5);
+    return IntStream.rangeClosed(1, Sample.FULL ? 100 : 5);
   }
 
   private static Map<String, String> nodes(int count) {

@@ -8,7 +8,6 @@ import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.SsmNode;
@@ -37,7 +36,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * moto knows no waiting instances, and moto's DynamoDB for the records.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(300)
 class GroupLifeIT {
@@ -196,7 +195,7 @@ class GroupLifeIT {
 
   /** Each command runs as the agent of its instance would run it. */
   @Test
-  @InRotation(share = BuiltEtcd.SHARE)
+  @Tag("full")
   void everyMemberIsUpgradedFromOnePlaceOverSystemsManager(@TempDir Path directory)
       throws IOException, InterruptedException {
     String cloud =

@@ -3,8 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
@@ -58,8 +57,7 @@ class MembershipSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule() {
-    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(24);
-    runAll(due.first(), due.count());
+    runAll(FIRST + COUNT, Sample.count(OTHERS, 24));
   }
 
   private static void runAll(long first, long count) {
@@ -74,7 +72,7 @@ class MembershipSimulationTest {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void fiftyThatBeginAtTheSameTimeAreOneCluster() {
     Seen seen =
         onAllProcessors(LongStream.rangeClosed(1, LARGE_COUNT), seed -> Seen.of(runLarge(seed)));

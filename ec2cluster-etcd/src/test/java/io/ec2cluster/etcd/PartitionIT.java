@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * besides the network, the back end, they reach all the time.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class PartitionIT {
   private static final int NODES = 3;

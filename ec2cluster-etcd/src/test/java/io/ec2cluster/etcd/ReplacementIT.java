@@ -9,7 +9,6 @@ import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of real etcd that are lost, with their disks and without, while a client writes. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(600)
 class ReplacementIT {
   private static String address(int node) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots, restore and refound, with real etcd. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class RestoreIT {
   private static final String A = "127.75.0.11";
@@ -157,7 +156,7 @@ class RestoreIT {
   }
 
   @Test
-  @InRotation(share = BuiltEtcd.SHARE)
+  @Tag("full")
   void newerEtcdIsRestoredByItsOwnTool() throws IOException, InterruptedException {
     Path snapshot = directory.resolve("new.snapshot");
     Path binary = BuiltEtcd.version(BuiltEtcd.V3_6).etcd();

@@ -7,7 +7,6 @@ import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.etcd.snapshot.S3Place;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.TestSettings;
@@ -29,7 +28,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 @Tag("ci")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
-@InRotation
+@Tag("full")
 class S3RestoreIT {
   private static final String REGION = "eu-west-1";
   private static final String A = "127.75.0.21";

@@ -17,7 +17,6 @@ import io.ec2cluster.etcd.group.ScalingApi;
 import io.ec2cluster.etcd.group.ScalingGroup;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.TestSettings;
@@ -35,7 +34,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
 /** Over the real SDK and moto's Auto Scaling and EC2. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @ExtendWith(MotoExtension.class)
 class ScalingGroupIT {
   private static final String REGION = "eu-west-1";

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How nodes stop and leave, with real etcd. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class StopIT {
   private static final String A = "127.74.0.1";

@@ -3,7 +3,6 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a service tells systemd, and how long that waits for it. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(120)
 class SystemdIT {
   private static final Path UNIT =

@@ -12,7 +12,6 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.IamPolicy;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PythonProgram;
@@ -50,7 +49,7 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** The template of the documentation: linted, and made into a stack by moto. */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
-@InRotation(share = 11)
+@Tag("full")
 class TemplateIT {
   private static final Path TEMPLATE =
       Path.of("..", "ec2cluster-cli", "deploy", "cloudformation", "etcd.yaml");

@@ -14,7 +14,6 @@ import io.ec2cluster.etcd.api.GatewayLogin;
 import io.ec2cluster.etcd.tls.TlsContext;
 import io.ec2cluster.etcd.tls.TlsSettings;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code etcd run} over TLS, with real etcd and certificates of openssl's. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class TlsRunIT {
   private static final String A = "127.75.0.1";
@@ -129,7 +128,7 @@ class TlsRunIT {
   }
 
   @Test
-  @InRotation(share = BuiltEtcd.SHARE)
+  @Tag("full")
   void newerEtcdAsksForUsersAlike() throws IOException, InterruptedException {
     tryUsers(BuiltEtcd.version(BuiltEtcd.V3_6).etcd());
   }

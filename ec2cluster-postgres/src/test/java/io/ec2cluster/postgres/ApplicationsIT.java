@@ -18,7 +18,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Rejoining;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code postgres.hba}, {@code users} and {@code databases} with real servers. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class ApplicationsIT {
   private static final String PASSWORD = "p a's:s\\word" + TestSecrets.MARK;
   private static final String LINE = "host app app 127.0.0.0/8 scram-sha-256";

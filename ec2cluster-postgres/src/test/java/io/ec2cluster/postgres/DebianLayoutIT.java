@@ -18,7 +18,6 @@ import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster as Debian's package makes it, below a root of the test's own. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class DebianLayoutIT {
   private static final String NAME = "ec2test";
 

@@ -12,7 +12,6 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Slots that no longer keep what they were made for, because a replica was away for too long. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class LostSlotIT {
   /** Enough for a copy on a busy machine, and less than {@link #writeMuch} writes. */
   private static final Map<String, String> LITTLE_LOG =

@@ -14,7 +14,6 @@ import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real packages of the distribution, on a machine whose own PostgreSQL is out of sight. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class PackageCacheIT {
   private static final String USER = TestCluster.serverUser();
 

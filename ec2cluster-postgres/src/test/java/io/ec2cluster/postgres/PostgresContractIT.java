@@ -16,7 +16,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.contract.RoleEngineContract;
-import io.ec2cluster.testing.standin.InRotation;
+import io.ec2cluster.testing.standin.Sample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 
 /** A node with a real server, and a real primary beside it for the roles that need one. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class PostgresContractIT extends RoleEngineContract {
   private final TestCluster cluster = new TestCluster();
   private final Path kept = cluster.ownedFolder("node1");
@@ -128,6 +128,6 @@ class PostgresContractIT extends RoleEngineContract {
   /** A server takes seconds to be made, stopped and made again: all of them with {@code -Pfull}. */
   @Override
   protected int disturbances() {
-    return Boolean.getBoolean("ec2cluster.test.full") ? Integer.MAX_VALUE : 2;
+    return Sample.FULL ? Integer.MAX_VALUE : 2;
   }
 }

@@ -19,7 +19,6 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Init with real servers on loopback addresses, over the local back end. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class PostgresInitIT {
   private final TestCluster cluster = new TestCluster();
 

@@ -3,13 +3,12 @@ package io.ec2cluster.postgres;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.contract.RolePolicyContract;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation(share = 7)
+@Tag("full")
 class PostgresPolicyIT extends RolePolicyContract {
   private TestCluster cluster = new TestCluster();
 

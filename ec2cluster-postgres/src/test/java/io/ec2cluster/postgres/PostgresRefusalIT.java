@@ -8,7 +8,6 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Probe;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init refuses, and what it leaves behind when something fails. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class PostgresRefusalIT {
   private final TestCluster cluster = new TestCluster();
 

@@ -8,7 +8,6 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * control file that are read here have had their places since 11.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RecoveryConfIT {
   private final TestCluster cluster = new TestCluster();
 

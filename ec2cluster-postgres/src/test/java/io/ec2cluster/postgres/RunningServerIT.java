@@ -8,7 +8,6 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init does with a server that has run without it, as another tool leaves it. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RunningServerIT {
   private final TestCluster cluster = new TestCluster();
   private final Node node = cluster.at(11, cluster.ownedFolder("db").resolve("data"), s -> s);

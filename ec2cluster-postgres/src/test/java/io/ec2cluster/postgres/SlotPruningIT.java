@@ -20,7 +20,6 @@ import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.PlanItem;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which slots are dropped, on a real server. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class SlotPruningIT {
   private static final InstanceState RUNNING =
       new InstanceState("running", OwnerLife.NOT_PROVEN, false);

@@ -6,7 +6,6 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.spi.Standing;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a replica takes over from its primary, and what not. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class StandbySettingsIT {
   private final TestCluster cluster = new TestCluster();
   private final Node primary = cluster.node(11);

@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Probe;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A server that is told to stop, and whose archive or replica does not answer. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class StopIT {
   private static final Duration LIMIT = Duration.ofSeconds(15);
 

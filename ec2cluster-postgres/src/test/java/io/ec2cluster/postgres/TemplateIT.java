@@ -3,14 +3,13 @@ package io.ec2cluster.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.testing.contract.GroupTemplateContract;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** The template of the documentation. */
 @Tag("ci")
-@InRotation(share = 1)
+@Tag("full")
 class TemplateIT extends GroupTemplateContract {
   TemplateIT(MotoServer moto) {
     super(moto);

@@ -10,7 +10,6 @@ import io.ec2cluster.rds.standin.RdsStandIn;
 import io.ec2cluster.rds.standin.StandInInstance;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server is stopped in the very moment in which RDS is asked to delete it.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class HaproxyDrainIT {
   private static final String CLASS = "db.t3.micro";
   private static final int ENOUGH = 100;

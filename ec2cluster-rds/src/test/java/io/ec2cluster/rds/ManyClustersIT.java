@@ -3,7 +3,6 @@ package io.ec2cluster.rds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.rds.ManyClusters.Result;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many clusters at the same moment share what RDS admits of requests. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class ManyClustersIT {
   @Test
   void allReachTheirGoalInsideTheLimit() {

@@ -10,7 +10,6 @@ import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.rds.standin.RdsFault;
 import io.ec2cluster.rds.standin.RdsStandIn.Call;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53Action;
 import io.ec2cluster.testing.standin.Route53Fault;
 import java.time.Duration;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The reader pool over the strict stand-ins of RDS and Route 53. */
 @Tag("ci")
-@InRotation(share = 8)
+@Tag("full")
 class PoolIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

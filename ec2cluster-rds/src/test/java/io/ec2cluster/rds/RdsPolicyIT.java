@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Report;
 import io.ec2cluster.testing.standin.IamPolicy;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoIam;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@InRotation(share = 10)
+@Tag("full")
 class RdsPolicyIT {
   private static final String ADD_TAGS = "rds:AddTagsToResource";
 

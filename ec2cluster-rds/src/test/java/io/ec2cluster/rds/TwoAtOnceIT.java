@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.rds.standin.RdsFault;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +18,7 @@ import net.jqwik.api.constraints.IntRange;
 
 /** Two sizings of one cluster at the same time: without a lock, over seeded interleavings. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class TwoAtOnceIT {
   @Property(tries = 15, seed = "19")
   void sameDemandEndsInOneFleetForBoth(

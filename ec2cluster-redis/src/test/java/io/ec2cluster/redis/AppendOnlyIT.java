@@ -8,7 +8,6 @@ import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.StopSteps;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a start loads where the configuration and the files, or the running server, differ. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class AppendOnlyIT {
   private static final int REFUSED = 3;
   private static final int NO = 10;

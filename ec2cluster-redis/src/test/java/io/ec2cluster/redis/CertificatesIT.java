@@ -7,7 +7,6 @@ import io.ec2cluster.doctor.Finding.Verdict;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code doctor} finds of certificates that openssl has made. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class CertificatesIT {
   private static final String USER = System.getProperty("user.name");
 

@@ -1,7 +1,6 @@
 package io.ec2cluster.redis;
 
 import io.ec2cluster.redis.RedisTestCluster.Node;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Tag;
  * distribution's, which is newer, as in the middle of an upgrade.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class OldestRedisIT extends OtherVersionContract {
   private static final String SERVER = "/redis-server-6.2.6-v5-linux-amd64";
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Report;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.RedisTestCluster.Node;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Machines and configurations on which it cannot work: what is said, in which time. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(120)
 class RedisBadInputIT {
   private static final int LATE = 4;

@@ -15,7 +15,6 @@ import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -44,7 +43,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("essential")
   void crashedPrimaryIsNotStartedFromItsOldSnapshotAndTheAdviceKeepsAllKeys() {
     Node primary = node(11);
     Node replica = node(12);
@@ -65,7 +63,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void shutdownThatDoesNotSaveIsNoBetterUnlessTheLossIsAccepted() {
     Node primary = node(11, "save", "");
     Node replica = node(12);
@@ -79,7 +77,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void appendOnlyFileMayLackWritesUnlessEachIsSynced() {
     Node primary = node(11, "appendonly", "yes");
     Node replica = node(12);
@@ -97,7 +95,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void lonePrimaryComesBackFromItsLastSnapshot() {
     Node primary = node(11);
     writeBeyondTheSnapshot(primary);
@@ -130,7 +128,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void silentReplicaHoldsUpACrashedPrimaryEvenOutsideOfThePoolButNotAStoppedOne() {
     Node primary = node(11);
     Node replica = node(12);
@@ -147,7 +145,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void afterAllHaveCrashedThePrimaryStartsOnceItHasHeardThatItHasTheMost() {
     Node primary = node(11);
     Node replica = node(12);
@@ -164,7 +162,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void handoverWhoseLastSaveIsKilledIsNotTakenBackToTheOldFile() {
     Node primary = node(11);
     Node replica = node(12);
@@ -188,7 +186,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void replicaThatRestartedEmptyReachesNoPositionAndHoldsNobodyUp() throws IOException {
     Node primary = node(11);
     Node replica = node(12);
@@ -207,7 +205,7 @@ class RedisCrashIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void serverThatSavesIsAliveAndOneThatIsFrozenMeanwhileIsNot() {
     Node primary = node(11, "rdb-key-save-delay", "50000");
     cluster.start(primary);

@@ -10,7 +10,6 @@ import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * clients on its own node write to it; real servers. What each change cost is printed.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(180)
 class RedisCutIT {
   private static final int REFUSED = 3;

@@ -11,8 +11,8 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.contract.RoleEngineContract;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PackagedServer;
+import io.ec2cluster.testing.standin.Sample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 
 /** A real server at 127.0.0.12, and another one that it can be the replica of. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RedisEngineContractIT extends RoleEngineContract {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final RedisTestCluster.Node other = cluster.node(11);
@@ -86,7 +86,7 @@ class RedisEngineContractIT extends RoleEngineContract {
   /** A server takes seconds to be started, stopped and started again: all with {@code -Pfull}. */
   @Override
   protected int disturbances() {
-    return Boolean.getBoolean("ec2cluster.test.full") ? Integer.MAX_VALUE : 4;
+    return Sample.FULL ? Integer.MAX_VALUE : 4;
   }
 
   @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(150)
-@InRotation
+@Tag("full")
 class RedisFullDiskIT {
   private static final long TIMEOUT_SECONDS = 120;
 

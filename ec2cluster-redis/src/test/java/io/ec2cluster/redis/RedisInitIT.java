@@ -13,7 +13,6 @@ import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Probe;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes with real servers become a cluster. */
 @Timeout(120)
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RedisInitIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
 

@@ -14,7 +14,6 @@ import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and 13, real servers. What each change cost is printed.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(180)
 class RedisMatrixIT {
   private static final int REFUSED = 3;

@@ -3,12 +3,11 @@ package io.ec2cluster.redis;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.contract.RolePolicyContract;
-import io.ec2cluster.testing.standin.InRotation;
 import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@InRotation(share = 8)
+@Tag("full")
 class RedisPolicyIT extends RolePolicyContract {
   private RedisTestCluster cluster = new RedisTestCluster();
 

@@ -12,7 +12,6 @@ import io.ec2cluster.redis.internal.connection.Credentials;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What is refused, and what it says. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(120)
 class RedisRefusalIT {
   private static final int BAD_USAGE = 2;

@@ -10,7 +10,6 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +61,7 @@ class RedisUsersIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void runningServerTakesNewRulesAndNeverWrongOnes() {
     Node node = withApp(11);
     cluster.start(node);
@@ -90,7 +89,7 @@ class RedisUsersIT {
   }
 
   @ParameterizedTest
-  @InRotation
+  @Tag("full")
   @ValueSource(
       strings = {
         "user default on nopass ~* &* +@all",
@@ -98,7 +97,6 @@ class RedisUsersIT {
         "user exporter on >other +info +ping",
         "requirepass \"\""
       })
-  @Tag("essential")
   void noLineLeavesTheServerOpen(String line) throws IOException {
     Node node = cluster.node(11);
     configure(node, line);
@@ -109,7 +107,7 @@ class RedisUsersIT {
   }
 
   @ParameterizedTest
-  @InRotation
+  @Tag("full")
   @ValueSource(strings = {"user default on nopass ~* +@all", "user guest on nopass ~* +@all"})
   void openUserOfAnIncludedFileIsRefused(String line) throws IOException {
     Node node = cluster.node(11);
@@ -123,7 +121,7 @@ class RedisUsersIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void serverThatWasOpenedWhileItRunsIsReportedAndClosed() {
     Node node = cluster.node(11);
     cluster.start(node);

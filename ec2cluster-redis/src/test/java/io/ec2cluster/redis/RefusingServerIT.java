@@ -13,7 +13,6 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
 import io.ec2cluster.spi.Standing;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Servers that live and answer with an error. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RefusingServerIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final Node primary = cluster.node(11);

@@ -8,7 +8,6 @@ import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.server.Server;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Node 13 follows node 12, a replica, and not the primary, node 11: somebody told it to. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(120)
 class ReplicaOfAReplicaIT {
   private final RedisTestCluster cluster = new RedisTestCluster();

@@ -7,7 +7,6 @@ import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.SsmNode;
@@ -39,7 +38,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Listener;
  * DynamoDB.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class ElbAwsIT {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A restart that is killed or interrupted in each of its phases, and one that fails. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(400)
 class ElbCrashIT {
   private static final int SIZE = 3;

@@ -6,7 +6,6 @@ import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code elb roll}: six instances from one of them, each through its own command. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class ElbRollCommandIT {
   private static final int SIZE = 6;

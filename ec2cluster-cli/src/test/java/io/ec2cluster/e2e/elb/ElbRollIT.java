@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +31,7 @@ class ElbRollIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void sixRestartsAtOnceAlsoLoseNoRequest(@TempDir Path folder) throws IOException {
     restartAtOnce(folder, SIZE, FLOOR, PER_SECOND);
   }
@@ -72,7 +71,7 @@ class ElbRollIT {
   /** What people do without it; shows that the load would see a failure. */
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void theSameBySupervisorAloneFailsRequests(@TempDir Path folder)
       throws IOException, InterruptedException {
     try (WebFleet fleet = WebFleet.start(folder, SIZE);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.etcd.EtcdRunNodes.Node;
 import io.ec2cluster.e2e.support.FaultSchedule;
 import io.ec2cluster.e2e.support.ProcessUsage;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link FaultSchedule}.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class EtcdRunSoakIT {
   /** Their services live as long as the soak; the third one's is killed now and then. */

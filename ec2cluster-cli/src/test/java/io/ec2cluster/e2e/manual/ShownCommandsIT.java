@@ -12,10 +12,8 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
-import io.ec2cluster.testing.standin.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -59,10 +56,10 @@ import software.amazon.awssdk.services.rds.RdsClient;
  * docs/from-patroni.md}. What is only named, in sentences and tables, is not run: {@code
  * ShownCommandsTest} reads it.
  *
- * <p>To be run whole, in one share of three: alone, a method leaves the lines of the others over.
+ * <p>To be run whole: alone, a method leaves the lines of the others over.
  */
 @Tag("ci")
-@EnabledIf("isDue")
+@Tag("full")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(MotoExtension.class)
@@ -82,10 +79,6 @@ class ShownCommandsIT {
   private Path folder;
   private Tool tool;
   private Terminal terminal;
-
-  static boolean isDue() {
-    return Share.isDue("ShownCommandsIT", 2, InRotation.SHARES);
-  }
 
   ShownCommandsIT(MotoServer moto) throws IOException {
     this.moto = moto;

@@ -12,7 +12,6 @@ import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PackagedServer;
@@ -40,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script {@code deploy/cloudformation/try}, over moto. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TryIT {
@@ -69,7 +68,7 @@ class TryIT {
    * agents, which find each other over a zone of their own.
    */
   @Test
-  @InRotation(share = 9)
+  @Tag("full")
   void aRealClusterPassesAndNothingIsLeft(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path password = Files.writeString(directory.resolve("app.password"), "of-the-app\n");
@@ -167,7 +166,7 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 10)
+  @Tag("full")
   void ctrlCRemovesEverything() throws IOException, InterruptedException {
     Process running = stage.startTry();
     String name = await(stage::name);
@@ -206,19 +205,19 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 5)
+  @Tag("full")
   void aFileThatCannotBeUploadedLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("s3 cp");
   }
 
   @Test
-  @InRotation(share = 11)
+  @Tag("full")
   void aZoneThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-hosted-zone");
   }
 
   @Test
-  @InRotation(share = 7)
+  @Tag("full")
   void aStackThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
     refusedStepLeavesNothing("create-stack");
   }
@@ -233,7 +232,7 @@ class TryIT {
   }
 
   @Test
-  @InRotation(share = 6)
+  @Tag("full")
   void whatCannotBeRemovedIsNamedAndRemovedLater() throws IOException, InterruptedException {
     stage.hurry(60);
     stage.refuse("delete-hosted-zone");
@@ -258,7 +257,7 @@ class TryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "--no", "--jar", "--yes --jar /none", "--remove maindb"})
-  @InRotation(share = 8)
+  @Tag("full")
   void wrongUseMakesNothing(String arguments) throws IOException, InterruptedException {
     stage.refuse("create-\\|put-\\|s3 \\|delete-\\|terminate-");
     String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ");

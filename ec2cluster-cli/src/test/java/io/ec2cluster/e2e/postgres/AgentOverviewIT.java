@@ -7,7 +7,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The agent's page in a real browser, beside three real Postgres servers. */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class AgentOverviewIT {
   @Test
   void openPageShowsThatTheRoleMoves(@TempDir Path folder) throws IOException {

@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.manual.Terminal;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Tool;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.PythonProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * over, and is given back. Systemd's part is done by the test.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 public class FromPatroniIT {
   public static final String PAGE = "docs/from-patroni.md";

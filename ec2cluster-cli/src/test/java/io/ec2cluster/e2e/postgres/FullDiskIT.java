@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** {@code failover: automatic} when there is no room left for the primary's log. */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class FullDiskIT {
   private static final int OK = 200;
 

@@ -9,7 +9,6 @@ import io.ec2cluster.e2e.support.RowWriter.Acknowledged;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** The shipped agent beside real Postgres servers, a real HAProxy in front of them. */
 @Tag("ci")
-@InRotation
 @Timeout(300)
 class PostgresAgentIT {
   private static final int OK = 200;
@@ -66,6 +64,7 @@ class PostgresAgentIT {
   }
 
   @Test
+  @Tag("full")
   void haproxyFollowsAHandover() throws IOException {
     agentOf(first);
     agentOf(second);
@@ -99,6 +98,7 @@ class PostgresAgentIT {
   }
 
   @Test
+  @Tag("full")
   void primaryWhoseRecordMovedOnGivesItsRoleUpAndComesBackWhereThatIsConfigured()
       throws IOException {
     ToolRun agent = agentOf(first);
@@ -126,6 +126,7 @@ class PostgresAgentIT {
   }
 
   @Test
+  @Tag("full")
   void theFallBackToAsynchronousCommitsIsCounted() throws IOException {
     Files.writeString(
         first.folder().resolve("config.yaml"),
@@ -168,6 +169,7 @@ class PostgresAgentIT {
   }
 
   @Test
+  @Tag("full")
   void agentEndsInOrderAndASecondOneNamesThePort() throws IOException {
     ToolRun agent = agentOf(first);
     talk(first).await("/liveness", OK);

@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +54,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("essential")
   void olderDataNeverGetsTheRoleAfterARestore() throws IOException {
     found();
     nodes.init(second).expect(0);
@@ -93,7 +91,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aTimeThatAnEarlierRestoreHasDiscardedComesBack() {
     found();
     String early = write(first, 2);
@@ -111,7 +109,7 @@ class PostgresBackupIT {
   }
 
   @ParameterizedTest
-  @InRotation
+  @Tag("full")
   @ValueSource(
       strings = {
         "stop postgres",
@@ -161,7 +159,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
   void newNodesNeverFoundAnEmptyClusterOverBackups() throws IOException {
     found();
     write(first, 2);
@@ -189,7 +186,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aReplicaThatWasPromotedByHandMisleadsNoRestoreAndNoReplica() throws IOException {
     found();
     nodes.init(second).expect(0);
@@ -207,7 +204,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void verifyAndANewClusterOnlyReadTheBackups() throws IOException {
     found();
     write(first, 2);
@@ -237,7 +234,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aFailingArchiveIsReportedAndItsGapIsClosed() throws IOException {
     found();
     nodes.init(second).expect(0);
@@ -270,7 +267,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void agentsTakeBackupsAndBringReplicasBack() throws IOException {
     nodes.init(first).expect(0);
     nodes.init(second).expect(0);
@@ -292,7 +289,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void settingsThatCannotWorkAreRefused() throws IOException {
     configure(first, "shared_buffers: 16MB", "archive_command: \"cp %p /archive\"");
     assertThat(nodes.init(first).expect(2).errors()).contains("archive_command of your own");
@@ -305,7 +302,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aRepositoryThatWasHalfPreparedIsFinished() throws IOException {
     configure(first, "shared_buffers: 16MB", "archive_timeout: \"0\"");
     nodes.init(first).expect(0);
@@ -319,7 +316,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aRestoreThatFailsLeavesThePrimaryServing() throws IOException {
     found();
     write(first, 2);
@@ -333,7 +330,7 @@ class PostgresBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aSilentRepositoryDoesNotHoldAPromotion() throws IOException, InterruptedException {
     found();
     nodes.init(second).expect(0);

@@ -7,7 +7,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three nodes with real Postgres servers, the shipped command on each, over both back ends. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(300)
 class PostgresClusterIT {
 

@@ -9,7 +9,6 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
  * -Dec2cluster.test.rounds=N} lets as many machines die, one after the other.
  */
 @Tag("ci")
-@InRotation
 @Timeout(value = 5, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class PostgresFailoverIT {
   private static final int OK = 200;
@@ -118,6 +116,7 @@ class PostgresFailoverIT {
   }
 
   @Test
+  @Tag("full")
   void agentsCarryOutHandoversAndArmFailoverAgain() throws IOException {
     useSynchronousReplicas();
     startCluster();
@@ -177,6 +176,7 @@ class PostgresFailoverIT {
 
   /** A request to promote cannot be taken back, and the server may follow it at any time. */
   @Test
+  @Tag("full")
   void aServerWhosePromotionHangsIsStoppedBeforeAnotherTakesOver() throws IOException {
     String restore = "while [ -e ../stalled ]; do sleep 0.2; done; exit 1 # %f %p";
     use(
@@ -206,6 +206,7 @@ class PostgresFailoverIT {
   }
 
   @Test
+  @Tag("full")
   void nobodyTakesOverFromAPrimaryThatIsHealthyOrWasStopped() throws Exception {
     // On a busy machine an agent needs seconds to start.
     use(BackEnd.local().failingOver(agentPort).with("", "failover-after: 20s"));
@@ -228,6 +229,7 @@ class PostgresFailoverIT {
   }
 
   @Test
+  @Tag("full")
   void aPrimaryWhoseSettingIsTakenBackIsLeftAlone() throws IOException {
     startCluster();
     assertThat(nodes.zone()).contains("\"token=");

@@ -7,7 +7,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * With {@code failover: automatic} the agents bring real servers back, and nobody runs a command.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(600)
 class PostgresHealingIT {
   private static final int OK = 200;

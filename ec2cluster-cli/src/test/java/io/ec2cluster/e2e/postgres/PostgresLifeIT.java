@@ -7,7 +7,6 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -86,7 +85,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void replicaLeavesThePrimaryStaysAndOfTwoOperatorsOneWins() throws IOException {
     nodes.run(first, "leave").expect(REFUSED);
     assertThat(slots(first)).isEqualTo("2");
@@ -124,7 +123,6 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @InRotation
   void handoverLosesNothingAndIsTakenBackIfNobodyComes() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
       nodes.run(first, "handover", "--to", second.id()).expect(0);
@@ -171,7 +169,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void frozenPrimaryIsOnlyReplacedByForceAndRepairedByRejoin() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
       nodes.freeze(first);

@@ -15,7 +15,6 @@ import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -165,7 +164,6 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @Tag("essential")
   void aRollStopsAtAServerThatDoesNotComeBackAndThenFailsNoTransaction() throws Exception {
     usePoolers();
     startCluster();
@@ -198,7 +196,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aLimitIsLoweredWithThePrimaryInPlaceAndRequestsMoveTheRole() throws Exception {
     usePoolers();
     startCluster();
@@ -247,7 +245,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void noPoolerStaysPausedAndNoPrimaryStopped() throws Exception {
     usePoolers();
     startCluster();
@@ -293,7 +291,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aPrimaryThatDiesDuringARollIsReplacedAndThePoolersFollow() throws Exception {
     usePoolers();
     edit(all, "replica-ttl: 1s", "replica-ttl: 60s");
@@ -309,7 +307,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void poolersWaitNeitherForTheOldArchiverNorForThePublication() throws Exception {
     Path hold = nodes.folder().resolve("hold");
     usePoolers();
@@ -339,7 +337,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void afterAHandoverTheNewPrimaryWakesTheOtherReplica() throws Exception {
     startCluster();
     agent(third).process().destroy();
@@ -363,7 +361,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aSuccessorAsksTheArchiveWhileTheLeaseRunsOut() throws Exception {
     useBackups();
     startCluster();
@@ -376,7 +374,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aCandidateAsksTheArchiveAheadAndTakesNoTimelineThatIsThere() throws Exception {
     Path repository = useBackups();
     startCluster();
@@ -403,7 +401,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aPrimaryThatDiesWhileItsClientsArePausedIsReplaced() throws Exception {
     usePoolers();
     edit(all, "drain-timeout: 3s", "drain-timeout: 20s");
@@ -425,7 +423,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void whatTheAgentOrTheServerDoesNotTakeIsReported() throws Exception {
     startCluster();
     List<Node> one = List.of(third);
@@ -457,7 +455,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void reloadAppliesWhatItCanAndNothingOfAWrongFile() throws IOException {
     Path seen = nodes.folder().resolve("seen");
     edit(
@@ -501,7 +499,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void anOldPrimaryThatDoesNotComeBackGetsItsSettingsBack() throws IOException {
     edit(all, "engine: postgres", "engine: postgres\nsynchronous: {replicas: 2, strict: true}");
     nodes.init(first).expect(0);
@@ -534,7 +532,7 @@ class PostgresMaintenanceIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void theRecipesChangeThePasswordAndTurnOnTlsUnderWrites() throws Exception {
     startCluster();
     List<String> recipes = recipes();

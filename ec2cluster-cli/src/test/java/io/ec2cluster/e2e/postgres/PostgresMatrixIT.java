@@ -1,7 +1,7 @@
 package io.ec2cluster.e2e.postgres;
 
 import io.ec2cluster.e2e.postgres.MatrixCell.Operation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class PostgresMatrixIT {
   }
 
   static Stream<Arguments> cells() {
-    boolean full = Boolean.getBoolean("ec2cluster.test.full");
+    boolean full = Sample.FULL;
     Pattern wanted = Pattern.compile(System.getProperty("ec2cluster.test.cells", ""));
     Stream<Arguments> releases =
         Stream.concat(
@@ -57,7 +57,7 @@ class PostgresMatrixIT {
     return Stream.concat(
             arguments(
                 PackagedPostgres.INSTALLED,
-                full ? MatrixCell.all() : Share.of(MatrixCell.pairwise(), 12)),
+                full ? MatrixCell.all() : Sample.of(MatrixCell.pairwise(), 12)),
             full ? releases : Stream.empty())
         .filter(cell -> wanted.matcher(cell.get()[0] + ", " + cell.get()[1]).find());
   }

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * ec2cluster.test.earlier} names the folder that holds them.
  */
 @Tag("ci")
-@Tag("essential")
 @EnabledIfSystemProperty(named = "ec2cluster.test.earlier", matches = ".+")
 @Timeout(600)
 class UpgradeUnderWritesIT {

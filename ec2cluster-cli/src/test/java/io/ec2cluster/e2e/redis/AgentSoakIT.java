@@ -12,7 +12,6 @@ import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.CuttableLink;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Route53Fault;
 import io.ec2cluster.testing.standin.Route53Faults;
 import io.ec2cluster.testing.standin.Signals;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
  * more memory, descriptors and threads than before. How long it takes says {@link FaultSchedule}.
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class AgentSoakIT {
   private static final int OK = 200;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 /** The shipped agent beside real Redis servers. */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class RedisAgentIT {
   private static final int OK = 200;
   private static final int NO = 503;

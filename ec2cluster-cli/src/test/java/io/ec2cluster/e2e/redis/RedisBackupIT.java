@@ -10,7 +10,6 @@ import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
@@ -40,7 +39,6 @@ class RedisBackupIT {
   private final int agentPort = LoopbackPorts.free();
 
   @Test
-  @Tag("essential")
   void restoreBringsAllNodesBackToTheLastSnapshotBeforeATime() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       List<Node> both = List.of(inFolder(nodes, 11), inFolder(nodes, 12));
@@ -79,7 +77,7 @@ class RedisBackupIT {
 
   /** The guards against an empty or outdated primary let a restore pass, and only that. */
   @Test
-  @InRotation
+  @Tag("full")
   void anEmptySnapshotIsRestoredAfterACrashAndTheGuardsHoldAgain() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = inFolder(nodes, 11);
@@ -103,7 +101,7 @@ class RedisBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aRestoreThatIsKilledIsFinishedByTheSameCommand() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = appendOnly(inFolder(nodes, 11));
@@ -132,7 +130,7 @@ class RedisBackupIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   @ExtendWith(MotoExtension.class)
   void newNodesComeBackFromS3WhenAllAreGone(MotoServer moto) throws Exception {
     String bucket = "bucket-" + UUID.randomUUID();

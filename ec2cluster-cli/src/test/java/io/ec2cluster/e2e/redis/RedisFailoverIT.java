@@ -6,7 +6,6 @@ import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +31,6 @@ class RedisFailoverIT {
   private final int agentPort = LoopbackPorts.free();
 
   @Test
-  @Tag("essential")
   void aServerWithoutAWriteLeaseIsKeptDown() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.failingOver(nodes.node(11), agentPort);
@@ -53,7 +51,7 @@ class RedisFailoverIT {
   }
 
   /** The last save takes twice as long as a server may hang. */
-  @InRotation
+  @Tag("full")
   @Test
   void aSlowSaveIsNoHangNeitherInAHandoverNorInAStop() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
@@ -81,7 +79,6 @@ class RedisFailoverIT {
   }
 
   /** The new primary lacks what was written while it hung; the old one has that on its disk. */
-  @InRotation
   @ParameterizedTest(name = "brought back by {0}")
   @ValueSource(strings = {"agent", "init"})
   void whatOnlyTheOldPrimaryHadIsKeptAside(String command) throws Exception {
@@ -121,7 +118,7 @@ class RedisFailoverIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aScriptThatNeverEndsIsAHang() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodeWithAgent(nodes, 11);
@@ -138,7 +135,7 @@ class RedisFailoverIT {
 
   /** Its files lack the last writes, and the old primary may have newer ones. */
   @Test
-  @InRotation
+  @Tag("full")
   void aSuccessorThatCrashesBeforeItIsPublishedGivesTheRoleBack() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       List<Node> both = List.of(nodes.node(11), nodes.node(12));
@@ -170,7 +167,7 @@ class RedisFailoverIT {
 
   /** Its memory has the only copy of the last writes, and nobody could take over from it. */
   @Test
-  @InRotation
+  @Tag("full")
   void theOnlySuccessorIsNotKilledWhileItsAgentIsSilent() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.failingOver(nodes.node(11), agentPort);
@@ -199,7 +196,7 @@ class RedisFailoverIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void aPrimaryThatCannotSaveIsReplaced() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodeWithAgent(nodes, 11);
@@ -222,7 +219,7 @@ class RedisFailoverIT {
   }
 
   /** The replica's agent is down during the crash, so that the replica is no candidate. */
-  @InRotation
+  @Tag("full")
   @ParameterizedTest(name = "further behind than failover-lag: {0}")
   @ValueSource(booleans = {false, true})
   void aCrashedPrimaryOffersItsRoleToAReplicaThatHasMoreThanItsFiles(boolean behind)

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +72,7 @@ class RedisLifeIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aLostNodeIsReportedButOneThatLeftThePoolIsNot() throws IOException {
     all.forEach(node -> nodes.run(node, "init").expect(0));
     List<Node> others = all.subList(0, 2);

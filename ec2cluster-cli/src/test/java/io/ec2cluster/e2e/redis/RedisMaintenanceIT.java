@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Planned work on two nodes with agents and real servers. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @Timeout(600)
 class RedisMaintenanceIT {
   private final int agentPort = LoopbackPorts.free();

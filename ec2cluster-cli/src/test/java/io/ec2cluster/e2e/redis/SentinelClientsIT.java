@@ -58,7 +58,6 @@ class SentinelClientsIT {
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
   @Test
-  @Tag("essential")
   void jedisLettuceAndRedisPyFollowAHandoverAndADeadMachine() throws Exception {
     Path python = PythonProgram.REDIS_PY.python();
     try (RedisNodes nodes = new RedisNodes()) {

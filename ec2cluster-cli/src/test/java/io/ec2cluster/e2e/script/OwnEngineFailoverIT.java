@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +68,6 @@ class OwnEngineFailoverIT {
   }
 
   @Test
-  @Tag("essential")
   void aMemcachedThatCrashesIsReplacedAndComesBackAsAReplica() throws Exception {
     start("memcached", "{port: %d}".formatted(port));
     assertThat(run(11, "doctor").output()).contains("runs as primary");
@@ -83,7 +81,7 @@ class OwnEngineFailoverIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void theJobsOfASilentPrimaryMove() throws Exception {
     start(
         "cron",

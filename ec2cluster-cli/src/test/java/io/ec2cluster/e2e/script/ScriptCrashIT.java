@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.standin.InRotation;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +62,7 @@ class ScriptCrashIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"role", "start", "check"})
-  @InRotation
+  @Tag("full")
   void runKilledWhileItsProgramWorksEndsLikeAnUndisturbedOne(String program) throws IOException {
     Undisturbed undisturbed = undisturbed(PRIMARY);
     try (ScriptNodes nodes = nodes("killed-in-" + program, PRIMARY)) {
@@ -157,7 +156,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Share.of(tests, 12).stream();
+    return Sample.of(tests, 12).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

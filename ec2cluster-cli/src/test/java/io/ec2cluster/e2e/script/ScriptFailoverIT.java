@@ -13,7 +13,6 @@ import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void theReplicaSaysThatItWouldTakeOverAndDoesNot() throws IOException {
     startCluster("observe");
     String before = nodes.zone();
@@ -114,7 +113,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void anEngineIsReplacedOnlyIfItsProgramSaysThatItHasCrashed() throws IOException {
     startCluster("automatic");
     nodes.replace(11, "crashed", "test -e core");
@@ -139,7 +138,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aHandoverNeedsNoCommandOnTheCandidate() throws IOException {
     startAgents();
 
@@ -152,7 +151,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("essential")
   void anAgentPromotesWithTheSettingsOfTodayAndIgnoresWrongOnes() throws IOException {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -179,7 +177,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aHandoverPassesOverAReplicaWithoutAnAgentUnlessThatIsNamed() throws IOException {
     startCluster("automatic", List.of(11, 12, 13));
     for (int number : new int[] {11, 13}) {
@@ -196,7 +194,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aReplicaWithoutAnAgentIsNoReasonToStopThePrimary() throws Exception {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -220,7 +218,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aCandidateThatFailsSaysWhyAndThePrimaryGoesOn() throws IOException {
     startAgents();
     nodes.replace(12, "hook", "echo no volume; exit 1");
@@ -236,7 +234,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void failoverIsArmedAgainAfterAHandoverWasKilled() throws Exception {
     startAgents();
     ToolRun handover = nodes.start(11, "handover", "--candidate-waits");
@@ -254,7 +252,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("essential")
   void aMachineThatIsNoMemberGetsTheMembersVerdictAndFollowsATakeover() throws Exception {
     startCluster("automatic");
     nodes.with(13);

@@ -9,7 +9,6 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.Route53Action;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shipped command when AWS, another node or the configuration is not as it should be. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(120)
 class ScriptFaultIT {

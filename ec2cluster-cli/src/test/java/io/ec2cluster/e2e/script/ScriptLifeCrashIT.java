@@ -9,7 +9,7 @@ import io.ec2cluster.e2e.support.NodeLocks;
 import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,7 +260,7 @@ class ScriptLifeCrashIT {
     for (int number = 0; number < undisturbed.steps().size(); number++) {
       tests.add(death("after '", scene, Moment.AFTER, number, undisturbed.steps(), expected));
     }
-    return Share.of(tests, 12).stream();
+    return Sample.of(tests, 12).stream();
   }
 
   private DynamicTest death(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.testing.LoopbackPorts;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +70,7 @@ class ScriptLifeIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void roleMovesByHandoverAndPromotionAndTheClusterIsDissolved() throws IOException {
     assertPrimary(11, 1);
 

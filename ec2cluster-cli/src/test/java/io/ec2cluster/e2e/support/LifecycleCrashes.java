@@ -3,7 +3,7 @@ package io.ec2cluster.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -64,8 +64,7 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
                 test("leave", this::leave),
                 test("leave --last", this::leaveLast)),
             ownOperations());
-    List<DynamicTest> operations = all.toList();
-    return Share.of(operations, operations.size()).stream();
+    return Sample.of(all.toList(), 4).stream();
   }
 
   @AfterAll

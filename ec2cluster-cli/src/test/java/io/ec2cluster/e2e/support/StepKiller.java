@@ -3,7 +3,7 @@ package io.ec2cluster.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,16 +14,15 @@ import org.junit.jupiter.api.DynamicTest;
  * Lets operations die after their steps, and gives their commands again.
  *
  * <p>By default each operation dies once, at a step of its own plan that a seed chooses; the seed
- * changes with the share, is printed, and is replayed by the system property {@code
- * ec2cluster.test.seed}. With {@code ec2cluster.test.full} (Maven's profile {@code full}) it dies
- * after each step until it has none left.
+ * is printed, and is changed by the system property {@code ec2cluster.test.seed}. With {@code
+ * ec2cluster.test.full} (Maven's profile {@code full}) it dies after each step until it has none
+ * left.
  */
 final class StepKiller {
   private static final int KILLED = 137;
   private static final int LIMIT = 10;
-  private static final boolean FULL = Boolean.getBoolean("ec2cluster.test.full");
 
-  private final long seed = Share.seed();
+  private final long seed = Sample.seed();
   private final Random random = new Random(seed);
   private final List<String> deaths = new ArrayList<>();
   private final Place place;
@@ -50,7 +49,7 @@ final class StepKiller {
 
   StepKiller(String test, Place place) {
     this.place = place;
-    System.out.println(test + ": -Dec2cluster.test.seed=" + seed + " full: " + FULL);
+    System.out.println(test + ": -Dec2cluster.test.seed=" + seed + " full: " + Sample.FULL);
   }
 
   /** The operation again and again, each time with another death. */
@@ -62,7 +61,7 @@ final class StepKiller {
           round = 0;
           boolean healthy = false;
           try {
-            while (operation.dies() && FULL) {
+            while (operation.dies() && Sample.FULL) {
               round++;
             }
             healthy = true;
@@ -82,7 +81,7 @@ final class StepKiller {
    */
   boolean dies(String node, Commands commands, String... command) {
     List<String> plan = planned(commands, command);
-    int step = FULL || plan.isEmpty() ? round : random.nextInt(plan.size());
+    int step = Sample.FULL || plan.isEmpty() ? round : random.nextInt(plan.size());
     String death = "%s %s".formatted(node, String.join(" ", command));
 
     ToolResult killed = commands.killed(Moment.AFTER, step, command);
@@ -92,7 +91,7 @@ final class StepKiller {
     deaths.add(death + (died ? " after step " + step + name(plan, step) : " to its end"));
     assertThat(again.exitCode()).as(deaths + ": " + killed + again).isZero();
     if (!died) {
-      assertThat(FULL && killed.exitCode() == 0).as(deaths + ": " + killed).isTrue();
+      assertThat(Sample.FULL && killed.exitCode() == 0).as(deaths + ": " + killed).isTrue();
       assertThat(killed.steps()).as("no longer than its plan").containsAll(withoutWaiting(plan));
     }
     return died;

@@ -3,7 +3,7 @@ package io.ec2cluster.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -70,8 +70,7 @@ class FailoverSimulationTest {
   @Test
   @Tag("ci")
   void alsoInOtherSchedules() {
-    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS / 10, OTHERS / 10).due(3);
-    heal(due.first(), due.count());
+    heal(FIRST_SEED + SEEDS / 10, Sample.count(OTHERS / 10, 3));
   }
 
   /** Returns the number of handovers. */
@@ -91,8 +90,7 @@ class FailoverSimulationTest {
   @Test
   @Tag("ci")
   void theRulesHoldInEveryOtherSchedule(TestReporter reporter) {
-    Share.Seeds due = new Share.Seeds(FIRST_SEED + SEEDS, OTHERS).due(3);
-    run(due.first(), due.count(), reporter);
+    run(FIRST_SEED + SEEDS, Sample.count(OTHERS, 3), reporter);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.ec2cluster.testing.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
  * from one; 100,000 of them under {@code -Pfull}.
  */
 public final class Fuzz {
-  private static final int INPUTS = Boolean.getBoolean("ec2cluster.test.full") ? 100_000 : 5_000;
+  private static final int INPUTS = Sample.FULL ? 100_000 : 5_000;
   private static final long FIRST = Long.getLong("ec2cluster.fuzz.seed", 1);
   private static final Duration LONGEST = Duration.ofSeconds(10);
   private static final int MOST_CHANGES = 6;

@@ -14,7 +14,7 @@ import io.ec2cluster.spi.Choice;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.PlanItem;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -118,7 +118,7 @@ public final class StepDeaths {
     if (all.size() <= size) {
       return all.stream();
     }
-    long seed = Long.getLong("ec2cluster.contract.seed", Share.seed());
+    long seed = Long.getLong("ec2cluster.contract.seed", Sample.seed());
     Collections.shuffle(all, new Random(seed));
     return all.subList(0, size).stream()
         .map(

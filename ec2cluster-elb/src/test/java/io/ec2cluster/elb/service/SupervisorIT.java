@@ -8,7 +8,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.process.ProcessCommands;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real supervisord with programs that run, that do not, and that cannot. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SupervisorIT {
   private static final String PROGRAMS =

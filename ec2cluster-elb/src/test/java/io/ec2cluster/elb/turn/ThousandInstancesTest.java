@@ -3,7 +3,6 @@ package io.ec2cluster.elb.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.Fraction;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.TestReporter;
  * DynamoDB item bears (1,000 write units of a kilobyte a second, refused writes included).
  */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class ThousandInstancesTest {
   private static final int FLEET = 1000;
   private static final int ALONE = 50;

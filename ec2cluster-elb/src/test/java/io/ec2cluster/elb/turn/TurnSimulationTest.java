@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.ledger.Entry;
-import io.ec2cluster.testing.standin.Share;
+import io.ec2cluster.testing.standin.Sample;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -64,8 +64,7 @@ class TurnSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter report) {
-    Share.Seeds due = new Share.Seeds(FIRST + COUNT, OTHERS).due(24);
-    runAll(due.first(), due.count(), report);
+    runAll(FIRST + COUNT, Sample.count(OTHERS, 24), report);
   }
 
   private static void runAll(long first, long count, TestReporter report) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.turn.SmallWorld.TurnTerms;
-import io.ec2cluster.testing.standin.InRotation;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -25,7 +24,7 @@ class TwoInstancesTest {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void aFleetOfTwoInEveryOrder(TestReporter report) {
     report.publishEntry("two, one crash: " + explore(1, 2, List.of("a", "b"), 1, 0));
     report.publishEntry("two, one failure: " + explore(1, 2, List.of("a", "b"), 0, 1));

@@ -10,7 +10,6 @@ import io.ec2cluster.elb.balancer.LoadBalancer;
 import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.balancer.Target.State;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.time.Duration;
@@ -39,7 +38,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescri
  */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
-@InRotation(share = 4)
+@Tag("full")
 class MotoIT {
   private static final String REGION = "eu-central-1";
 

@@ -7,7 +7,6 @@ import io.ec2cluster.etcd.NodeFixture;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +28,9 @@ class RunCommandIT {
   private static final int KEYS = 50;
 
   @ParameterizedTest
-  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndDue")
+  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void threeFoundOneClusterAndOneThatLosesEverythingIsReplaced(Path binary, @TempDir Path directory)
       throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 3", binary)) {
@@ -88,7 +87,7 @@ class RunCommandIT {
 
   @Test
   @Tag("ci")
-  @InRotation
+  @Tag("full")
   void terminationStopsEtcdAndAKilledServiceIsFollowedByOneThatTakesItsEtcdOver(
       @TempDir Path directory) throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 1")) {

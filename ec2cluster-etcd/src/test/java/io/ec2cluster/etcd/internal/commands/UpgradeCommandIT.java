@@ -10,7 +10,6 @@ import io.ec2cluster.etcd.RealEtcd;
 import io.ec2cluster.etcd.Writer;
 import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster of real etcd 3.4 that becomes one of 3.5 while it is written to. */
 @Tag("ci")
 @Timeout(600)
-@InRotation(share = BuiltEtcd.SHARE)
+@Tag("full")
 class UpgradeCommandIT {
   private static final String A = "127.77.0.1";
   private static final String B = "127.77.0.2";

@@ -11,7 +11,6 @@ import io.ec2cluster.etcd.Eventually;
 import io.ec2cluster.etcd.NodeFixture;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.local.LocalHostedZone;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The records that {@code etcd run} writes, with real etcd over the local zone. */
 @Tag("ci")
 @Timeout(300)
-@InRotation
+@Tag("full")
 class DnsRecordsIT {
   private static final String A = "127.73.0.1";
   private static final String B = "127.73.0.2";

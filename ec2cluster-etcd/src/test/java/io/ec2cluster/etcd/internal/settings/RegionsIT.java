@@ -22,7 +22,6 @@ import io.ec2cluster.etcd.regions.PeerAccess;
 import io.ec2cluster.etcd.regions.SecurityGroup;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.InRotation;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.TestSettings;
@@ -47,7 +46,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 /** Stacks and several regions over the real SDK and moto's Auto Scaling and EC2. */
 @org.junit.jupiter.api.Tag("ci")
 @ExtendWith(MotoExtension.class)
-@InRotation
+@org.junit.jupiter.api.Tag("full")
 class RegionsIT {
   private static final String HOME = "eu-west-1";
   private static final String AWAY = "eu-central-1";

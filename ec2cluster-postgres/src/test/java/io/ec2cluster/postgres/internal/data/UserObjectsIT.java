@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +47,7 @@ class UserObjectsIT {
   }
 
   @Test
-  @InRotation
+  @Tag("full")
   void sameHoldsForTheOldestVersion() throws IOException {
     Path bin = cluster.elevenBinaries();
     Path aged = aged(bin);

@@ -8,7 +8,6 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Templates written for the predecessor, on today's servers. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RecoveryTemplateIT {
   private final TestCluster cluster = new TestCluster(TemplateSyntax.PERCENT);
 

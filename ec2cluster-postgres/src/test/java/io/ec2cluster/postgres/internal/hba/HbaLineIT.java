@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@link HbaLine} accepts, a real server loads. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class HbaLineIT {
   private static final String SIGNS = " \t,\"#=/:.@+\\?%-019ax";
   private static final String PATTERN_SIGNS = "ab19^$.*+?|()[]{},-\\d:";

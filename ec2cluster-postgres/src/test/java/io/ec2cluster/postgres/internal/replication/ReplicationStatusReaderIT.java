@@ -18,7 +18,6 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Standing.Answer;
-import io.ec2cluster.testing.standin.InRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** What real servers say of themselves and of others. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class ReplicationStatusReaderIT {
   private final TestCluster cluster = new TestCluster();
   private final Node primary = cluster.node(11);

@@ -21,7 +21,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.InRotation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the other members need when a primary changes or a member leaves, with real servers. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class FollowPrimaryIT {
   private final TestCluster cluster = new TestCluster();
   private final Node first = cluster.node(11);

@@ -12,7 +12,6 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Former primaries that come back, with real servers. */
 @Tag("ci")
-@InRotation
+@Tag("full")
 class RejoinIT {
   private static final Rejoining RECLONE = new Rejoining(true, false);
 

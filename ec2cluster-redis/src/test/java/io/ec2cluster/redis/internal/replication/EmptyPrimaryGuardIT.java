@@ -7,7 +7,6 @@ import io.ec2cluster.Report;
 import io.ec2cluster.redis.RedisTestCluster;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.testing.standin.InRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 /** An empty primary never wipes its replicas (redis#2087). */
 @Tag("ci")
 @Timeout(120)
-@InRotation
 class EmptyPrimaryGuardIT {
   private static final int REFUSED = 3;
   private static final int NO = 10;
