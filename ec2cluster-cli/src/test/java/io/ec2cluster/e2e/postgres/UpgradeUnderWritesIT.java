@@ -39,7 +39,7 @@ class UpgradeUnderWritesIT {
   private final Map<Node, ToolRun> agents = new HashMap<>();
 
   @ParameterizedTest
-  @CsvSource({"2c7fd7b, false", "9de3ac2b, true"})
+  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true"})
   void writesGoOnAndAReplicaTakesOverOnceAllNodesAreArmed(String version, boolean armed)
       throws Exception {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\"}".formatted(agentPort);
