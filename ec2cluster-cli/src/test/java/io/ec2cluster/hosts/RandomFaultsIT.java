@@ -21,65 +21,67 @@ import org.junit.jupiter.api.Timeout;
 @OnHosts
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class RandomFaultsIT {
-  private static final int SCHEDULES = Integer.getInteger("ec2cluster.test.schedules", 2);
+  private static final int SCHEDULES =
+      Integer.getInteger("ec2cluster.test.schedules", Sample.FULL ? 4 : 1);
 
   /** Rows this old have long reached a replica that is connected. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
   @Test
   void threePostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 3, false);
+    meetFaults(Engine.POSTGRES, 3);
   }
 
   @Test
   void twoPostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 2, false);
-  }
-
-  @Test
-  void threeSynchronousPostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 3, true);
-  }
-
-  @Test
-  void twoSynchronousPostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 2, true);
+    meetFaults(Engine.POSTGRES, 2);
   }
 
   @Test
   void threeRedisNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.REDIS, 3, false);
+    meetFaults(Engine.REDIS, 3);
   }
 
   @Test
   void twoRedisNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.REDIS, 2, false);
+    meetFaults(Engine.REDIS, 2);
   }
 
-  private static void meetFaults(Engine engine, int nodes, boolean synchronous)
+  /** A cluster of Postgres then gets synchronous replicas, and meets as many schedules again. */
+  private static void meetFaults(Engine engine, int nodes)
       throws IOException, InterruptedException {
-    String name = "%s-%d%s".formatted(engine.id, nodes, synchronous ? "-synchronous" : "");
+    String name = engine.id + "-" + nodes;
     try (Vpc vpc = new Vpc("random-" + name)) {
       Stack stack =
           Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", Integer.toString(nodes)));
       Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
-      if (synchronous) {
-        cluster.configure("synchronous: {replicas: 1, strict: true}\n");
-        Await.each(cluster.nodes(), node -> Await.until(() -> node.run("ec2cluster init")));
-        Await.until(
-            () -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
-      }
       try (Application application =
           new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
-        List<Row> lost = List.of();
-        for (long seed = Sample.seed(); seed < Sample.seed() + SCHEDULES; seed++) {
-          System.out.printf("%s, seed %d: ", name, seed);
-          lost =
-              meet(new FaultSchedule(cluster, seed + name.hashCode()), cluster, application, lost);
-          assertThat(synchronous ? lost : List.<Row>of()).as("confirmed, and lost").isEmpty();
+        List<Row> lost = meetSchedules(name, cluster, application, List.of());
+        if (engine == Engine.POSTGRES) {
+          makeSynchronous(cluster);
+          assertThat(meetSchedules(name + "-synchronous", cluster, application, lost))
+              .as("confirmed, and lost")
+              .isEqualTo(lost);
         }
       }
     }
+  }
+
+  private static void makeSynchronous(Cluster cluster) {
+    cluster.configure("synchronous: {replicas: 1, strict: true}\n");
+    Await.each(cluster.nodes(), node -> Await.until(() -> node.run("ec2cluster init")));
+    Await.until(() -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
+  }
+
+  private static List<Row> meetSchedules(
+      String name, Cluster cluster, Application application, List<Row> lostBefore) {
+    List<Row> lost = lostBefore;
+    for (long seed = Sample.seed(); seed < Sample.seed() + SCHEDULES; seed++) {
+      System.out.printf("%s, seed %d: ", name, seed);
+      lost = meet(new FaultSchedule(cluster, seed + name.hashCode()), cluster, application, lost);
+    }
+    return lost;
   }
 
   /** Returns all rows that are lost by now. */

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1200)
 class TerraformIT {
   @Test
-  @Tag("full")
   void postgresFailsOver(@TempDir Path folder) throws IOException, InterruptedException {
     failsOver(Engine.POSTGRES, folder);
   }
