@@ -45,7 +45,7 @@ class LinksTest {
   private static List<Path> documents() throws IOException {
     try (Stream<Path> docs = Files.list(PROJECT.resolve("docs"))) {
       return Stream.concat(
-              Stream.of(PROJECT.resolve("README.md"), PROJECT.resolve("CHANGELOG.md")), docs)
+              Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md").map(PROJECT::resolve), docs)
           .filter(file -> file.toString().endsWith(".md"))
           .sorted()
           .toList();
