@@ -136,6 +136,7 @@ redis:
   password-file: /etc/ec2cluster/redis.password
   users: {app: {password-file: /etc/ec2cluster/app.password}}
   ${ReplicasSetting}
+  settings: {appendonly: "yes"}
 ## group database
 END
 cat >/etc/default/ec2cluster-departure <<'END'

@@ -529,6 +529,7 @@ Resources:
                   password-file: /etc/ec2cluster/redis.password
                   users: {app: {password-file: /etc/ec2cluster/app.password}}
                   ${ReplicasSetting}
+                  settings: {appendonly: "yes"}
                 END
                 cat >/etc/default/ec2cluster-departure <<'END'
                 GROUP=${AWS::StackName}

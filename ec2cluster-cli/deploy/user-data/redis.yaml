@@ -24,6 +24,7 @@ write_files:
     redis:
       password-file: /etc/ec2cluster/redis.password
       replicas-expected: 2
+      settings: {appendonly: "yes"}
       users: {app: {password-file: /etc/ec2cluster/app.password}}
 runcmd:
 - |

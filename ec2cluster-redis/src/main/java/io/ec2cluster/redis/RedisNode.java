@@ -2,6 +2,7 @@ package io.ec2cluster.redis;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.ConnectedReplicas;
 import io.ec2cluster.redis.internal.replication.DataOnDisk;
 import io.ec2cluster.redis.internal.replication.EmptyPrimaryGuard;
@@ -14,6 +15,7 @@ import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PersistenceFiles;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.FollowPrimary;
+import io.ec2cluster.redis.internal.steps.KeepData;
 import io.ec2cluster.redis.internal.steps.Promotion;
 import io.ec2cluster.redis.internal.steps.Rejoin;
 import io.ec2cluster.redis.internal.steps.Reload;
@@ -30,6 +32,7 @@ import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Standing;
@@ -116,6 +119,21 @@ final class RedisNode implements EngineNode {
   @Override
   public Optional<Member> successor(List<Member> replicas) {
     return new StalePrimaryGuard(server.get()).successor(replicas);
+  }
+
+  @Override
+  public boolean hasRestarted(Member replica) {
+    return server.get().reply(replica).answer().filter(ServerInfo::hasNeverLinked).isPresent();
+  }
+
+  @Override
+  public Optional<Position> savedPosition() {
+    return new ReplicationStatusReader(server.get()).saved();
+  }
+
+  @Override
+  public List<Step> prepareForReturn() {
+    return List.of(new KeepData(server.get()).step());
   }
 
   @Override

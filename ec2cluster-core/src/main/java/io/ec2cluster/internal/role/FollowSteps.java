@@ -42,6 +42,7 @@ final class FollowSteps {
     if (unfit && node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO) {
       // Waiting for a dead primary would hold this node's lock, and a promotion needs it.
       plan.step(noteStep(record.owner() + ", the primary, does not answer: nothing to follow yet"));
+      plan.steps(node.prepareForReturn());
       return false;
     }
     EnginePresence presence = new EnginePresence(context, node);

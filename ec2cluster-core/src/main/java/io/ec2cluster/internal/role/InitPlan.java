@@ -58,6 +58,7 @@ final class InitPlan {
   private boolean replacesData;
   private boolean inUse;
   private boolean restores;
+  private boolean returns;
   private boolean outdated;
   private Optional<Decision> decision = Optional.empty();
 
@@ -88,9 +89,10 @@ final class InitPlan {
     }
     RoleView view = election.observe();
     restores = new DataEpoch(context).matters(view.record());
+    returns = comesBack(view);
     if (comesBackEmpty(view)) {
       checkEmptyReturn(view);
-    } else if (comesBack(view)) {
+    } else if (returns) {
       node.outdatedReturn(lastReplicas().all()).ifPresent(this::acceptLoss);
     }
     Verdict verdict = election.judge(view);
@@ -213,6 +215,7 @@ final class InitPlan {
     Supplier<Assignment> assignment = this::assignment;
     plan.steps(steps.prepare(Role.PRIMARY, assignment))
         .steps(noteEpoch())
+        .steps(returns ? LostWrites.steps(context, node) : List.of())
         .steps(steps.start(Role.PRIMARY, assignment))
         .steps(node.verify(Role.PRIMARY, assignment))
         .steps(steps.publishing(publish()));

@@ -45,6 +45,9 @@ public final class RecoveryPlans {
   /** How long an offer stands. Agents read the role record more often. */
   private static final Duration OFFER = Duration.ofMinutes(2);
 
+  /** For a successor that cannot say how far its data goes: every position reaches it. */
+  private static final Position ANY = new Position(-1, 0, "");
+
   private RecoveryPlans() {}
 
   /** Starts the owner of the role as {@code init} does, unless the role was released. */
@@ -65,7 +68,10 @@ public final class RecoveryPlans {
         .isPresent();
   }
 
-  /** Offers the role of a primary that is down to its successor, if that has reached a floor. */
+  /**
+   * Offers the role of a primary that is down to its successor, if that has reached a floor or has
+   * restarted too.
+   */
   public static Change<NoSettings> offer(RoleEngine engine, Position floor) {
     return change(
         "handover",
@@ -89,9 +95,17 @@ public final class RecoveryPlans {
     if (!mayTakeOver(context, member, standing)) {
       return Optional.empty();
     }
+    if (standing.position().filter(at -> at.reaches(floor)).isPresent()) {
+      return Optional.of(offering(context, node, member, floor, ""));
+    }
     return Optional.of(
-        standing.position().filter(at -> at.reaches(floor)).isPresent()
-            ? offering(context, node, member, floor)
+        node.hasRestarted(member)
+            ? offering(
+                context,
+                node,
+                member,
+                standing.position().orElse(ANY),
+                ". It has restarted too: writes that were not on its disk are lost")
             : FollowSteps.noteStep(member + " lacks data that the last heartbeat demands"));
   }
 
@@ -107,7 +121,7 @@ public final class RecoveryPlans {
   }
 
   private static Step offering(
-      OperationContext context, EngineNode node, Member member, Position floor) {
+      OperationContext context, EngineNode node, Member member, Position floor, String loss) {
     return Step.named("offer the role")
         .action(
             step -> {
@@ -116,7 +130,8 @@ public final class RecoveryPlans {
               Instant until = step.time().now().plus(OFFER).truncatedTo(ChronoUnit.SECONDS);
               transfer.offer(
                   transfer.observe(), new Handover(floor.recorded(), member.instanceId(), until));
-              step.note(member + " has more data than this node's files, and is offered the role");
+              step.note(
+                  member + " has more data than this node's files, and is offered the role" + loss);
             });
   }
 

@@ -18,6 +18,7 @@ import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -58,15 +59,20 @@ final class RecoveryActions {
   Result offer(String reason) {
     log.info(OFFER, reason);
     Optional<Position> floor =
-        samples
-            .lease()
-            .state()
-            .heartbeat()
-            .filter(last -> last.isHeldBy(samples.self()))
-            .flatMap(Heartbeat::floor);
+        samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
     return floor.isEmpty()
         ? Result.DONE
         : run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
+  }
+
+  /** This node gives the lease back when its server crashes, even if no candidate can take it. */
+  private boolean isOwn(Heartbeat last) {
+    return last.isHeldBy(samples.self())
+        || (last.holder().isEmpty()
+            && samples
+                .record()
+                .filter(record -> record.token().equals(OptionalLong.of(last.token())))
+                .isPresent());
   }
 
   /**

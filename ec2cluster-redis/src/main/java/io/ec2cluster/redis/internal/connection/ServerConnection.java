@@ -6,6 +6,7 @@ import io.ec2cluster.config.Secret;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
 import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ServerInfo;
+import io.ec2cluster.role.Role;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +33,13 @@ public final class ServerConnection implements AutoCloseable {
 
   private final Connection connection;
   private final Address address;
+  private final Runnable release;
+  private boolean hasAnswered;
 
-  private ServerConnection(Connection connection, Address address) {
+  private ServerConnection(Connection connection, Address address, Runnable release) {
     this.connection = connection;
     this.address = address;
+    this.release = release;
   }
 
   /**
@@ -67,11 +71,35 @@ public final class ServerConnection implements AutoCloseable {
     address.tls().ifPresent(config::sslSocketFactory);
     address.password().ifPresent(secret -> config.user(address.user()).password(secret.reveal()));
     try {
-      return new ServerConnection(
-          new Connection(new HostAndPort(address.host(), address.port()), config.build()), address);
+      Connection connection =
+          new Connection(new HostAndPort(address.host(), address.port()), config.build());
+      return new ServerConnection(connection, address, connection::close);
     } catch (JedisException failure) {
-      throw failed(address, "connecting", failure);
+      throw failedAtFirst(address, "connecting", failure);
     }
+  }
+
+  /** The same connection for another user, whose {@link #close} runs an action instead. */
+  ServerConnection lend(Runnable giveBack) {
+    int timeout = connection.getSoTimeout();
+    ServerConnection lent =
+        new ServerConnection(
+            connection,
+            address,
+            () -> {
+              try {
+                connection.setSoTimeout(timeout);
+              } finally {
+                giveBack.run();
+              }
+            });
+    lent.hasAnswered = hasAnswered;
+    return lent;
+  }
+
+  /** Whether it has failed or timed out, so that a further answer may be an earlier command's. */
+  boolean isBroken() {
+    return connection.isBroken();
   }
 
   /** Runs a command whose answer is a text or a number. */
@@ -101,6 +129,19 @@ public final class ServerConnection implements AutoCloseable {
   /** The server's answer to {@code INFO}. */
   public ServerInfo info() throws ServerException {
     return ServerInfo.parse(ask("INFO"));
+  }
+
+  /** The same with the field {@link ServerInfo#WRITE_QUORUM}, where that setting is in force. */
+  public ServerInfo infoWithWriteQuorum() throws ServerException {
+    ServerInfo info = info();
+    if (info.role() != Role.PRIMARY || info.goodReplicas() <= 0) {
+      return info;
+    }
+    try {
+      return info.with(ServerInfo.WRITE_QUORUM, setting(ServerInfo.WRITE_QUORUM).orElse(""));
+    } catch (ServerException untold) {
+      return info;
+    }
   }
 
   /** The server's value of a setting; empty if it does not know the setting. */
@@ -154,17 +195,41 @@ public final class ServerConnection implements AutoCloseable {
       arguments.add(tokens[i]);
     }
     try {
-      return connection.executeCommand(arguments);
+      Object answer = connection.executeCommand(arguments);
+      hasAnswered = true;
+      return answer;
     } catch (JedisException failure) {
       // Only the sub-command is shown, because further arguments may hold a password.
       String shown =
           tokens[0] + (tokens.length > 1 && isPlainToken(tokens[1]) ? " " + tokens[1] : "");
-      throw failed(address, shown, failure);
+      throw hasAnswered ? failed(address, shown, failure) : failedAtFirst(address, shown, failure);
     }
   }
 
   private static boolean isPlainToken(String text) {
     return text.matches("[A-Z]+");
+  }
+
+  /**
+   * At maxclients a server closes a new connection before the TLS handshake, so its error cannot be
+   * read (networking.c, acceptCommonHandler). One that hangs closes nothing.
+   */
+  private static ServerException failedAtFirst(
+      Address address, String what, JedisException failure) {
+    if (address.tls().isEmpty() || !isClosedByPeer(failure)) {
+      return failed(address, what, failure);
+    }
+    return new ServerException(
+        Kind.BUSY,
+        "the server at %s closes new connections before the TLS handshake, as it does at its max number of clients (maxclients): %s"
+            .formatted(address, reasons(failure)),
+        failure);
+  }
+
+  /** The library reports a failure to connect as suppressed, not as the cause. */
+  private static boolean isClosedByPeer(JedisException failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause -> cause instanceof EOFException || cause instanceof SocketException);
   }
 
   private static ServerException failed(Address address, String what, JedisException failure) {
@@ -230,7 +295,7 @@ public final class ServerConnection implements AutoCloseable {
   @Override
   public void close() {
     try {
-      connection.close();
+      release.run();
     } catch (JedisException gone) {
       // All answers have arrived, and the connection ends either way.
       return;

@@ -13,6 +13,9 @@ import java.util.OptionalLong;
 
 /** The answer of a server to {@code INFO}: its fields by name. */
 public record ServerInfo(Map<String, String> fields) {
+  /** How many replicas a primary needs for writes. {@code INFO} itself lacks this field. */
+  public static final String WRITE_QUORUM = "min-replicas-to-write";
+
   public ServerInfo {
     fields = ImmutableMap.copyOf(fields);
   }
@@ -44,6 +47,13 @@ public record ServerInfo(Map<String, String> fields) {
       }
     }
     return new ServerInfo(fields);
+  }
+
+  /** A copy with one more field. */
+  public ServerInfo with(String name, String value) {
+    Map<String, String> more = new LinkedHashMap<>(fields);
+    more.put(name, value);
+    return new ServerInfo(more);
   }
 
   public Optional<String> find(String name) {
@@ -119,12 +129,36 @@ public record ServerInfo(Map<String, String> fields) {
         : role().label() + " of " + get("master_host") + ":" + get("master_port");
   }
 
+  /**
+   * Whether a replica has had no link since it started, and so holds only what its files held. The
+   * time is then -1, or in early releases of 6.2 counted from 1970.
+   */
+  public boolean hasNeverLinked() {
+    long down = number("master_link_down_since_seconds");
+    return get("master_link_status").equals("down")
+        && (down < 0 || down > number("uptime_in_seconds") + 1);
+  }
+
+  /** The replicas that count for {@link #WRITE_QUORUM}; -1 while that is not in force. */
+  public long goodReplicas() {
+    return number("min_slaves_good_slaves");
+  }
+
   /** The number of keys in all databases. */
   public long keys() {
+    return count("keys");
+  }
+
+  /** The number of keys that have a time to live. */
+  public long expiringKeys() {
+    return count("expires");
+  }
+
+  private long count(String kind) {
     long keys = 0;
     for (Map.Entry<String, String> field : fields.entrySet()) {
       if (field.getKey().matches("db\\d+")) {
-        Long count = Longs.tryParse(value(field.getValue(), "keys"));
+        Long count = Longs.tryParse(value(field.getValue(), kind));
         keys += count == null ? 0 : count;
       }
     }

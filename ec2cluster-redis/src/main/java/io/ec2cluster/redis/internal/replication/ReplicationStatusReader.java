@@ -14,7 +14,6 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The standings of servers: this node's own, running or stopped, and those of other members
@@ -88,6 +87,20 @@ public final class ReplicationStatusReader {
         who);
   }
 
+  /** How far the files of the stopped server go, if they may lack writes and say so. */
+  public Optional<Position> saved() {
+    if (server.isRunning() || server.stopped().isPresent() || !server.mayLackWrites()) {
+      return Optional.empty();
+    }
+    return new DivergenceCheck(server)
+        .known()
+        .map(at -> ReplicationHistory.of(at).position())
+        .or(
+            () ->
+                Optional.of(new Position(0, 0, "no data"))
+                    .filter(any -> server.persistence().isEmpty()));
+  }
+
   /** The history of this node's data, if it is known. */
   Optional<ReplicationHistory> history() {
     return server.isRunning()
@@ -147,23 +160,7 @@ public final class ReplicationStatusReader {
             + " keys"
             + position.map(at -> " at " + at.text()).orElse("")
             + unfit.map(why -> "; " + why).orElse(""),
-        refusesWrites(info));
-  }
-
-  /** See writeCommandsDeniedByDiskError and checkGoodReplicasStatus in Redis's source. */
-  private static Optional<String> refusesWrites(ServerInfo info) {
-    if (info.role() != Role.PRIMARY) {
-      return Optional.empty();
-    }
-    if (Stream.of("rdb_last_bgsave_status", "aof_last_write_status")
-        .anyMatch(field -> info.find(field).equals(Optional.of("err")))) {
-      return Optional.of(
-          "cannot save its data, so that by default it refuses writes: its log says why");
-    }
-    // The field is there only while min-replicas-to-write is set.
-    return info.find("min_slaves_good_slaves")
-        .filter("0"::equals)
-        .map(none -> "refuses writes until a replica follows it (redis.replicas-expected)");
+        WriteRefusal.of(info));
   }
 
   /** How long a replica has heard nothing from its primary. */

@@ -2,11 +2,9 @@ package io.ec2cluster.redis.internal.replication;
 
 import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ServerInfo;
-import io.ec2cluster.redis.internal.format.ShutdownRecord;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.StartPermit;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,19 +14,13 @@ import java.util.stream.Stream;
 /**
  * Makes sure that a primary does not start from files that are older than its replicas' data, which
  * they would give up for them. Files that may lack writes are started only if every known replica
- * has answered and is proven to have no more.
+ * has answered, and is proven to have no more or has kept its data aside: see {@link PrimaryFiles}.
  */
 public final class StalePrimaryGuard {
   private final Server server;
 
   public StalePrimaryGuard(Server server) {
     this.server = server;
-  }
-
-  private record Holder(Member member, ServerInfo info) {
-    boolean covers(Holder other) {
-      return ReplicationHistory.of(info).contains(other.info.replicationId(), other.info.offset());
-    }
   }
 
   /**
@@ -49,31 +41,24 @@ public final class StalePrimaryGuard {
         .including(Stream.concat(former.stream(), server.pool().stream()).toList());
   }
 
-  /** The replica with most data, if all have answered and it has more than the files here. */
+  /** The replica with most data, if all have answered and it goes before the files here. */
   public Optional<Member> successor(List<Member> former) {
-    List<Holder> holders = new ArrayList<>();
+    List<ReplicaData> holders = new ArrayList<>();
     for (Member member : known(former)) {
-      Optional<ServerInfo> info =
-          server
-              .reply(member)
-              .answer()
-              .filter(
-                  reported ->
-                      !reported.isLoading() && (reported.knowsPosition() || reported.keys() == 0));
-      if (info.isEmpty() && !new KnownReplicas(server).isTerminated(member)) {
+      Optional<ReplicaData> data = ReplicaData.ask(server, member);
+      if (data.isEmpty() && !new KnownReplicas(server).isTerminated(member)) {
         return Optional.empty();
       }
-      info.filter(ServerInfo::knowsPosition)
-          .ifPresent(reported -> holders.add(new Holder(member, reported)));
+      data.filter(one -> one.info().knowsPosition() || one.info().keys() > 0)
+          .ifPresent(holders::add);
     }
     boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
+    PrimaryFiles own = PrimaryFiles.of(server);
     return holders.stream()
-        .filter(one -> holders.stream().allMatch(one::covers))
+        .filter(one -> holders.stream().allMatch(one::supersedes))
         .findFirst()
-        .filter(
-            best ->
-                empty || hasMore(best.info(), new DivergenceCheck(server).known()).orElse(false))
-        .map(Holder::member);
+        .filter(best -> empty || own.yieldsTo(best, server.context().time().now()))
+        .map(ReplicaData::member);
   }
 
   /** The same during a promotion, whose former primary is not asked: it is known to be gone. */
@@ -114,32 +99,23 @@ public final class StalePrimaryGuard {
   }
 
   private Optional<String> compare(List<Member> replicas) {
-    Optional<ShutdownRecord> own = new DivergenceCheck(server).known();
-    boolean doubtful = server.mayLackWrites();
-    List<Holder> ahead = new ArrayList<>();
+    PrimaryFiles own = PrimaryFiles.of(server);
+    List<ReplicaData> ahead = new ArrayList<>();
     List<String> findings = new ArrayList<>();
     for (Member member : replicas) {
-      Reply<ServerInfo> reply = server.reply(member);
-      Optional<ServerInfo> info = reply.answer().filter(answer -> !answer.isLoading());
-      if (info.isPresent() && hasMore(info.get(), own).orElse(doubtful)) {
-        ahead.add(new Holder(member, info.get()));
-        findings.add(described(member, info.get()));
-      } else if (info.isEmpty() && doubtful && !new KnownReplicas(server).isTerminated(member)) {
+      Optional<ReplicaData> data = ReplicaData.ask(server, member);
+      if (data.isPresent() && !own.mayReplace(data.get())) {
+        ahead.add(data.get());
+        findings.add(described(member, data.get().info()));
+      } else if (data.isEmpty()
+          && own.mayLackWrites()
+          && !new KnownReplicas(server).isTerminated(member)) {
         findings.add(member + " has not said what it has");
       }
     }
     return findings.isEmpty()
         ? Optional.empty()
         : Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice(ahead));
-  }
-
-  /** Whether a replica has more than the files here; empty if that cannot be determined. */
-  private static Optional<Boolean> hasMore(ServerInfo replica, Optional<ShutdownRecord> own) {
-    ReplicationHistory theirs = ReplicationHistory.of(replica);
-    return own.filter(any -> replica.knowsPosition())
-        .filter(at -> List.of(theirs.id(), theirs.before()).contains(at.replicationId()))
-        .map(at -> theirs.offset() > at.offset())
-        .or(() -> Optional.of(false).filter(any -> replica.keys() == 0));
   }
 
   private String found() {
@@ -160,10 +136,10 @@ public final class StalePrimaryGuard {
             info.knowsPosition() ? ", at " + ReplicationHistory.of(info).position().text() : "");
   }
 
-  private static String advice(List<Holder> ahead) {
+  private static String advice(List<ReplicaData> ahead) {
     return ahead.stream()
         .max(
-            Comparator.<Holder>comparingLong(holder -> holder.info().offset())
+            Comparator.<ReplicaData>comparingLong(holder -> holder.info().offset())
                 .thenComparingLong(holder -> holder.info().keys()))
         .map(best -> promotion(best.member().instanceId()))
         .orElse("Bring the replicas back, then run 'ec2cluster init' here");

@@ -35,9 +35,14 @@ public final class MoveAside {
   }
 
   private static Path move(Path path, Instant now, String end) {
-    Path aside = path.resolveSibling(path.getFileName() + MARK + STAMP.format(now) + end);
+    Path aside = path.resolveSibling(name(path, now).getFileName() + end);
     OwnedFiles.rename(path, aside);
     return aside;
+  }
+
+  /** The name under which a file or folder is kept. */
+  public static Path name(Path path, Instant now) {
+    return path.resolveSibling(path.getFileName() + MARK + STAMP.format(now));
   }
 
   /** What was moved aside to be kept. */

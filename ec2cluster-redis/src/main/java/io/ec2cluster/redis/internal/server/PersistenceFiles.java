@@ -8,8 +8,11 @@ import io.ec2cluster.redis.internal.format.RdbHeader;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -120,9 +123,40 @@ public final class PersistenceFiles {
     if (!crashed) {
       return isAppendOnly() || !conf.has("save") || conf.value("save").isPresent();
     }
-    return !loadsSnapshot()
+    return hasCurrentLog()
         && conf.value("appendfsync").equals(Optional.of("always"))
         && !conf.isYes("no-appendfsync-on-rewrite");
+  }
+
+  /**
+   * Whether the data comes from append-only files that the server was still writing to. After a
+   * full copy it abandons them, and writes to a temporary one until their replacement is in the
+   * manifest (aof.c, {@code openNewIncrAofForAppend}).
+   */
+  public boolean hasCurrentLog() {
+    Path temporary = appendOnlyFolder().resolve("temp-" + appendOnlyFile().getFileName() + ".incr");
+    return !loadsSnapshot()
+        && !(Files.exists(temporary) && !lastWrite().isAfter(modified(temporary)));
+  }
+
+  /** When the files that would be loaded were last changed; 1970 if there are none. */
+  public Instant lastWrite() {
+    return (loadsSnapshot() ? List.of(rdbFile()) : appendOnlyFiles())
+        .stream()
+            .map(PersistenceFiles::modified)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH);
+  }
+
+  /** 1970 for a missing file. */
+  static Instant modified(Path file) {
+    try {
+      return Files.getLastModifiedTime(file).toInstant();
+    } catch (NoSuchFileException absent) {
+      return Instant.EPOCH;
+    } catch (IOException unreadable) {
+      throw OwnedFiles.failed("inspecting", file, unreadable);
+    }
   }
 
   /** Whether a server that we start now would have no keys. */

@@ -9,6 +9,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.Credentials;
+import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
@@ -172,11 +173,27 @@ public final class Server {
     return context.cloud().metadata().localIpv4();
   }
 
+  /** A connection to this node's server: a new one, or at maxclients the agent's reserved one. */
+  public ServerConnection open() throws ServerException {
+    Optional<ReservedConnection> reserved = ReservedConnection.find(context.stateDirectory());
+    if (reserved.isEmpty()) {
+      return openNew();
+    }
+    try {
+      return reserved.get().offer(openNew());
+    } catch (ServerException failure) {
+      if (failure.kind() != Kind.BUSY) {
+        throw failure;
+      }
+      return reserved.get().borrow(settings.connectTimeout()).orElseThrow(() -> failure);
+    }
+  }
+
   /**
    * Connects to this node's server, and never to another one at its address. A server that the
    * distribution's package has started listens at 127.0.0.1 only.
    */
-  public ServerConnection open() throws ServerException {
+  private ServerConnection openNew() throws ServerException {
     String host = serverSettings().ownHost();
     try {
       return openOwn(host);
@@ -236,7 +253,7 @@ public final class Server {
   /** The reply of this node's server. */
   public Reply<ServerInfo> reply() {
     try (ServerConnection connection = open()) {
-      return new Reply.Answer<>(connection.info());
+      return new Reply.Answer<>(connection.infoWithWriteQuorum());
     } catch (ServerException failure) {
       return failure.reply();
     }
@@ -245,7 +262,7 @@ public final class Server {
   /** The reply of another member's server. */
   public Reply<ServerInfo> reply(Member member) {
     try (ServerConnection connection = open(member.host(), member.port())) {
-      return new Reply.Answer<>(connection.info());
+      return new Reply.Answer<>(connection.infoWithWriteQuorum());
     } catch (ServerException failure) {
       return failure.reply();
     }
@@ -287,9 +304,18 @@ public final class Server {
 
   /** How far the server's data goes, if ec2cluster has stopped the server cleanly. */
   public Optional<ShutdownRecord> stopped() {
-    return isRunning() || lastRun().hasCrashed()
-        ? Optional.empty()
-        : ShutdownRecord.read(stopRecord());
+    if (isRunning() || lastRun().hasCrashed()) {
+      return Optional.empty();
+    }
+    return ShutdownRecord.read(stopRecord())
+        .or(() -> ShutdownRecord.readOfAnyBoot(stopRecord()).filter(any -> hasNoLaterWrite()));
+  }
+
+  /** An RDB file names its position. Append-only files do not, so the record outlasts a boot. */
+  private boolean hasNoLaterWrite() {
+    PersistenceFiles last = lastPersistence();
+    return last.hasCurrentLog()
+        && !last.lastWrite().isAfter(PersistenceFiles.modified(stopRecord()));
   }
 
   /** The server's pid file, if its configuration names one. */

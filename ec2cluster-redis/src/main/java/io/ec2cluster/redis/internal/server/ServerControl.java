@@ -45,6 +45,10 @@ public final class ServerControl {
    */
   public void start(StepContext step) throws InterruptedException {
     server.makePlaces();
+    long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
+    if (zeros > 0) {
+      step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));
+    }
     removeStopRecord();
     long log = LogTail.size(layout.logFile());
     Command command = startCommand();

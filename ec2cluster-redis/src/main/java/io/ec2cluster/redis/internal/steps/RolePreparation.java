@@ -10,7 +10,6 @@ import io.ec2cluster.redis.internal.server.ServerSettings;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -103,23 +102,18 @@ public final class RolePreparation {
     boolean returns =
         server.config().isManaged()
             && server.conf().value(ServerSettings.REPLICAOF).equals(Optional.of(primary.address()));
-    if (!returns || isAlive(primary)) {
+    if (!returns || StartSteps.isAlive(server, primary)) {
       return;
     }
     if (!server.isRunning()) {
       server.control().start(step);
     }
+    new KeepData(server).keep(step);
     step.await(
         "the primary at %s:%s to answer, while this node runs as its replica"
             .formatted(primary.address(), primary.port()),
         PRIMARY_BOOT_TIMEOUT,
-        () -> isAlive(primary));
-  }
-
-  private boolean isAlive(PrimaryLocation primary) {
-    return server
-        .reply(new Member(primary.instanceId(), primary.address(), primary.port()))
-        .isAlive();
+        () -> StartSteps.isAlive(server, primary));
   }
 
   private boolean holdsKeys() {

@@ -14,6 +14,8 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EmptyReturn;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -93,8 +95,24 @@ public final class StartSteps {
       requireData(outdated);
       server.persistence().makeFirstAppendOnlyFile();
     }
+    boolean lossy = role == Role.PRIMARY && server.lastRun().hasCrashed() && server.mayLackWrites();
+    String files = server.persistence().description();
     server.control().start(step);
     server.ask().ifPresent(info -> ServerVersion.of(info).require());
+    if (lossy) {
+      step.note("started after a crash (" + files + "): writes that were not on disk are lost");
+    }
+    KeepData keep = new KeepData(server);
+    if (role == Role.REPLICA && keep.isNeeded() && !isAlive(server, assignment.get().primary())) {
+      keep.keep(step);
+    }
+  }
+
+  /** Whether a primary answers, if only with a refusal. */
+  static boolean isAlive(Server server, PrimaryLocation primary) {
+    return server
+        .reply(new Member(primary.instanceId(), primary.address(), primary.port()))
+        .isAlive();
   }
 
   /** Checked before every start: replicas give up their data for whatever their primary has. */

@@ -1,0 +1,60 @@
+package io.ec2cluster.redis.internal.replication;
+
+import io.ec2cluster.redis.internal.format.ServerInfo;
+import io.ec2cluster.role.Role;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Why a primary answers reads and refuses writes (server.c, {@code processCommand}). It is judged
+ * by what the server reports, because a trial write would wait while writes are paused.
+ */
+final class WriteRefusal {
+  /** The use of a full server hovers around its limit, as clients' buffers come and go. */
+  private static final long LEAST_HEADROOM = 128 * 1024;
+
+  private WriteRefusal() {}
+
+  /** The reason and its remedy; empty for a replica, and for a primary that takes writes. */
+  static Optional<String> of(ServerInfo info) {
+    return info.role() == Role.PRIMARY
+        ? disk(info).or(() -> replicas(info)).or(() -> memory(info))
+        : Optional.empty();
+  }
+
+  private static Optional<String> disk(ServerInfo info) {
+    return Stream.of("rdb_last_bgsave_status", "aof_last_write_status")
+            .anyMatch(field -> info.get(field).equals("err"))
+        ? Optional.of(
+            "cannot save its data, so that by default it refuses writes: its log says why")
+        : Optional.empty();
+  }
+
+  private static Optional<String> replicas(ServerInfo info) {
+    long good = info.goodReplicas();
+    long needed = info.number(ServerInfo.WRITE_QUORUM);
+    if (good == 0) {
+      return Optional.of("refuses writes until a replica follows it (redis.replicas-expected)");
+    }
+    return good > 0 && good < needed
+        ? Optional.of(
+            "refuses writes until %d replicas follow it, found %d: bring the others back, or lower min-replicas-to-write"
+                .formatted(needed, good))
+        : Optional.empty();
+  }
+
+  /** Some buffers do not count against the limit (evict.c, {@code getMaxmemoryState}). */
+  private static Optional<String> memory(ServerInfo info) {
+    long limit = info.number("maxmemory");
+    long used = info.number("used_memory") - Math.max(0, info.number("mem_not_counted_for_evict"));
+    String policy = info.get("maxmemory_policy");
+    boolean evicts =
+        (policy.startsWith("allkeys") && info.keys() > 0)
+            || (policy.startsWith("volatile") && info.expiringKeys() > 0);
+    return limit > 0 && limit - used < LEAST_HEADROOM && !evicts
+        ? Optional.of(
+            "refuses writes that need memory: it uses %d of %d bytes, and may evict no key (%s). Raise maxmemory, or delete keys"
+                .formatted(used, limit, policy))
+        : Optional.empty();
+  }
+}
