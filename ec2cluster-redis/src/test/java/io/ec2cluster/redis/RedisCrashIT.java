@@ -7,8 +7,11 @@ import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.format.ShutdownRecord;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
+import io.ec2cluster.redis.internal.server.MoveAside;
+import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
@@ -17,11 +20,14 @@ import io.ec2cluster.spi.Standing;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +165,70 @@ class RedisCrashIT {
     expect(cluster.init(primary), 0);
 
     cluster.await(replica, "2", "DBSIZE");
+  }
+
+  /**
+   * As after a loss of power: the last write is on the replica's disk, and torn on the primary's.
+   */
+  @Test
+  void appendOnlyPrimaryStartsOnceTheRestartedReplicaHasKeptWhatOnlyItHas() throws IOException {
+    Node primary = node(11, "appendonly", "yes");
+    Node replica = node(12, "appendonly", "yes");
+    cluster.start(primary, replica);
+    cluster.assertReplicates(primary, replica);
+    awaitRewrite(primary);
+    awaitRewrite(replica);
+    cluster.ask(primary, "SET", "last", "torn-value");
+    cluster.await(replica, "torn-value", "GET", "last");
+    cluster.kill(replica);
+    cluster.kill(primary);
+    Path log = lastLog(primary.data().resolve("appendonlydir"));
+    Files.writeString(log, Files.readString(log).replace("value\r\n", "\0".repeat(4096)));
+    RedisServerProgram.start(replica.conf());
+    cluster.await(replica, "2", "DBSIZE");
+    expect(cluster.init(primary), REFUSED);
+
+    expect(cluster.poolCheck(replica), 0);
+    Report started = expect(cluster.init(primary), 0);
+
+    assertThat(started.notes()).anyMatch(note -> note.contains("not on disk are lost"));
+    assertThat(cluster.ask(primary, "DBSIZE")).isEqualTo("1");
+    cluster.await(replica, "1", "DBSIZE");
+    awaitRewrite(replica);
+    assertThat(lastLog(MoveAside.all(replica.data()).get(0))).content().contains("torn-value");
+  }
+
+  @Test
+  @Tag("full")
+  void recordOfAStopOutlastsABootWhileTheAppendOnlyFilesAreUnchanged() throws IOException {
+    Node primary = node(11, "appendonly", "yes");
+    writeBeyondTheSnapshot(primary);
+    cluster.stop(primary);
+    Server server = cluster.server(primary, Files::isWritable);
+    Files.createDirectories(server.stopRecord().resolveSibling(""));
+    Files.writeString(server.stopRecord(), "boot=earlier\nid=a\noffset=7\n");
+
+    assertThat(server.stopped()).contains(new ShutdownRecord("a", 7));
+
+    RedisServerProgram.start(primary.conf());
+    cluster.await(primary, "OK", "SET", "later", "1");
+    cluster.stop(primary);
+    assertThat(server.stopped()).isEmpty();
+  }
+
+  private void awaitRewrite(Node node) {
+    while (cluster.info(node).writesAppendOnlyFile()) {
+      RedisTestCluster.pause();
+    }
+  }
+
+  private static Path lastLog(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> file.toString().endsWith(".incr.aof"))
+          .max(Comparator.naturalOrder())
+          .orElseThrow();
+    }
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.connection.ReservedConnection;
+import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.server.Server;
@@ -68,6 +70,54 @@ class RefusingServerIT {
 
     cluster.await(primary, "OK", "CONFIG", "SET", "requirepass", "another");
     assertLives("WRONGPASS");
+  }
+
+  @Test
+  void overTlsAFullServerLivesAndAReservedConnectionStillAsksIt() throws Exception {
+    Certificates certificates = Certificates.make(cluster.folder());
+    Node node =
+        cluster.again(
+            primary,
+            settings ->
+                settings
+                    .tls(true)
+                    .tlsCaFile(certificates.authority())
+                    .tlsCertFile(certificates.certificate())
+                    .tlsKeyFile(certificates.key()));
+    cluster.start(node);
+    Server own = cluster.server(node, Files::isWritable);
+    ReplicationStatusReader reader = new ReplicationStatusReader(own);
+
+    ReservedConnection reserved = ReservedConnection.keepFor(own.settings());
+    try (reserved;
+        ServerConnection client = own.open(node.address(), cluster.port())) {
+      assertThat(reader.own().isPrimary()).isTrue();
+      client.ask("CONFIG", "SET", "maxclients", "1");
+      assertThat(reader.own().isPrimary()).isTrue();
+
+      client.ask("CLIENT", "KILL", "TYPE", "normal");
+      assertThat(reader.own().answer()).isEqualTo(Standing.Answer.DENIED);
+      Probe probe = new ServerProbe(own).probe();
+      assertThat(probe.role()).as(probe.description()).contains(Role.PRIMARY);
+
+      cluster.freeze(node);
+      assertThat(reader.own().answer()).isEqualTo(Standing.Answer.NO);
+    }
+  }
+
+  @Test
+  void statusSaysWhyAPrimaryRefusesWrites() {
+    cluster.start(primary, replica);
+    cluster.ask(primary, "SET", "large", "x".repeat(4 << 20));
+
+    cluster.ask(primary, "CONFIG", "SET", "maxmemory", "3mb");
+    assertThat(cluster.refusal(primary, "SET", "key", "value")).contains("OOM");
+    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("Raise maxmemory"));
+
+    cluster.ask(primary, "CONFIG", "SET", "maxmemory", "0");
+    cluster.ask(primary, "CONFIG", "SET", "min-replicas-to-write", "2");
+    assertThat(cluster.refusal(primary, "SET", "key", "value")).contains("NOREPLICAS");
+    assertThat(cluster.problems(replica)).anyMatch(text -> text.contains("until 2 replicas"));
   }
 
   /** A replica ignores maxmemory until it is promoted (redis.conf, replica-ignore-maxmemory). */

@@ -17,6 +17,7 @@ import io.ec2cluster.redis.internal.format.RedisConf;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -64,7 +65,10 @@ class SentinelProtocolTest {
 
   @Test
   void isOffByDefault() {
-    assertThat(serve(RedisSettings.defaults())).isEmpty();
+    opened.push(serve(RedisSettings.defaults()).orElseThrow());
+
+    assertThat(RedisSettings.defaults().sentinel()).isEmpty();
+    assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
   }
 
   @Test

@@ -35,5 +35,6 @@ class TemplateIT extends GroupTemplateContract {
     RedisSettings settings = (RedisSettings) section;
     assertThat(settings.passwordFile()).contains(Path.of("/etc/ec2cluster/redis.password"));
     assertThat(settings.replicasExpected()).contains(2);
+    assertThat(settings.settings()).containsEntry("appendonly", "yes");
   }
 }

@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.connection;
 
-import java.nio.file.Path;
+import io.ec2cluster.redis.RedisSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,31 +13,29 @@ import java.util.concurrent.locks.ReentrantLock;
  * away. Redis reserves none for administrators. One thread has it at a time.
  */
 public final class ReservedConnection implements AutoCloseable {
-  /**
-   * By the node's state directory. Those of this process, because an agent makes its nodes anew.
-   */
-  private static final Map<Path, ReservedConnection> ALL = new ConcurrentHashMap<>();
+  /** By the node's settings. Those of this process, because an agent makes its nodes anew. */
+  private static final Map<RedisSettings, ReservedConnection> ALL = new ConcurrentHashMap<>();
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-  private final Path node;
+  private final RedisSettings node;
   private final ReentrantLock lock = new ReentrantLock();
   private Optional<ServerConnection> kept = Optional.empty();
   private long checkedAt;
   private boolean closed;
 
-  private ReservedConnection(Path node) {
+  private ReservedConnection(RedisSettings node) {
     this.node = node;
   }
 
   /** Keeps a connection for a node from its next use of the server on, until this is closed. */
-  public static ReservedConnection keepFor(Path stateDirectory) {
-    return ALL.computeIfAbsent(stateDirectory, ReservedConnection::new);
+  public static ReservedConnection keepFor(RedisSettings node) {
+    return ALL.computeIfAbsent(node, ReservedConnection::new);
   }
 
   /** Empty unless the node's agent runs in this process. */
-  public static Optional<ReservedConnection> find(Path stateDirectory) {
-    return Optional.ofNullable(ALL.get(stateDirectory));
+  public static Optional<ReservedConnection> find(RedisSettings node) {
+    return Optional.ofNullable(ALL.get(node));
   }
 
   /** Keeps a new connection if no working one is kept. Use and close the result in its place. */

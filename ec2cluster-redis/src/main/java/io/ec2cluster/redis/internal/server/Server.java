@@ -175,7 +175,7 @@ public final class Server {
 
   /** A connection to this node's server: a new one, or at maxclients the agent's reserved one. */
   public ServerConnection open() throws ServerException {
-    Optional<ReservedConnection> reserved = ReservedConnection.find(context.stateDirectory());
+    Optional<ReservedConnection> reserved = ReservedConnection.find(settings);
     if (reserved.isEmpty()) {
       return openNew();
     }

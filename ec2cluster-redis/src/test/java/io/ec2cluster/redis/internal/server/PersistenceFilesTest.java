@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,5 +165,40 @@ class PersistenceFilesTest {
 
     assertThat(persistence.isEmpty()).isFalse();
     assertThat(persistence.all()).containsExactly(folder.resolve("appendonly.aof"));
+  }
+
+  @Test
+  void appendOnlyFilesThatWereAbandonedForAFullCopyAreNotCurrent() throws IOException {
+    PersistenceFiles files = appendOnly("commands\r\n");
+    Path temporary = Files.createFile(folder.resolve("appendonlydir/temp-a.aof.incr"));
+
+    Files.setLastModifiedTime(temporary, FileTime.from(files.lastWrite().minusSeconds(1)));
+    assertThat(files.hasCurrentLog()).isTrue();
+    assertThat(files.keepsAllWrites(true)).isTrue();
+
+    Files.setLastModifiedTime(temporary, FileTime.from(files.lastWrite().plusSeconds(1)));
+    assertThat(files.hasCurrentLog()).isFalse();
+    assertThat(files.keepsAllWrites(true)).isFalse();
+  }
+
+  @Test
+  void onlyTheZerosAtTheEndOfTheLastFileAreRemoved() throws IOException {
+    PersistenceFiles files = appendOnly("a\0b\r\n" + "\0".repeat(200_000));
+    Instant written = files.lastWrite();
+
+    assertThat(ZeroTail.remove(files)).isEqualTo(200_000);
+
+    assertThat(folder.resolve("appendonlydir/a.aof.1.incr.aof")).content().isEqualTo("a\0b\r\n");
+    assertThat(folder.resolve("appendonlydir/a.aof.1.base.rdb")).hasBinaryContent(rdb(true));
+    assertThat(files.lastWrite()).isEqualTo(written);
+    assertThat(ZeroTail.remove(files)).isZero();
+  }
+
+  private PersistenceFiles appendOnly(String commands) throws IOException {
+    Path files = Files.createDirectory(folder.resolve("appendonlydir"));
+    Files.writeString(files.resolve("a.aof.manifest"), LISTED);
+    Files.write(files.resolve("a.aof.1.base.rdb"), rdb(true));
+    Files.writeString(files.resolve("a.aof.1.incr.aof"), commands);
+    return with("appendonly yes\nappendfilename a.aof\nappendfsync always");
   }
 }
