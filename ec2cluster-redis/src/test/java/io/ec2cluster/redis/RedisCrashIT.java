@@ -7,11 +7,10 @@ import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.redis.RedisTestCluster.Node;
-import io.ec2cluster.redis.internal.format.ShutdownRecord;
+import io.ec2cluster.redis.internal.replication.DivergenceCheck;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
 import io.ec2cluster.redis.internal.server.MoveAside;
-import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
@@ -200,20 +199,23 @@ class RedisCrashIT {
 
   @Test
   @Tag("full")
-  void recordOfAStopOutlastsABootWhileTheAppendOnlyFilesAreUnchanged() throws IOException {
+  void appendOnlyFilesHaveAPositionOnlyAfterAShutdownThatSaved() {
     Node primary = node(11, "appendonly", "yes");
-    writeBeyondTheSnapshot(primary);
-    cluster.stop(primary);
-    Server server = cluster.server(primary, Files::isWritable);
-    Files.createDirectories(server.stopRecord().resolveSibling(""));
-    Files.writeString(server.stopRecord(), "boot=earlier\nid=a\noffset=7\n");
+    Node replica = node(12);
+    writeBeyondTheSnapshot(primary, replica);
+    long offset = cluster.info(primary).offset();
+    DivergenceCheck check = new DivergenceCheck(cluster.server(primary, Files::isWritable));
 
-    assertThat(server.stopped()).contains(new ShutdownRecord("a", 7));
-
-    RedisServerProgram.start(primary.conf());
-    cluster.await(primary, "OK", "SET", "later", "1");
     cluster.stop(primary);
-    assertThat(server.stopped()).isEmpty();
+    assertThat(check.known().orElseThrow().offset()).isGreaterThanOrEqualTo(offset);
+
+    expect(cluster.init(primary), 0);
+    cluster.await(replica, "2", "DBSIZE");
+    cluster.assertReplicates(primary, replica);
+    cluster.await(primary, "OK", "SAVE");
+    cluster.ask(primary, "CONFIG", "SET", "save", "");
+    cluster.stop(primary);
+    assertThat(check.known()).isEmpty();
   }
 
   private void awaitRewrite(Node node) {

@@ -27,22 +27,13 @@ public record ShutdownRecord(String replicationId, long offset) {
 
   /** Reads the record; empty if there is none of this boot. */
   public static Optional<ShutdownRecord> read(Path file) {
-    return read(file, true);
-  }
-
-  /** For a caller that has its own proof that the server has written nothing since. */
-  public static Optional<ShutdownRecord> readOfAnyBoot(Path file) {
-    return read(file, false);
-  }
-
-  private static Optional<ShutdownRecord> read(Path file, boolean thisBootOnly) {
     Map<String, String> values = new HashMap<>();
     for (String line : Splitter.on('\n').omitEmptyStrings().split(OwnedFiles.read(file))) {
       List<String> pair = Splitter.on('=').limit(2).splitToList(line);
       values.put(pair.get(0), pair.get(pair.size() - 1));
     }
     Long offset = Longs.tryParse(values.getOrDefault("offset", ""));
-    boolean counts = !thisBootOnly || boot().equals(values.get("boot"));
+    boolean counts = boot().equals(values.get("boot"));
     return counts && offset != null
         ? Optional.of(new ShutdownRecord(values.getOrDefault("id", ""), offset))
         : Optional.empty();

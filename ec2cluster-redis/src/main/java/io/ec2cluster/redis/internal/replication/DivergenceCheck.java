@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.replication;
 
+import io.ec2cluster.redis.internal.format.RdbHeader;
 import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ShutdownRecord;
 import io.ec2cluster.redis.internal.server.Server;
@@ -56,6 +57,7 @@ public final class DivergenceCheck {
     return server
         .persistence()
         .snapshot()
+        .or(this::finalSnapshot)
         .filter(header -> header.fields().containsKey("repl-id"))
         .map(
             header ->
@@ -63,5 +65,13 @@ public final class DivergenceCheck {
                     header.fields().getOrDefault("repl-id", ""),
                     Long.parseLong(header.fields().getOrDefault("repl-offset", "-1"))))
         .filter(found -> found.offset() >= 0);
+  }
+
+  /** Append-only files name no position, but the RDB file of a shutdown has the same data. */
+  private Optional<RdbHeader> finalSnapshot() {
+    return server
+        .persistence()
+        .laterSnapshot()
+        .filter(any -> server.lastRun().hasSavedAtShutdown());
   }
 }

@@ -57,6 +57,19 @@ public final class CrashDetector {
         : logBreaksOff();
   }
 
+  /**
+   * Whether the server's log ends with a shutdown that has saved an RDB file. Any other RDB file
+   * may lack writes, however late it was finished (server.c, {@code finishShutdown}).
+   */
+  public boolean hasSavedAtShutdown() {
+    String log = LogTail.text(server.layout().logFile(), 0).strip();
+    int shutdown = log.lastIndexOf("User requested shutdown");
+    return shutdown >= 0
+        && log.indexOf("Saving the final RDB snapshot", shutdown) >= 0
+        && log.endsWith(FAREWELL)
+        && !hasCrashed();
+  }
+
   /** All there is without systemd, or under the guard of an earlier version. */
   private boolean logBreaksOff() {
     String log = LogTail.text(server.layout().logFile(), 0).strip();

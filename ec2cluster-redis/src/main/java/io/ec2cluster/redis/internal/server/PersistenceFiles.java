@@ -139,6 +139,11 @@ public final class PersistenceFiles {
         && !(Files.exists(temporary) && !lastWrite().isAfter(modified(temporary)));
   }
 
+  /** The header of the RDB file, if that was written after the files that would be loaded. */
+  public Optional<RdbHeader> laterSnapshot() {
+    return modified(rdbFile()).isBefore(lastWrite()) ? Optional.empty() : RdbHeader.read(rdbFile());
+  }
+
   /** When the files that would be loaded were last changed; 1970 if there are none. */
   public Instant lastWrite() {
     return (loadsSnapshot() ? List.of(rdbFile()) : appendOnlyFiles())
@@ -149,7 +154,7 @@ public final class PersistenceFiles {
   }
 
   /** 1970 for a missing file. */
-  static Instant modified(Path file) {
+  private static Instant modified(Path file) {
     try {
       return Files.getLastModifiedTime(file).toInstant();
     } catch (NoSuchFileException absent) {

@@ -304,18 +304,9 @@ public final class Server {
 
   /** How far the server's data goes, if ec2cluster has stopped the server cleanly. */
   public Optional<ShutdownRecord> stopped() {
-    if (isRunning() || lastRun().hasCrashed()) {
-      return Optional.empty();
-    }
-    return ShutdownRecord.read(stopRecord())
-        .or(() -> ShutdownRecord.readOfAnyBoot(stopRecord()).filter(any -> hasNoLaterWrite()));
-  }
-
-  /** An RDB file names its position. Append-only files do not, so the record outlasts a boot. */
-  private boolean hasNoLaterWrite() {
-    PersistenceFiles last = lastPersistence();
-    return last.hasCurrentLog()
-        && !last.lastWrite().isAfter(PersistenceFiles.modified(stopRecord()));
+    return isRunning() || lastRun().hasCrashed()
+        ? Optional.empty()
+        : ShutdownRecord.read(stopRecord());
   }
 
   /** The server's pid file, if its configuration names one. */
