@@ -43,13 +43,11 @@ record PrimaryFiles(
     if (!mayLackWrites) {
       return true;
     }
+    // One without a position has restarted, or has begun to copy this primary.
+    boolean interrupted = replica.info().hasNeverLinked() || !replica.info().knowsPosition();
     return replica
         .kept()
-        .filter(
-            time ->
-                replica.info().hasNeverLinked()
-                    ? logged || !time.isAfter(written)
-                    : isLaterThan(time))
+        .filter(time -> interrupted ? logged || !time.isAfter(written) : isLaterThan(time))
         .isPresent();
   }
 

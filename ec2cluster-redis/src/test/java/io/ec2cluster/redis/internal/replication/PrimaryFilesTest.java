@@ -45,6 +45,11 @@ class PrimaryFilesTest {
   }
 
   @Test
+  void norDoesOneWhoseFullCopyWasCutOff() {
+    assertThat(verdict(LOG, kept(replica("a", NO_POSITION, 40), 0))).isEqualTo(Verdict.STARTS);
+  }
+
+  @Test
   void positionsInOneHistoryDecideWhateverTheTimesSay() {
     assertThat(verdict(SNAPSHOT, kept(restarted("a", 501), -60))).isEqualTo(Verdict.YIELDS);
     assertThat(verdict(SNAPSHOT, kept(restarted("a", 500), 60))).isEqualTo(Verdict.STARTS);
