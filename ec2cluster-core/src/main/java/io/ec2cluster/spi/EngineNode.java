@@ -189,14 +189,39 @@ public interface EngineNode {
   }
 
   /**
-   * For a stopped primary that must not start: the replica that is proven to have more data than
-   * this node's files, and no less than any other. With {@code failover: automatic} the agent
-   * offers it the role. Empty by default.
+   * For a stopped primary that must not start: the replica that has more data than this node's
+   * files, and no less than any other, as far as that can be known. With {@code failover:
+   * automatic} the agent offers it the role. Empty by default.
    *
    * @param replicas as for {@link #outdatedReturn}, without those whose id is not known
    */
   default Optional<Member> successor(List<Member> replicas) {
     return Optional.empty();
+  }
+
+  /**
+   * Whether the {@link #successor} has lost its memory too, and holds only what its files held. It
+   * is then offered the role even if it lacks what the last heartbeat recorded, because no node has
+   * that any more. False by default, and if it does not answer.
+   */
+  default boolean hasRestarted(Member replica) {
+    return false;
+  }
+
+  /**
+   * How far the files of this stopped engine go, if they may lack confirmed writes. A primary that
+   * starts below its last heartbeat's position reports the loss. Empty by default.
+   */
+  default Optional<Position> savedPosition() {
+    return Optional.empty();
+  }
+
+  /**
+   * Prepares this running replica for the return of its primary, which does not answer, for example
+   * by keeping its data aside. Run again and again, so the steps must be short. None by default.
+   */
+  default List<Step> prepareForReturn() {
+    return List.of();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.redis.internal.backup.SnapshotBackups;
+import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
 import io.ec2cluster.redis.internal.server.Server;
@@ -71,15 +72,23 @@ public final class RedisEngine implements RoleEngine {
   @Override
   public Optional<AutoCloseable> serveClients(OperationContext context, ClusterView view) {
     RedisSettings settings = context.settings(RedisSettings.class);
-    return settings
-        .sentinel()
-        .map(
-            sentinel ->
-                SentinelListener.open(
-                    sentinel,
-                    sentinel.name().orElseGet(context::cluster),
-                    sentinel.tls() ? Optional.of(tls(context, settings)) : Optional.empty(),
-                    view));
+    Optional<SentinelListener> listener =
+        settings
+            .sentinel()
+            .map(
+                sentinel ->
+                    SentinelListener.open(
+                        sentinel,
+                        sentinel.name().orElseGet(context::cluster),
+                        sentinel.tls() ? Optional.of(tls(context, settings)) : Optional.empty(),
+                        view));
+    ReservedConnection reserved = ReservedConnection.keepFor(settings);
+    return Optional.of(
+        () -> {
+          try (reserved) {
+            listener.ifPresent(SentinelListener::close);
+          }
+        });
   }
 
   @Override
