@@ -35,12 +35,12 @@ public final class SystemdCalendar {
   private static final String DAY =
       "(?:mon(?:day)?|tue(?:sday)?|wed(?:nesday)?|thu(?:rsday)?|fri(?:day)?|sat(?:urday)?|sun(?:day)?)";
   private static final Pattern DAYS =
-      Pattern.compile("(?i)" + DAY + "(?:(?:\\.\\.|-|,)" + DAY + ")*,?");
+      Pattern.compile("(?i)" + DAY + "(?:(?:\\.\\.|-|,)" + DAY + ")*+,?");
   private static final String PART = "([*0-9.,/]+)";
   private static final Pattern DATE = Pattern.compile("(?:" + PART + "-)?" + PART + "[-~]" + PART);
   private static final Pattern TIME = Pattern.compile(PART + ":" + PART + "(?::" + PART + ")?");
   private static final Pattern ZONE =
-      Pattern.compile("UTC|[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+)*");
+      Pattern.compile("UTC|[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+)*+");
 
   private static final String NUMBER = "([0-9]+)(?:\\.[0-9]+)?";
   private static final Pattern ITEM =

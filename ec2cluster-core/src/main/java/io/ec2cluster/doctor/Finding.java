@@ -24,7 +24,7 @@ public record Finding(Verdict verdict, String found, String fix) {
 
   /** Puts what was found on one line. */
   public Finding {
-    found = found.strip().replaceAll("\\s*\\n\\s*", "; ");
+    found = found.strip().replaceAll("(?<!\\s)\\s*\\n\\s*", "; ");
   }
 
   /** Everything is as it should be. */

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 public final class AptPackages {
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(10);
   private static final Map<String, String> PLAIN = ImmutableMap.of("LC_ALL", "C");
-  private static final Pattern NOT_FOUND = Pattern.compile("(\\S+) => not found");
+  private static final Pattern NOT_FOUND = Pattern.compile("(?<!\\S)(\\S++) => not found");
 
   private static final Pattern DEPENDENCY =
       Pattern.compile("^ *\\|?(?:Pre)?Depends: ([a-z0-9.+-]+)$", Pattern.MULTILINE);

@@ -28,7 +28,7 @@ public final class ClusterSettingsValidator {
   /** Match variables in both template syntaxes; VARIABLE is substituted for their value. */
   private static final Pattern MUSTACHE = Pattern.compile("\\{\\{\\{?[^{}]*\\}?\\}\\}");
 
-  private static final Pattern PERCENT = Pattern.compile("%\\([^()]*\\)[^A-Za-z]*[A-Za-z]");
+  private static final Pattern PERCENT = Pattern.compile("%\\([^()]*\\)[^A-Za-z]{0,20}[A-Za-z]");
   private static final String VARIABLE = "x";
 
   private final ClusterSettings settings;

@@ -13,7 +13,8 @@ final class SecretNames {
       Pattern.compile(
           "(?i)passw|passphrase|(?<![a-z])pass(?![a-z])|secret|token|credential|private.?key|access.?key");
   private static final Pattern ASSIGNS_SECRET =
-      Pattern.compile("(?i)(?:passw|passphrase|secret|token|credential)[a-z_.-]*[\"']?\\s*[=:]");
+      Pattern.compile(
+          "(?i)(?:passw|passphrase|secret|token|credential)[a-z_.-]{0,200}+[\"']?\\s*[=:]");
 
   private SecretNames() {}
 

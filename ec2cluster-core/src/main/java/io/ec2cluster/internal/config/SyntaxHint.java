@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
  * aliases and mappings, and often name the line after the mistake.
  */
 public final class SyntaxHint {
-  private static final String KEY = "^(\\s*(?:- +)*)([A-Za-z_][\\w.-]*)";
+  private static final String KEY = "^(\\s*+(?:- +)*+)([A-Za-z_][\\w.-]*)";
   private static final Pattern NO_BLANK = Pattern.compile(KEY + ":([^\\s/].*)$");
   private static final Pattern VALUE =
-      Pattern.compile("^\\s*(?:- +)*(?:([A-Za-z_][\\w.-]*): +)?(\\S.*?)\\s*$");
+      Pattern.compile("^\\s*+(?:- +)*+(?:([A-Za-z_][\\w.-]*): +)?(\\S(?:.*\\S)?+)\\s*$");
   private static final Pattern AWKWARD = Pattern.compile("^(?:[*&!%@`|>,]|\\{\\{|\\]|\\}).*");
   private static final Pattern IN_LIST = Pattern.compile("[\\[,]\\s*([*&!%@`]|\\{\\{)");
   private static final Pattern QUOTED_PART = Pattern.compile("^(\"[^\"]*\"|'[^']*')\\s*[^\\s#].*");

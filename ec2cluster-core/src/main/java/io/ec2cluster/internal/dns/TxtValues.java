@@ -64,7 +64,10 @@ final class TxtValues {
   }
 
   private int escapeLength() {
-    boolean octal = value.substring(position + 1).matches("(?s)[0-3][0-7]{2}.*");
+    boolean octal =
+        value
+            .substring(position + 1, Math.min(position + 4, value.length()))
+            .matches("[0-3][0-7]{2}");
     return octal ? 4 : 2;
   }
 

@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 final class PoolCheckUnits {
   private static final String AGENT = "ec2cluster-agent.service";
   private static final String TIMER = "ec2cluster-pool-check.timer";
-  private static final Pattern LINE = Pattern.compile("(?m)^[^#\\n]*ec2cluster[^#\\n]*pool check");
+  private static final Pattern LINE =
+      Pattern.compile("(?m)^(?>[^#\\v]*?ec2cluster)[^#\\v]*pool check");
 
   private final Machine machine;
   private final boolean agentChecks;

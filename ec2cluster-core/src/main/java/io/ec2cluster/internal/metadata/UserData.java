@@ -26,7 +26,7 @@ public record UserData(Map<String, String> members, List<String> notes) {
   public static final String MEANT = "user data was ignored: it is ";
 
   private static final String SOURCE = "user data";
-  private static final Pattern CLUSTER = Pattern.compile("(?im)^\\W*cluster\\W*[:=]");
+  private static final Pattern CLUSTER = Pattern.compile("(?im)^[\\W&&\\V]*+cluster\\W*[:=]");
 
   /** Copies. */
   public UserData {

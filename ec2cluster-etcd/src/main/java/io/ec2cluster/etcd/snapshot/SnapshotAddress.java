@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public record SnapshotAddress(Optional<String> bucket, String folder, String name) {
   private static final Pattern OBJECT =
-      Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])/((?:[^/]+/)*)([^/]+)");
+      Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])/((?:[^/]++/)*+)([^/]+)");
 
   /**
    * Parses an address.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonSyntax implements Syntax {
   private static final Pattern TOKEN = Pattern.compile("token '[^']*'");
   private static final Pattern LOCATION =
-      Pattern.compile("\\s*\\(start marker at .*\\)|\\s*at \\[Source.*");
+      Pattern.compile("(?<!\\s)\\s*+(?:\\(start marker at .{0,400}\\)|at \\[Source.*)");
 
   private final JsonFactory factory =
       new JsonFactoryBuilder()

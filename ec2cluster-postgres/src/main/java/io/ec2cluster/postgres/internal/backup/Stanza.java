@@ -35,7 +35,7 @@ final class Stanza {
 
   /** How a history ends if its timeline began at a recovery target (source, xlogrecovery.c). */
   private static final Pattern BY_RESTORE =
-      Pattern.compile("\t(before|after|at restore point) [^\n]*\\s*$");
+      Pattern.compile("(?m:^)(?>.*?\t(?:before|after|at restore point) ).*+\\s*+$");
 
   private final Server server;
   private final String location;

@@ -18,7 +18,7 @@ final class CrashRecovery {
   /** How the server says that its log or its pages are damaged (source, {@code xlogrecovery.c}). */
   private static final Pattern DAMAGE =
       Pattern.compile(
-          "PANIC: |FATAL: .*(could not (locate|read|access status)|invalid (page|checkpoint)|checksum"
+          "PANIC: |(?m:^)(?>.*?FATAL: ).*(could not (locate|read|access status)|invalid (page|checkpoint)|checksum"
               + "|required WAL directory|WAL ends before)");
 
   private static final Pattern SHORTAGE =

@@ -20,10 +20,11 @@ public final class ConfFile {
   /** A comment may end with a carriage return, which the server treats as white space. */
   private static final Pattern BLANK = Pattern.compile("\\s*(#.*)?", Pattern.DOTALL);
 
+  /** The possessive quantifier keeps the matcher from recursing for each character of a value. */
   private static final Pattern ENTRY =
       Pattern.compile(
           "\\s*([A-Za-z_][A-Za-z0-9_$.]*)(?:\\s*=\\s*|\\s+)"
-              + "(?:'((?:[^'\\\\]|\\\\.|'')*)'|([^\\s#'=][^\\s#]*))\\s*(#.*)?",
+              + "(?:'((?:[^'\\\\]|\\\\.|'')*+)'|([^\\s#'=][^\\s#]*))\\s*(#.*)?",
           Pattern.DOTALL);
 
   private ConfFile() {}

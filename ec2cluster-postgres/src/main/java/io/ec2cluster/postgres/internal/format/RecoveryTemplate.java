@@ -29,7 +29,7 @@ public final class RecoveryTemplate {
       ImmutableSet.of("restore_command", "archive_cleanup_command", "recovery_end_command");
   private static final Pattern HARMLESS = Pattern.compile("[A-Za-z0-9._:/@+=,-]*");
   private static final int LARGEST = 1 << 20;
-  private static final Pattern PERCENT = Pattern.compile("%\\(([^)]*)\\)");
+  private static final Pattern PERCENT = Pattern.compile("%\\(([^()]*)\\)");
   private static final Pattern MUSTACHE = Pattern.compile("\\{\\{[{&#^/]?\\s*([^}\\s]+)");
 
   private final Path file;

@@ -30,7 +30,7 @@ public record RpmUnit(String name, Path dataDirectory, Optional<Path> binDirecto
   private static final ImmutableList<String> FOLDERS =
       ImmutableList.of("/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system");
 
-  private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|\\S)+");
+  private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|\\S)++");
   private static final CharMatcher QUOTES = CharMatcher.anyOf("\"'");
   private static final String PGDATA = "PGDATA=";
 
@@ -83,7 +83,7 @@ public record RpmUnit(String name, Path dataDirectory, Optional<Path> binDirecto
 
   /** The unit's file and its drop-ins, in systemd's order. None if it is missing or masked. */
   private static Stream<Path> files(Machine machine, String name) {
-    List<String> names = List.of(name, name.replaceFirst("@.+\\.", "@."));
+    List<String> names = List.of(name, name.replaceFirst("^([^@]*+)@.+\\.", "$1@."));
     Optional<Path> unit =
         names.stream()
             .flatMap(file -> FOLDERS.stream().map(folder -> machine.at(folder).resolve(file)))
@@ -102,7 +102,7 @@ public record RpmUnit(String name, Path dataDirectory, Optional<Path> binDirecto
   private static Stream<String> lines(Path file) {
     return Files.isRegularFile(file) && Files.isReadable(file)
         ? OwnedFiles.read(file)
-            .replaceAll("(?m)^\\s*[#;].*", "")
+            .replaceAll("(?m)^\\h*[#;].*", "")
             .replace("\\\n", " ")
             .lines()
             .map(String::strip)

@@ -26,7 +26,7 @@ public final class HbaLine {
       CharMatcher.javaIsoControl().and(CharMatcher.isNot('\t'));
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?is)((?:ldap\\w*pass|radius\\w*secret|(?:passw|secret)(?=\\w*=))\\w*\\W).+");
+          "(?is)((?:ldap\\w{0,63}pass|radius\\w{0,63}secret|(?:passw|secret)(?=\\w{0,63}+=))\\w{0,63}+\\W).+");
 
   /** The buffers of older servers: {@code MAX_TOKEN} and {@code MAX_LINE} in hba.c. */
   private static final int LONGEST_VALUE = 254;

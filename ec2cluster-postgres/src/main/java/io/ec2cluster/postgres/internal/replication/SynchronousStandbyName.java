@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class SynchronousStandbyName {
   /** A name in quotes or without (documentation, {@code synchronous_standby_names}). */
-  private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")+)\"|([^\\s,()\"]+)");
+  private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")++)\"|([^\\s,()\"]+)");
 
   private final Server server;
 

@@ -41,7 +41,7 @@ public final class Certificates {
       """;
 
   private static final Pattern REFUSAL =
-      Pattern.compile("FATAL: +(.*(SSL|certificate|cipher|key file|DH).*)");
+      Pattern.compile("(?m)^(?>.*?FATAL: +)(.*(SSL|certificate|cipher|key file|DH).*)");
 
   private final Server server;
   private final Map<String, String> settings = new HashMap<>();

@@ -21,6 +21,13 @@ class ConfFileTest {
   }
 
   @Example
+  void aValueMayBeVeryLong() {
+    String value = "it's a\\b, ".repeat(100_000);
+
+    assertThat(ConfFile.values(ConfFile.line("app.list", value))).containsEntry("app.list", value);
+  }
+
+  @Example
   void readsWhatPostgresReads() {
     String text =
         """

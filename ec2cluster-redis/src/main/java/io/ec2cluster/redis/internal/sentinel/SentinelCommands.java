@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Answers the commands of one client. None of them changes the cluster. */
 final class SentinelCommands {
@@ -221,11 +219,19 @@ final class SentinelCommands {
 
   /** Only {@code *} is a wildcard. */
   private static boolean matches(String pattern, String channel) {
-    return channel.matches(
-        Splitter.onPattern("\\*+")
-            .splitToStream(pattern)
-            .map(Pattern::quote)
-            .collect(Collectors.joining(".*")));
+    List<String> parts = Splitter.on('*').splitToList(pattern);
+    if (parts.size() == 1 || !channel.startsWith(parts.get(0))) {
+      return channel.equals(pattern);
+    }
+    String rest = channel.substring(parts.get(0).length());
+    for (String part : parts.subList(1, parts.size() - 1)) {
+      int at = rest.indexOf(part);
+      if (at < 0) {
+        return false;
+      }
+      rest = rest.substring(at + part.length());
+    }
+    return rest.endsWith(parts.get(parts.size() - 1));
   }
 
   private static Failure unknown(String command) {
