@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -71,7 +72,9 @@ final class AwsFailure {
           // right time. This helps a node that boots before its clock is set.
           || RetryUtils.isClockSkewException(service);
     }
-    return isTimeout(e) || (isCausedBy(e, IOException.class) && !isBadCertificate(e));
+    return isTimeout(e)
+        || isCutOff(e)
+        || (isCausedBy(e, IOException.class) && !isBadCertificate(e));
   }
 
   /** Whether the call may have been carried out although it failed. */
@@ -84,7 +87,7 @@ final class AwsFailure {
             || isCausedBy(e, UnknownHostException.class)
             || isCausedBy(e, NoRouteToHostException.class)
             || isBadCertificate(e);
-    return isTimeout(e) || (isCausedBy(e, IOException.class) && !neverSent);
+    return isTimeout(e) || isCutOff(e) || (isCausedBy(e, IOException.class) && !neverSent);
   }
 
   /** The exception for a failure that a retry cannot fix. */
@@ -172,6 +175,14 @@ final class AwsFailure {
 
   private static boolean isTimeout(SdkException e) {
     return e instanceof ApiCallAttemptTimeoutException || e instanceof ApiCallTimeoutException;
+  }
+
+  /**
+   * Whether the answer ended early. Java's XML parser does not name the lost connection as the
+   * cause, and the SDK reports a wrong checksum or length by {@code retryable()}.
+   */
+  private static boolean isCutOff(SdkException e) {
+    return e.retryable() || isCausedBy(e, XMLStreamException.class);
   }
 
   /** A retry would not help, because the trust store does not change in the meantime. */

@@ -183,16 +183,24 @@ public final class AwsHostedZone implements HostedZone {
 
   private ListResourceRecordSetsResponse page(ListResourceRecordSetsRequest request, DnsName top) {
     AwsCall call = AwsCall.reading("list " + top + " in " + id(), "route53:ListResourceRecordSets");
-    return retry.run(
-        call,
-        earlier -> {
-          try {
-            return client.listResourceRecordSets(
-                request.toBuilder().overrideConfiguration(this::limit).build());
-          } catch (NoSuchHostedZoneException e) {
-            throw noSuchZone(e);
-          }
-        });
+    return limit.isEmpty()
+        ? retry.run(call, earlier -> page(request))
+        : retry.runWithin(
+            limit.get(),
+            call,
+            left ->
+                page(
+                    request.toBuilder()
+                        .overrideConfiguration(o -> o.apiCallTimeout(left))
+                        .build()));
+  }
+
+  private ListResourceRecordSetsResponse page(ListResourceRecordSetsRequest request) {
+    try {
+      return client.listResourceRecordSets(request);
+    } catch (NoSuchHostedZoneException e) {
+      throw noSuchZone(e);
+    }
   }
 
   /**

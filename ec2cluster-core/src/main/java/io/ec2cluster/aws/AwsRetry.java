@@ -24,6 +24,7 @@ public final class AwsRetry {
   private static final Duration FIRST_CEILING = Duration.ofMillis(300);
   private static final Duration LAST_CEILING = Duration.ofSeconds(10);
   private static final Duration SHORTEST = Duration.ofMillis(50);
+  private static final int QUICK_ATTEMPTS = 2;
 
   private final Time time;
   private final RandomGenerator random;
@@ -84,6 +85,37 @@ public final class AwsRetry {
           throw AwsFailure.permanent(call, earlier, e);
         }
         pauseOrGiveUp(call, earlier, start, e);
+      }
+    }
+  }
+
+  /**
+   * Makes a call that has one time limit for all its attempts, because a lease or a client waits
+   * for it. A read that fails early is tried again. A change is not: its caller knows what a lost
+   * answer means, and whether the change is still wanted.
+   *
+   * @param attempt makes one attempt, given the time that is left
+   */
+  <T> T runWithin(Duration limit, AwsCall call, Function<Duration, T> attempt) {
+    long end = time.nanos() + limit.toNanos();
+    AwsRetry once = atMost(Duration.ZERO);
+    for (int tried = 1; ; tried++) {
+      Duration left = Duration.ofNanos(Math.max(end - time.nanos(), SHORTEST.toNanos()));
+      try {
+        return once.run(call, earlier -> attempt.apply(left));
+      } catch (EnvironmentException failed) {
+        Duration pause = pause(1).dividedBy(2);
+        if (call.changes()
+            || tried == QUICK_ATTEMPTS
+            || !(failed.getCause() instanceof SdkException last && AwsFailure.isTransient(last))
+            || end - time.nanos() < pause.plus(SHORTEST).toNanos()) {
+          throw failed;
+        }
+        try {
+          time.sleep(pause);
+        } catch (InterruptedException e) {
+          throw interrupted(call, AwsAttempts.NONE, last);
+        }
       }
     }
   }

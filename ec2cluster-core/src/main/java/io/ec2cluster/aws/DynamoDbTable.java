@@ -11,6 +11,8 @@ import io.ec2cluster.dns.ChangeConflictException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -70,12 +72,7 @@ public final class DynamoDbTable implements RecordTable {
 
   @Override
   public RecordTable answeringWithin(Duration longest) {
-    return new DynamoDbTable(client, name, retry.atMost(Duration.ZERO), Optional.of(longest));
-  }
-
-  /** The SDK breaks the request off. */
-  private void limit(AwsRequestOverrideConfiguration.Builder request) {
-    limit.ifPresent(request::apiCallTimeout);
+    return new DynamoDbTable(client, name, retry, Optional.of(longest));
   }
 
   @Override
@@ -192,7 +189,7 @@ public final class DynamoDbTable implements RecordTable {
     Map<String, AttributeValue> item =
         run(
             call,
-            () ->
+            timeout ->
                 client
                     .get()
                     .getItem(
@@ -200,7 +197,7 @@ public final class DynamoDbTable implements RecordTable {
                             r.tableName(name)
                                 .key(Map.of(KEY, text(key.text())))
                                 .consistentRead(true)
-                                .overrideConfiguration(this::limit))
+                                .overrideConfiguration(timeout))
                     .item());
     return item.isEmpty() ? Optional.empty() : Optional.of(record(key, item));
   }
@@ -211,7 +208,7 @@ public final class DynamoDbTable implements RecordTable {
         AwsCall.changing("write the record " + next.key() + " in the " + id(), "dynamodb:PutItem");
     run(
         call,
-        () ->
+        timeout ->
             conditional(
                 next.key(),
                 () ->
@@ -221,7 +218,7 @@ public final class DynamoDbTable implements RecordTable {
                             r ->
                                 r.tableName(name)
                                     .item(item(next))
-                                    .overrideConfiguration(this::limit)
+                                    .overrideConfiguration(timeout)
                                     .conditionExpression(seen.isPresent() ? UNCHANGED : ABSENT)
                                     .expressionAttributeNames(names(seen))
                                     .expressionAttributeValues(
@@ -235,7 +232,7 @@ public final class DynamoDbTable implements RecordTable {
             "delete the record " + seen.key() + " in the " + id(), "dynamodb:DeleteItem");
     run(
         call,
-        () ->
+        timeout ->
             conditional(
                 seen.key(),
                 () ->
@@ -245,14 +242,20 @@ public final class DynamoDbTable implements RecordTable {
                             r ->
                                 r.tableName(name)
                                     .key(Map.of(KEY, text(seen.key().text())))
+                                    .overrideConfiguration(timeout)
                                     .conditionExpression(UNCHANGED)
                                     .expressionAttributeNames(names(Optional.of(seen)))
                                     .expressionAttributeValues(expected(seen)))));
   }
 
-  private <T> T run(AwsCall call, Supplier<T> attempt) {
+  /** An attempt is given the setting by which the SDK breaks its request off in time. */
+  private <T> T run(
+      AwsCall call, Function<Consumer<AwsRequestOverrideConfiguration.Builder>, T> attempt) {
     try {
-      return retry.run(call, earlier -> attempt.get());
+      return limit.isEmpty()
+          ? retry.run(call, earlier -> attempt.apply(request -> {}))
+          : retry.runWithin(
+              limit.get(), call, left -> attempt.apply(request -> request.apiCallTimeout(left)));
     } catch (EnvironmentException e) {
       if (e.getCause() instanceof ResourceNotFoundException) {
         throw new EnvironmentException(

@@ -26,8 +26,9 @@ public interface RecordTable {
   boolean bearsHeartBeats();
 
   /**
-   * The same table for whoever would rather have no answer than a late one: each call is tried
-   * once, and ends within about this time. By default the table as it is.
+   * The same table for whoever would rather have no answer than a late one: each call ends within
+   * about this time. A read that fails early may be repeated; a change is tried once. By default
+   * the table as it is.
    */
   default RecordTable answeringWithin(Duration limit) {
     return this;

@@ -20,8 +20,9 @@ public interface HostedZone {
   Optional<DnsName> name();
 
   /**
-   * The same zone for whoever would rather have no answer than a late one: each request is tried
-   * once, and ends within about this time. By default the zone as it is.
+   * The same zone for whoever would rather have no answer than a late one: each call ends within
+   * about this time. A read that fails early may be repeated; a change is tried once. By default
+   * the zone as it is.
    */
   default HostedZone answeringWithin(Duration limit) {
     return this;

@@ -42,6 +42,38 @@ class AwsRetryTest {
   }
 
   @Test
+  void aLimitedReadIsRepeatedInTheTimeThatIsLeft() {
+    long begun = time.nanos();
+
+    List<Duration> given = timeoutsOfFailing(READ, Duration.ofSeconds(1));
+
+    assertThat(given).hasSize(2);
+    assertThat(given.get(1).plusNanos(time.nanos() - begun)).isEqualTo(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void aLimitedCallIsNotRepeatedIfItChangesSomethingOrTheTimeIsUp() {
+    assertThat(timeoutsOfFailing(WRITE, Duration.ofSeconds(1))).hasSize(1);
+    assertThat(timeoutsOfFailing(READ, Duration.ofMillis(60))).hasSize(1);
+  }
+
+  private List<Duration> timeoutsOfFailing(AwsCall call, Duration limit) {
+    List<Duration> given = new ArrayList<>();
+    AwsRetry retry = new AwsRetry(time, new Random(1), Duration.ofMinutes(2));
+    assertThatThrownBy(
+            () ->
+                retry.runWithin(
+                    limit,
+                    call,
+                    left -> {
+                      given.add(left);
+                      throw service(500, "InternalFailure", "?");
+                    }))
+        .isInstanceOf(EnvironmentException.class);
+    return given;
+  }
+
+  @Test
   void theLastAttemptIsMadeAtTheDeadline() {
     List<Duration> pauses = pausesOf(7);
 

@@ -30,8 +30,18 @@ public final class TableHeartbeatStore implements HeartbeatStore {
 
   /** The lease that is stored under a key. */
   public TableHeartbeatStore(RecordTable table, RecordKey key) {
-    this.table = table.answeringWithin(CALL_TIMEOUT);
+    this(key, table.answeringWithin(CALL_TIMEOUT));
+  }
+
+  private TableHeartbeatStore(RecordKey key, RecordTable table) {
+    this.table = table;
     this.key = key;
+  }
+
+  /** The lease of the configured cluster for a command, whose calls are repeated like any other. */
+  public static TableHeartbeatStore retrying(OperationContext context) {
+    return new TableHeartbeatStore(
+        key(context, kind(context.settings())), context.cloud().records());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.aws.client;
 
+import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class AwsCredentialsResolver {
     Optional.ofNullable(environment.get("AWS_PROFILE"))
         .filter(name -> !name.isBlank())
         .ifPresent(chain::profileName);
-    return chain.build();
+    return new RetriedCredentials(chain.build(), Time.system());
   }
 
   private static AwsCredentialsProvider ofProfile(String name, ProfileFile profiles) {
@@ -55,7 +56,9 @@ public final class AwsCredentialsResolver {
               + " or ~/.aws/credentials, which have "
               + (profiles.profiles().isEmpty() ? "none" : profiles.profiles().keySet()));
     }
-    return ProfileCredentialsProvider.builder().profileFile(profiles).profileName(name).build();
+    return new RetriedCredentials(
+        ProfileCredentialsProvider.builder().profileFile(profiles).profileName(name).build(),
+        Time.system());
   }
 
   /**

@@ -28,7 +28,7 @@ public final class FailoverPause {
 
   public FailoverPause(OperationContext context) {
     this.context = context;
-    this.heartbeats = TableHeartbeatStore.of(context);
+    this.heartbeats = TableHeartbeatStore.retrying(context);
   }
 
   /** Names no candidates for some time, or until somebody ends the pause. */
@@ -62,8 +62,12 @@ public final class FailoverPause {
     for (int i = 0; i < ATTEMPTS; i++) {
       Heartbeat seen = read();
       Heartbeat next = seen.paused(until, Nonces.fresh(context.random()));
-      if (next.isStoredAs(heartbeats.replace(seen, next).join())) {
+      Optional<Heartbeat> stored = heartbeats.replace(seen, next).join();
+      if (next.isStoredAs(stored)) {
         return;
+      }
+      if (stored.isEmpty()) {
+        break;
       }
     }
     throw new EnvironmentException(
