@@ -28,6 +28,7 @@ import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.process.InteractiveProcesses;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.role.BackupOperations;
+import io.ec2cluster.internal.role.MemberGuard;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.metadata.MetadataSource;
@@ -375,7 +376,13 @@ public final class Ec2Cluster implements AutoCloseable {
 
   private static <O extends Record> Report change(
       OperationRun run, Change<O> change, Record options, boolean dryRun) {
-    return run.change(change, cast(change, options), dryRun);
+    if (!(run.engine().orElseThrow() instanceof RoleEngine engine)) {
+      return run.change(change, cast(change, options), dryRun);
+    }
+    MemberGuard guard = new MemberGuard(run.context(), engine);
+    Report report = run.change(guard.around(change), cast(change, options), dryRun);
+    guard.conclude(report);
+    return report;
   }
 
   private static <O extends Record> Query.Answer ask(

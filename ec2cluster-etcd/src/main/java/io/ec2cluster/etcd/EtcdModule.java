@@ -4,6 +4,7 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.demo.Demonstration;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.etcd.demo.EtcdDemo;
+import io.ec2cluster.etcd.internal.commands.DataOwner;
 import io.ec2cluster.etcd.internal.commands.EtcdInspections;
 import io.ec2cluster.etcd.internal.commands.LeaveCommand;
 import io.ec2cluster.etcd.internal.commands.RefoundCommand;
@@ -57,17 +58,23 @@ public final class EtcdModule implements EngineModule {
             "run",
             "bring this node's etcd into the cluster, and keep it there until interrupted",
             NoSettings.class,
-            RunCommand::run),
+            (context, none) -> {
+              DataOwner.requireNotForeign(context);
+              RunCommand.run(context, none);
+            }),
         new Change<>(
             "leave",
             "give up this node's membership, where the others are a quorum without it",
             NoSettings.class,
-            LeaveCommand::plan),
+            onOwnNode(LeaveCommand::plan)),
         new Change<>(
             "upgrade",
             "restart this node's etcd, or that of every member in turn, with the program that is installed",
             UpgradeCommand.Options.class,
-            UpgradeCommand::plan),
+            (context, options) ->
+                options.all()
+                    ? UpgradeCommand.plan(context, options)
+                    : onOwnNode(UpgradeCommand::plan).plan(context, options)),
         new Change<>(
             "snapshot",
             "take a snapshot and try it, into a file or S3",
@@ -77,12 +84,12 @@ public final class EtcdModule implements EngineModule {
             "restore",
             "make the cluster anew on this node from a snapshot, where no quorum answers any more",
             RestoreCommand.Options.class,
-            RestoreCommand::plan),
+            onOwnNode(RestoreCommand::plan)),
         new Change<>(
             "refound",
             "give up a cluster whose data is lost; 'etcd run' founds it anew, empty",
             RefoundCommand.Options.class,
-            RefoundCommand::plan),
+            onOwnNode(RefoundCommand::plan)),
         new Query<>("members", "show the members", NoSettings.class, StatusQuery::members),
         new Query<>(
             "status",
@@ -90,5 +97,13 @@ public final class EtcdModule implements EngineModule {
             NoSettings.class,
             StatusQuery::status),
         Demonstration.operation(new EtcdDemo(Machine.current(), System.getenv())));
+  }
+
+  /** The same planner, which refuses on a node of another cluster. */
+  private static <O extends Record> Change.Planner<O> onOwnNode(Change.Planner<O> planner) {
+    return (context, options) -> {
+      DataOwner.requireNotForeign(context);
+      return planner.plan(context, options);
+    };
   }
 }

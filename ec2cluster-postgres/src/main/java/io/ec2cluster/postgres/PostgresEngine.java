@@ -16,6 +16,7 @@ import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,12 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public List<Inspection> inspections(OperationContext context) {
     return new PostgresInspections(context, machine).all();
+  }
+
+  @Override
+  public Optional<Path> dataDirectory(OperationContext context) {
+    PostgresSettings settings = context.settings(PostgresSettings.class);
+    return Optional.of(PostgresNode.server(context, settings, machine).layout().dataDirectory());
   }
 
   @Override

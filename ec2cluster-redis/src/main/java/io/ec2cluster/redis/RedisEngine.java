@@ -15,6 +15,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -89,6 +90,12 @@ public final class RedisEngine implements RoleEngine {
             listener.ifPresent(SentinelListener::close);
           }
         });
+  }
+
+  @Override
+  public Optional<Path> dataDirectory(OperationContext context) {
+    RedisSettings settings = context.settings(RedisSettings.class);
+    return Optional.of(RedisNode.server(context, settings, machine).layout().directory());
   }
 
   @Override

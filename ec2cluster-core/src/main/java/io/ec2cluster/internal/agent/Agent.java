@@ -17,6 +17,7 @@ import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
 import io.ec2cluster.internal.api.WatchedCluster;
 import io.ec2cluster.internal.node.OperationInputs;
+import io.ec2cluster.internal.role.MemberGuard;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.util.Durations;
 import io.ec2cluster.role.PoolCheckOptions;
@@ -170,6 +171,7 @@ public final class Agent {
       }
     }
     if (engine.module() instanceof RoleEngine) {
+      new MemberGuard(context, engine.engine()).admitAgent();
       RoleAgent role = new RoleAgent(engine, wanted, log);
       roles.add(role);
       schedules.add(role.tasks());

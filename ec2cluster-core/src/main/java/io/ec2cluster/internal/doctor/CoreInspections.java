@@ -14,6 +14,7 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.host.RunnableProgram;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerClaim;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Role;
@@ -25,7 +26,6 @@ import io.ec2cluster.spi.RoleEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The needs of core itself, as far as the given engines use them. They are examined like those of
@@ -62,18 +62,17 @@ public final class CoreInspections implements EngineModule {
   @Override
   public List<Inspection> inspections(OperationContext context) {
     List<Inspection> all = new ArrayList<>();
-    Supplier<InstanceMetadata> metadata = () -> context.cloud().metadata();
     all.add(
         new Inspection(
             "metadata",
             "on an instance check that IMDSv2 is enabled; elsewhere give --metadata FILE",
-            () -> metadata(metadata)));
+            () -> metadata(context)));
     if (isAnyOfANode()) {
       all.add(
           new Inspection(
               "cluster name",
               "set 'cluster' in the configuration, or --cluster",
-              () -> Finding.ok(context.cluster())));
+              () -> clusterName(context)));
     }
     all.addAll(context.cloud().inspections());
     if (engines.stream().anyMatch(RoleEngine.class::isInstance)) {
@@ -135,10 +134,10 @@ public final class CoreInspections implements EngineModule {
         || context.settings().coordination().provider().isPresent();
   }
 
-  private Finding metadata(Supplier<InstanceMetadata> source) {
+  private Finding metadata(OperationContext context) {
     InstanceMetadata metadata;
     try {
-      metadata = source.get();
+      metadata = context.cloud().metadata();
     } catch (Ec2ClusterException unreachable) {
       if (isAnyOfANode()) {
         throw unreachable;
@@ -149,10 +148,25 @@ public final class CoreInspections implements EngineModule {
         metadata.instanceId()
             + metadata.region().map(region -> " in " + region).orElse("")
             + metadata.localIpv4().map(address -> ", " + address).orElse(", without local-ipv4");
-    return metadata.notes().isEmpty()
-        ? Finding.ok(found)
-        : Finding.warning(
-            found + "; " + String.join("; ", metadata.notes()), "correct the user data");
+    // User data is shared with cloud-init and other tools: what is not meant for us is no fault.
+    String noted = metadata.notes().stream().reduce(found, (text, note) -> text + "; " + note);
+    return metadata.unreadUserData().isPresent() && context.settings().cluster().isEmpty()
+        ? Finding.warning(noted, "correct the user data")
+        : Finding.ok(noted);
+  }
+
+  private Finding clusterName(OperationContext context) {
+    String name = context.cluster();
+    for (EngineModule engine : engines) {
+      if (engine instanceof RoleEngine role) {
+        ServerClaim claim = new ServerClaim(context, role);
+        Optional<String> other = claim.otherCluster();
+        if (other.isPresent()) {
+          return Finding.problem(name, claim.explained(other.get()));
+        }
+      }
+    }
+    return Finding.ok(name);
   }
 
   private static Finding zone(OperationContext context) {

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Creates the cluster's DNS names from their templates. */
-final class ClusterDnsNames {
+public final class ClusterDnsNames {
   private ClusterDnsNames() {}
 
-  static RoleNames of(ClusterSettings.Dns dns, Function<Template, String> render) {
+  public static RoleNames of(ClusterSettings.Dns dns, Function<Template, String> render) {
     Template primary =
         dns.primaryName()
             .orElseThrow(

@@ -8,6 +8,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
@@ -21,6 +22,7 @@ import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -70,12 +73,15 @@ final class LeavePlan {
     this.self = context.cloud().metadata().instanceId();
   }
 
-  /** The plan, based on the present state of the zone. */
-  Plan plan() {
+  /**
+   * The plan, based on the present state of the zone.
+   *
+   * @param isMember whether this machine is a member
+   */
+  Plan plan(Predicate<RoleView> isMember) {
+    RoleView view = RoleSteps.lease(context).view();
     RoleRecord record =
-        RoleSteps.lease(context)
-            .view()
-            .record()
+        view.record()
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -95,6 +101,14 @@ final class LeavePlan {
                 + record.owner()
                 + ": run 'ec2cluster leave' here without it");
       }
+      if (!isMember.test(view) && !isAwaited(record)) {
+        context.conclude(
+            () ->
+                Optional.of(
+                    "%s is no member of %s: nothing was changed"
+                        .formatted(self, context.cluster())));
+        return Plan.empty();
+      }
       planReplica(plan, record);
       plan.step(noMember());
       context.conclude(() -> Optional.of(left(record)));
@@ -113,6 +127,11 @@ final class LeavePlan {
     }
     new EnginePresence(context, node).reportAtEndOf(plan);
     return plan.build();
+  }
+
+  /** Whether the primary keeps something for this node, which may have lost all its files. */
+  private boolean isAwaited(RoleRecord record) {
+    return node.absentFollowersOf(PoolMembers.of(record.owner())).contains(self);
   }
 
   private String left(RoleRecord record) {

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
@@ -14,11 +15,14 @@ import io.ec2cluster.internal.role.status.LeaseQueries;
 import io.ec2cluster.internal.role.status.RemoteStatusQueries;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerClaim;
 import io.ec2cluster.internal.role.transfer.HandoverAgent;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PromotePlan;
+import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.RemotePromotePlan;
 import io.ec2cluster.internal.role.transfer.TakenRole;
 import io.ec2cluster.role.Candidate;
@@ -103,7 +107,10 @@ public final class RoleOperations {
 
               @Override
               public Plan here(OperationContext context, HandoverOptions options) {
-                return handover(engine, context, options);
+                Supplier<RoleView> view = Suppliers.memoize(() -> RoleSteps.lease(context).view());
+                return Membership.self(context, engine, view).isPresent()
+                    ? handover(engine, context, options)
+                    : RemoteHandoverPlan.fromOutside(context, engine.id(), view.get(), options);
               }
             }),
         byHand(
@@ -144,8 +151,7 @@ public final class RoleOperations {
             "Exit 0 if this node holds the role, 10 if not; with --start: if its engine may be"
                 + " started",
             LeaseCheckOptions.class,
-            (context, options) ->
-                new LeaseQueries(context, engine.node(context)).check(options.start())),
+            (context, options) -> leaseCheck(engine, context, options)),
         byHand(
             "lease release",
             "Release the role after the engine has stopped; with --force also that of another node",
@@ -329,6 +335,13 @@ public final class RoleOperations {
         });
   }
 
+  private static Query.Answer leaseCheck(
+      RoleEngine engine, OperationContext context, LeaseCheckOptions options) {
+    ServerClaim claim = new ServerClaim(context, engine);
+    return new LeaseQueries(context, engine.node(context))
+        .check(options.start(), () -> claim.otherCluster().map(claim::explained));
+  }
+
   private static Query<NoSettings> failover(RoleEngine engine, String id) {
     return new Query<>(
         id,
@@ -378,7 +391,7 @@ public final class RoleOperations {
             options,
             afterwards ->
                 handover(engine, context, node, HandoverOptions.plain(), afterwards).planToLeave())
-        .plan();
+        .plan(view -> Membership.self(context, engine, () -> view).isPresent());
   }
 
   private static HandoverPlan handover(

@@ -8,16 +8,25 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Finding.Verdict;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.metadata.UserData;
+import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.script.ScriptEngine;
+import io.ec2cluster.testing.FakeCloud;
+import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeOperationContext;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What core checks on a machine whose file tree a test has made. */
 class CoreInspectionsTest {
@@ -134,6 +143,57 @@ class CoreInspectionsTest {
     assertThat(nothing.found()).contains("nothing here can run the jobs", "install cron");
     assertThat(cron.verdict()).as(cron.found()).isEqualTo(Verdict.OK);
     assertThat(find("schedule", NO_POOL)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "#!/bin/bash\ncluster=maindb\n",
+        "#cloud-config\npackages: [redis]\n",
+        "Content-Type: multipart/mixed; boundary=b\n",
+        "cluster = 'of another tool'\n",
+        "{\"run_list\": [\"base\"]}"
+      })
+  void userDataOfOtherToolsIsNoFault(String text) throws Exception {
+    byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
+      gzip.write(plain);
+    }
+
+    assertThat(metadata(plain, "cluster: maindb").verdict()).isEqualTo(Verdict.OK);
+    assertThat(metadata(packed.toByteArray(), "cluster: maindb").verdict()).isEqualTo(Verdict.OK);
+  }
+
+  @Test
+  void userDataThatShouldNameTheClusterHasToBeReadable() throws Exception {
+    Finding finding = metadata("{'cluster': 'maindb'}".getBytes(StandardCharsets.UTF_8), "");
+
+    assertThat(finding.verdict()).isEqualTo(Verdict.WARNING);
+    assertThat(finding.fix()).isEqualTo("correct the user data");
+  }
+
+  private Finding metadata(byte[] userData, String configuration) throws InterruptedException {
+    UserData read = UserData.of(userData);
+    InstanceMetadata metadata =
+        new InstanceMetadata(Map.of("instance-id", "i-1"), Map.of(), read.members(), read.notes());
+    FakeOperationContext context =
+        FakeOperationContext.builder()
+            .settings(
+                Configuration.parse(
+                        "config.yaml",
+                        NO_POOL + configuration,
+                        ConfigurationScope.of(Map.of(), Map.of()))
+                    .cluster())
+            .cloud(new FakeCloud(metadata, FakeHostedZone.of("example.com")))
+            .stateDirectory(root.resolve("state"))
+            .build();
+    return new CoreInspections(List.of(new ScriptEngine()), machine)
+        .inspections(context).stream()
+            .filter(one -> one.subject().equals("metadata"))
+            .findFirst()
+            .orElseThrow()
+            .finding();
   }
 
   private Finding poolCheck() throws InterruptedException {

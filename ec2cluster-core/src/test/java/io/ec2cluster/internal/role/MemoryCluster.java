@@ -63,6 +63,10 @@ final class MemoryCluster {
 
   boolean fences;
   CloudKind kind = CloudKind.LOCAL;
+
+  /** The cluster that the next commands name. */
+  String named = "maindb";
+
   ProgressListener listener = ProgressListener.none();
   private final Map<String, MemoryEngine> engines = new HashMap<>();
   private final Path state;
@@ -174,6 +178,13 @@ final class MemoryCluster {
     }
   }
 
+  /** Runs the agent, until the thread is interrupted. */
+  void agent(int node) {
+    try (Ec2Cluster cluster = facade(node)) {
+      cluster.agent(List.of("memory"));
+    }
+  }
+
   String lease() {
     try (Ec2Cluster cluster = facade(1)) {
       return cluster.ask("memory", "lease show", new NoSettings()).text();
@@ -238,10 +249,13 @@ final class MemoryCluster {
 
   private ClusterSettings settings() {
     return ClusterSettings.of(
-            "maindb",
+            named,
             kind,
             Optional.of(state),
-            ClusterSettings.Dns.of("Z1", PRIMARY.text(), Optional.of(REPLICA.text())))
+            ClusterSettings.Dns.of(
+                "Z1",
+                "primary.{{cluster}}.example.com",
+                Optional.of("replica.{{cluster}}.example.com")))
         .withStateDir(state.resolve("state"));
   }
 

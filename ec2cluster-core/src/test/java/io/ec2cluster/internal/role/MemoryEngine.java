@@ -66,6 +66,7 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   Runnable beforeVerify = () -> {};
   Runnable beforePromote = () -> {};
   Runnable beforeStop = () -> {};
+  int port = 5432;
   long timeline = 1;
   long offset;
 
@@ -89,7 +90,7 @@ public class MemoryEngine implements RoleEngine, EngineNode {
 
   @Override
   public int port() {
-    return 5432;
+    return port;
   }
 
   @Override

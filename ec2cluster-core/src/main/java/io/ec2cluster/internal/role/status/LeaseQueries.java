@@ -19,6 +19,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The queries {@code lease show} and {@code lease check}. */
 public final class LeaseQueries {
@@ -45,14 +46,23 @@ public final class LeaseQueries {
     return new Answer(report, StatusText.of(report), HOLDS);
   }
 
-  public Answer check(boolean start) {
+  /**
+   * Whether this node holds the role, or may start its engine.
+   *
+   * @param foreign says that the server belongs to another cluster, if it does
+   */
+  public Answer check(boolean start, Supplier<Optional<String>> foreign) {
     if (!start) {
       return answer(owner(lease().view()));
     }
     try {
       NodeData data = node.data();
+      if (data.madeFor().equals(Optional.of(Role.REPLICA))) {
+        return answer(replica(data));
+      }
+      Optional<String> refusal = foreign.get();
       return answer(
-          data.madeFor().equals(Optional.of(Role.REPLICA)) ? replica(data) : mayStart(data));
+          refusal.isPresent() ? new LeaseCheckReport(false, refusal.get()) : mayStart(data));
     } catch (Ec2ClusterException unreadable) {
       LeaseCheckReport check = new LeaseCheckReport(false, String.valueOf(unreadable.getMessage()));
       return new Answer(check, check.why(), TRY_AGAIN);

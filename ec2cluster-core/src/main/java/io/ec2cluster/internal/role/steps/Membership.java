@@ -8,10 +8,12 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -67,23 +70,37 @@ public final class Membership {
   /** The same with a reading of the role record, which is made only if it is needed. */
   public static Optional<String> self(
       OperationContext context, RoleEngine engine, Supplier<RoleView> view) {
-    return self(context, view, () -> engine.node(context));
+    Optional<String> self = instanceId(context);
+    if (self.isEmpty()) {
+      return self;
+    }
+    ServerClaim claim = new ServerClaim(context, engine);
+    Optional<String> other = claim.otherCluster();
+    if (other.isPresent()) {
+      context.progress().note(claim.explained(other.get()));
+      return Optional.empty();
+    }
+    return self.filter(
+        id ->
+            claim.isNoted()
+                || hasNotedAnEpoch(context)
+                || isKnown(context, id, () -> engine.node(context), view.get()));
   }
 
-  /** Whether this machine, whose engine is given, is a member. */
-  public static boolean isMember(OperationContext context, EngineNode node, RoleView view) {
-    return self(context, () -> view, () -> node).isPresent();
+  /** Refuses on a machine that is no member. */
+  public static void require(OperationContext context, RoleEngine engine) {
+    if (self(context, engine).isEmpty()) {
+      throw new RefusedException(
+          "this machine is no member of cluster '%s'. Run this on a member; 'ec2cluster init' makes this machine one"
+              .formatted(context.cluster()));
+    }
   }
 
-  private static Optional<String> self(
-      OperationContext context, Supplier<RoleView> view, Supplier<EngineNode> node) {
-    return instanceId(context)
-        .filter(
-            id ->
-                view.get().record().filter(one -> one.isOwnedBy(id) || one.isFormer(id)).isPresent()
-                    || hasNotedAnEpoch(context)
-                    || hasItsData(node, view.get().record())
-                    || all(context, view.get(), pool(context), any -> {}).containsKey(id));
+  private static boolean isKnown(
+      OperationContext context, String id, Supplier<EngineNode> node, RoleView view) {
+    return view.record().filter(one -> one.isOwnedBy(id) || one.isFormer(id)).isPresent()
+        || hasItsData(id, node, view.record())
+        || all(context, view, pool(context), any -> {}).containsKey(id);
   }
 
   private static boolean hasNotedAnEpoch(OperationContext context) {
@@ -95,17 +112,39 @@ public final class Membership {
   }
 
   /** A server's package creates data of its own, which makes no machine a member. */
-  private static boolean hasItsData(Supplier<EngineNode> node, Optional<RoleRecord> record) {
+  private static boolean hasItsData(
+      String id, Supplier<EngineNode> engine, Optional<RoleRecord> record) {
     try {
-      NodeData data = node.get().data();
+      EngineNode node = engine.get();
+      NodeData data = node.data();
       Optional<String> identity = record.flatMap(RoleRecord::dataIdentity);
-      return (data.identity().isPresent() && identity.isPresent())
-          ? data.identity().equals(identity)
-          : data.madeFor().equals(Optional.of(Role.REPLICA))
-              || (data.madeFor().isPresent() && data.identity().equals(identity));
+      if (data.identity().isPresent() && identity.isPresent()) {
+        return data.identity().equals(identity);
+      }
+      if (data.madeFor().equals(Optional.of(Role.REPLICA))) {
+        return record.filter(found -> followsAnother(id, node, found)).isEmpty();
+      }
+      return data.madeFor().isPresent() && data.identity().equals(identity);
     } catch (UsageException | EnvironmentException | RefusedException noEngineHere) {
       return false;
     }
+  }
+
+  /** Whether this replica runs, and the primary says that it is none of its own. */
+  private static boolean followsAnother(String id, EngineNode node, RoleRecord record) {
+    return node.probe().running() == Probe.Running.YES
+        && followers(node, record).filter(ids -> !ids.contains(id)).isPresent();
+  }
+
+  /** Whether the primary says that this instance is connected to it. */
+  static boolean follows(String id, EngineNode node, RoleRecord record) {
+    return followers(node, record).filter(ids -> ids.contains(id)).isPresent();
+  }
+
+  private static Optional<Set<String>> followers(EngineNode node, RoleRecord record) {
+    return record.state() == RoleState.PUBLISHED
+        ? node.followersOf(PoolMembers.of(record.owner()))
+        : Optional.empty();
   }
 
   /** The record sets of the replica pool; none if the cluster has no replica name. */

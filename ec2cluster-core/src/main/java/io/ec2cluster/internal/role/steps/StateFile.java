@@ -32,7 +32,17 @@ public final class StateFile {
    */
   public StateFile(OperationContext context, String kind) {
     this.context = context;
-    this.file = Suppliers.memoize(() -> path(context, kind));
+    this.file = Suppliers.memoize(() -> path(context, context.cluster(), kind));
+  }
+
+  /** The note about this node in any cluster. */
+  StateFile(OperationContext context, String cluster, String kind) {
+    this.context = context;
+    this.file = Suppliers.memoize(() -> path(context, cluster, kind));
+  }
+
+  Path path() {
+    return file.get();
   }
 
   public Optional<String> find() {
@@ -73,8 +83,13 @@ public final class StateFile {
         failure);
   }
 
-  private static Path path(OperationContext context, String kind) {
-    String name = context.cluster() + "-" + context.cloud().metadata().instanceId();
-    return context.stateDirectory().resolve(AWKWARD.matcher(name).replaceAll("_") + "." + kind);
+  private static Path path(OperationContext context, String cluster, String kind) {
+    String name = cluster + "-" + context.cloud().metadata().instanceId();
+    return context.stateDirectory().resolve(plain(name) + "." + kind);
+  }
+
+  /** A text as it stands in the name of a file. */
+  static String plain(String text) {
+    return AWKWARD.matcher(text).replaceAll("_");
   }
 }

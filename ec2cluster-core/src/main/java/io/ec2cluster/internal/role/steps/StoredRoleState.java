@@ -11,12 +11,15 @@ import java.util.stream.Stream;
  * followed, whether the agent has demoted it, and what keeps it from coming back. Not thread-safe.
  */
 public final class StoredRoleState {
+  /** The kind of the file with the epoch. */
+  static final String EPOCH = "epoch";
+
   private final StateFile epoch;
   private final StateFile demoted;
   private final StateFile obstacle;
 
   public StoredRoleState(OperationContext context) {
-    this.epoch = new StateFile(context, "epoch");
+    this.epoch = new StateFile(context, EPOCH);
     this.demoted = new StateFile(context, "demoted");
     this.obstacle = new StateFile(context, "obstacle");
   }

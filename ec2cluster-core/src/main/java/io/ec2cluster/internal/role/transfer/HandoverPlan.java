@@ -2,12 +2,10 @@ package io.ec2cluster.internal.role.transfer;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.PhaseHooks;
-import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.Durations;
@@ -118,14 +116,7 @@ public final class HandoverPlan {
   /** The plan, based on the present state of the zone and the members. */
   public Plan plan() {
     RoleView view = transfer.observe();
-    RoleRecord record =
-        view.record()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        "there is no role record at "
-                            + context.names().record()
-                            + ": nothing to hand over. Run 'ec2cluster init' first"));
+    RoleRecord record = RemoteHandoverPlan.record(context, view);
     Plan.Builder plan = Plan.builder();
     RemoteHandoverPlan elsewhere =
         new RemoteHandoverPlan(
@@ -149,7 +140,7 @@ public final class HandoverPlan {
       steps.startReplica(plan, this::replica, context.settings().roleDeadline());
       close(plan);
     } else {
-      elsewhere.add(plan, record, () -> Membership.isMember(context, node, view));
+      elsewhere.add(plan, record);
       return plan.build();
     }
     steps.end(plan);

@@ -4,22 +4,23 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * The plan of {@code handover} on a node that is not the primary. It makes the primary hand over.
  */
-final class RemoteHandoverPlan {
+public final class RemoteHandoverPlan {
   private final OperationContext context;
   private final NodeCommand command;
   private final HandoverOptions options;
@@ -60,38 +61,19 @@ final class RemoteHandoverPlan {
   /**
    * Adds the call to the primary. If the role is to go to this node, its own promotion runs at the
    * same time.
-   *
-   * @param isMember whether this machine is a member, and so may be proposed as the candidate
    */
-  void add(Plan.Builder plan, RoleRecord record, BooleanSupplier isMember) {
+  void add(Plan.Builder plan, RoleRecord record) {
     if (record.isOwnedBy(self) || record.state() != RoleState.PUBLISHED) {
-      throw new RefusedException(
-          ("only a published primary hands its role over; the record names %s, %s: see "
-                  + "'ec2cluster status'")
-              .formatted(record.owner(), record.state().label()));
+      throw notPublished(record);
     }
     String to = options.to().orElse(self);
-    OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
-    if (!OtherNode.isReachable(context.settings()) && to.equals(self) && !isMember.getAsBoolean()) {
-      throw new RefusedException(
-          "this machine is no member, and no 'remote' in the configuration says how to run a command on the primary: run %s on %s"
-              .formatted(command.shown("handover"), record.owner()));
-    }
-    requireWay(record, to);
-    Duration timeout = options.deadline().plus(context.settings().roleDeadline());
-    List<String> words = command.arguments(List.of("handover", "--to", to));
+    requireWay(context, command, record, to);
     if (!to.equals(self)) {
-      context.conclude(
-          () ->
-              Optional.of(
-                  "%s is the primary of %s, and %s its replica"
-                      .formatted(to, context.cluster(), record.owner().instanceId())));
-      plan.step(
-          Step.named("let the primary hand over")
-              .description("On " + record.owner() + ": " + primary.shown(words))
-              .action(step -> primary.require(primary.run(words, timeout), words)));
+      plan.step(calling(context, command, record, options));
       return;
     }
+    OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
+    Duration timeout = timeout(context, options);
     RemoteCall call =
         new RemoteCall(
             primary, command, List.of("handover", "--to", self, "--candidate-waits"), timeout);
@@ -99,7 +81,78 @@ final class RemoteHandoverPlan {
     plan.add(promotion.get().plan());
   }
 
-  private void requireWay(RoleRecord record, String to) {
+  /** The plan on a machine that is no member, and so no candidate: the primary chooses one. */
+  public static Plan fromOutside(
+      OperationContext context, String engine, RoleView view, HandoverOptions options) {
+    RoleRecord record = record(context, view);
+    NodeCommand command = new NodeCommand(context, engine);
+    if (record.state() != RoleState.PUBLISHED) {
+      throw notPublished(record);
+    }
+    if (options.to().equals(Optional.of(context.cloud().metadata().instanceId()))) {
+      throw new RefusedException(
+          "--to names this machine, which is no member of cluster '%s': expected one of the replicas in 'ec2cluster status'"
+              .formatted(context.cluster()));
+    }
+    if (options.to().isPresent()) {
+      requireWay(context, command, record, options.to().get());
+    } else if (!OtherNode.isReachable(context.settings())) {
+      throw new RefusedException(
+          "this machine is no member, and no 'remote' in the configuration says how to run a command on the primary: run %s on %s"
+              .formatted(command.shown("handover"), record.owner()));
+    }
+    return Plan.builder().step(calling(context, command, record, options)).build();
+  }
+
+  /** The role record, without which there is no handover. */
+  static RoleRecord record(OperationContext context, RoleView view) {
+    return view.record()
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "there is no role record at "
+                        + context.names().record()
+                        + ": nothing to hand over. Run 'ec2cluster init' first"));
+  }
+
+  /** The step of a handover in which this machine has no part. */
+  private static Step calling(
+      OperationContext context, NodeCommand command, RoleRecord record, HandoverOptions options) {
+    OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
+    List<String> words =
+        command.arguments(
+            options.to().map(to -> List.of("handover", "--to", to)).orElse(List.of("handover")));
+    context.conclude(
+        () ->
+            options
+                .to()
+                .or(
+                    () ->
+                        RoleSteps.lease(context)
+                            .view()
+                            .record()
+                            .map(now -> now.owner().instanceId()))
+                .map(
+                    to ->
+                        "%s is the primary of %s, and %s its replica"
+                            .formatted(to, context.cluster(), record.owner().instanceId())));
+    return Step.named("let the primary hand over")
+        .description("On " + record.owner() + ": " + primary.shown(words))
+        .action(step -> primary.require(primary.run(words, timeout(context, options)), words));
+  }
+
+  private static Duration timeout(OperationContext context, HandoverOptions options) {
+    return options.deadline().plus(context.settings().roleDeadline());
+  }
+
+  private static RefusedException notPublished(RoleRecord record) {
+    return new RefusedException(
+        "only a published primary hands its role over; the record names %s, %s: see 'ec2cluster status'"
+            .formatted(record.owner(), record.state().label()));
+  }
+
+  private static void requireWay(
+      OperationContext context, NodeCommand command, RoleRecord record, String to) {
     if (!OtherNode.isReachable(context.settings())) {
       String candidate =
           context.settings().failover() == FailoverPolicy.AUTOMATIC

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.commands;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.GracefulLeave;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
@@ -33,11 +34,14 @@ public final class LeaveCommand {
   private final NodeFactory factory;
   private final Node node;
   private final Duration longest;
+  private final Optional<EtcdId> dataOf;
+  private boolean stranger;
 
   private LeaveCommand(OperationContext context) {
     this.factory = new NodeFactory(context);
     this.node = factory.node(factory.process());
     this.longest = factory.settings().stopTimeout();
+    this.dataOf = DataOwner.clusterOf(context, factory.settings().dataDirectory());
   }
 
   /** Plans the operation. */
@@ -70,6 +74,8 @@ public final class LeaveCommand {
                     new RefusedException(
                         "no quorum of cluster %s answers: without one no member can be removed. Start the nodes that hold its data"
                             .formatted(record.get().cluster())));
+    stranger =
+        act instanceof LeaveRules.Act.Gone && !dataOf.equals(Optional.of(record.get().cluster()));
     if (act instanceof LeaveRules.Act.Last) {
       throw new RefusedException(
           "this is the last member that votes: its data would be gone. Let another node join first");
@@ -133,9 +139,13 @@ public final class LeaveCommand {
     }
   }
 
-  private static void conclude(LeaveRequest.Reply answer, StepContext step) {
+  private void conclude(LeaveRequest.Reply answer, StepContext step) {
     switch (answer.result()) {
-      case LEFT -> step.note("this node has left; " + answer.message());
+      case LEFT ->
+          step.note(
+              stranger
+                  ? "this node is no member of " + factory.cluster()
+                  : "this node has left; " + answer.message());
       case LAST -> throw new RefusedException("not left: " + answer.message());
       case NOT_YET ->
           throw new DeadlineException("not left: " + answer.message() + ". Running again is safe");

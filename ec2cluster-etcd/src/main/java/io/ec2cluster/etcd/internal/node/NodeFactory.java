@@ -100,8 +100,13 @@ public final class NodeFactory {
 
   /** The founding record. */
   public FoundingStore foundingStore() {
+    return foundingStore(cluster());
+  }
+
+  /** The founding record of any cluster. */
+  public FoundingStore foundingStore(String cluster) {
     return new BackendFoundingStore(
-        regions.coordination().records(), RecordKey.of(ENGINE, cluster(), "founding"));
+        regions.coordination().records(), RecordKey.of(ENGINE, cluster, "founding"));
   }
 
   /** This node's etcd, which is started from {@code binary}. */
