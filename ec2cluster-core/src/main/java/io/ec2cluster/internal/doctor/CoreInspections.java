@@ -1,6 +1,8 @@
 package io.ec2cluster.internal.doctor;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.coordination.RecordKey;
@@ -160,13 +162,22 @@ public final class CoreInspections implements EngineModule {
     for (EngineModule engine : engines) {
       if (engine instanceof RoleEngine role) {
         ServerClaim claim = new ServerClaim(context, role);
-        Optional<String> other = claim.otherCluster();
+        Optional<String> other = otherCluster(claim);
         if (other.isPresent()) {
           return Finding.problem(name, claim.explained(other.get()));
         }
       }
     }
     return Finding.ok(name);
+  }
+
+  private static Optional<String> otherCluster(ServerClaim claim) {
+    try {
+      return claim.otherCluster();
+    } catch (EnvironmentException | UsageException unknown) {
+      // The metadata and the zone have findings of their own.
+      return Optional.empty();
+    }
   }
 
   private static Finding zone(OperationContext context) {
