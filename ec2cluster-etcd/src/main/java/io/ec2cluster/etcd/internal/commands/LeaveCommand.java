@@ -17,6 +17,7 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +36,8 @@ public final class LeaveCommand {
   private final Node node;
   private final Duration longest;
   private final Optional<EtcdId> dataOf;
+
+  /** Whether the node is no member and has none of the cluster's data. */
   private boolean stranger;
 
   private LeaveCommand(OperationContext context) {
@@ -48,6 +51,11 @@ public final class LeaveCommand {
   public static Plan plan(OperationContext context, NoSettings none) throws InterruptedException {
     LeaveCommand leave = new LeaveCommand(context);
     leave.requirePossible();
+    // Where 'etcd run' has taken its lock, it may be about to join, and has to hear of this.
+    if (leave.stranger && !Files.exists(leave.factory.nodeFile("lock"))) {
+      context.conclude(() -> Optional.of(leave.noMember() + ": nothing was changed"));
+      return Plan.empty();
+    }
     return Plan.builder()
         .step(
             Step.named("leave the cluster")
@@ -139,13 +147,13 @@ public final class LeaveCommand {
     }
   }
 
+  private String noMember() {
+    return "this node is no member of " + factory.cluster();
+  }
+
   private void conclude(LeaveRequest.Reply answer, StepContext step) {
     switch (answer.result()) {
-      case LEFT ->
-          step.note(
-              stranger
-                  ? "this node is no member of " + factory.cluster()
-                  : "this node has left; " + answer.message());
+      case LEFT -> step.note(stranger ? noMember() : "this node has left; " + answer.message());
       case LAST -> throw new RefusedException("not left: " + answer.message());
       case NOT_YET ->
           throw new DeadlineException("not left: " + answer.message() + ". Running again is safe");
