@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param problems other problems, each with the next command to run
  * @param verdict the summary in one line
  * @param lastBackup when the newest backup ended, if there is one
- * @param notices what planned work has left to do: who waits for a restart, and whose settings or
- *     versions differ
+ * @param notices what is no problem yet, such as a disk that is nearly full, who waits for a
+ *     restart, and whose settings or versions differ
  */
 public record StatusReport(
     String cluster,

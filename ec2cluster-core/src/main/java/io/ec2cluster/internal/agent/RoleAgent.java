@@ -19,6 +19,7 @@ import io.ec2cluster.internal.agent.failover.ObserveModeLoop;
 import io.ec2cluster.internal.agent.http.ClientQueries;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HealthChecks;
+import io.ec2cluster.internal.agent.monitor.DiskSampler;
 import io.ec2cluster.internal.agent.monitor.HandoverCalls;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
@@ -57,6 +58,7 @@ final class RoleAgent {
   private final ServerSampler server;
   private final RecordSampler records;
   private final MemberSampler members;
+  private final DiskSampler disks;
   private final ClientQueries outside;
   private final Optional<FailoverLoop> lease;
   private final Optional<ObserveModeLoop> observer;
@@ -81,6 +83,7 @@ final class RoleAgent {
     this.server = new ServerSampler(engine, samples, time, log);
     this.records = new RecordSampler(engine, samples, calls, time, log);
     this.members = new MemberSampler(engine, samples, maxAges, time);
+    this.disks = new DiskSampler(engine, samples, log);
     this.outside =
         new ClientQueries(
             samples,
@@ -178,6 +181,7 @@ final class RoleAgent {
     if (settings.failover() != FailoverPolicy.OFF) {
       loops.add(new Worker.Loop(engine.id() + " candidates", members::round, members::pause));
     }
+    loops.add(new Worker.Loop(engine.id() + " disks", disks::round, disks::pause));
     Worker.Work beat = () -> time.sleep(Heartbeat.pause(settings.failoverAfter()));
     observer.ifPresent(
         watch -> loops.add(new Worker.Loop(engine.id() + " failover", watch::round, beat)));
@@ -211,7 +215,10 @@ final class RoleAgent {
         samples,
         answers,
         outside,
-        lease.map(loop -> new Endpoints.Peer(loop::reachability, loop::promise, this::wake)));
+        lease.map(
+            loop ->
+                new Endpoints.Peer(
+                    () -> answers.candidacy(loop.reachability()), loop::promise, this::wake)));
   }
 
   /** What {@code /overview} shows. */

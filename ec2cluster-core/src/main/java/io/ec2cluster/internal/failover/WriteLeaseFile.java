@@ -5,6 +5,8 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.file.SparedFile;
+import io.ec2cluster.internal.file.TrialWrite;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +76,12 @@ public final class WriteLeaseFile {
 
   Path path() {
     return file;
+  }
+
+  /** Why a lease could not be begun here now; empty if it could. */
+  public Optional<String> whyNotWritable() {
+    return TrialWrite.failure(file.resolveSibling(""))
+        .map(why -> "its write lease %s cannot be written: %s".formatted(file, why));
   }
 
   /** The lease, which writes each change to the file. */
@@ -151,7 +159,7 @@ public final class WriteLeaseFile {
       if (Files.notExists(file)) {
         Files.createDirectories(file.resolveSibling(""));
       }
-      new AtomicFile(file).write(boot() + " " + word + "\n", MODE);
+      new SparedFile(file).write(boot() + " " + word + "\n", MODE);
     } catch (IOException failure) {
       throw new EnvironmentException(
           "cannot write %s, the write lease of this node: %s".formatted(file, failure), failure);

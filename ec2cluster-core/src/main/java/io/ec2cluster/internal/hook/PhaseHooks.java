@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.hook;
 
 import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.process.ProgramEnvironment;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Assignment;
@@ -9,9 +10,11 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +34,9 @@ public final class PhaseHooks {
   private final String operation;
   private final Supplier<Optional<Assignment>> assignment;
   private Map<String, String> cause = Map.of();
+
+  /** The pending hooks whose file could not be written. */
+  private final Set<String> unmarked = new HashSet<>();
 
   /**
    * Creates the hooks of one operation.
@@ -68,7 +74,7 @@ public final class PhaseHooks {
     List<Step> all = new ArrayList<>();
     before.ifPresent(hook -> all.add(before(hook, phase, steps)));
     if (after.isPresent()) {
-      steps.forEach(step -> all.add(owing(after.get(), step)));
+      steps.forEach(step -> all.add(owing(after.get(), phase, step)));
       all.add(after(after.get(), phase, steps));
     } else {
       all.addAll(steps);
@@ -103,12 +109,13 @@ public final class PhaseHooks {
     return named(hook)
         .check(
             step ->
-                pending(hook).isSet() || actsOn(steps, step)
+                pending(hook).isSet() || unmarked.contains(hook.name()) || actsOn(steps, step)
                     ? Check.State.NEEDED
                     : Check.State.DONE)
         .action(
             step -> {
               run(hook, phase, step);
+              unmarked.remove(hook.name());
               pending(hook).clear();
             });
   }
@@ -135,13 +142,29 @@ public final class PhaseHooks {
     return false;
   }
 
-  private Step owing(HookProgram hook, Step step) {
+  private Step owing(HookProgram hook, HookPhase phase, Step step) {
     Action action = step.action();
     return step.withAction(
         running -> {
-          pending(hook).set();
+          mark(hook, phase, running);
           action.run(running);
         });
+  }
+
+  /** A full state directory must not leave the cluster without a primary. */
+  private void mark(HookProgram hook, HookPhase phase, StepContext step) {
+    try {
+      pending(hook).set();
+    } catch (EnvironmentException unwritable) {
+      if (phase != HookPhase.PROMOTE && phase != HookPhase.PUBLISH) {
+        throw unwritable;
+      }
+      if (unmarked.add(hook.name())) {
+        step.note(
+            "the hook %s is skipped if this run ends early: %s"
+                .formatted(hook.name(), unwritable.getMessage()));
+      }
+    }
   }
 
   private PendingHook pending(HookProgram hook) {

@@ -102,7 +102,7 @@ public final class NodeLock implements AutoCloseable {
       if (lock == null) {
         throw refused(cluster, instance, holderIn(channel), file);
       }
-      write(channel, holder);
+      sign(channel, holder);
       held = true;
       return new NodeLock(file, channel, lock);
     } finally {
@@ -125,11 +125,16 @@ public final class NodeLock implements AutoCloseable {
     }
   }
 
-  private static void write(FileChannel channel, String holder) throws IOException {
+  /** The name serves only messages, so a full disk does not keep anybody from the lock. */
+  private static void sign(FileChannel channel, String holder) throws IOException {
     channel.truncate(0);
     ByteBuffer text = ByteBuffer.wrap(holder.getBytes(StandardCharsets.UTF_8));
-    while (text.hasRemaining()) {
-      channel.write(text, text.position());
+    try {
+      while (text.hasRemaining()) {
+        channel.write(text, text.position());
+      }
+    } catch (IOException noRoom) {
+      channel.truncate(0);
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Captures one output stream of a program in a file that is unlinked once the program has opened
@@ -32,6 +33,11 @@ final class OutputFile implements AutoCloseable {
    */
   private static final int MAX_REREADS = 8;
 
+  /** Used while the temporary folder is full or read-only. */
+  private static final Path MEMORY = Path.of("/dev/shm");
+
+  private static final long ROOM = 4L * KEPT;
+
   private final Path path;
   private final RandomAccessFile contents;
   private byte[] before = new byte[0];
@@ -43,16 +49,36 @@ final class OutputFile implements AutoCloseable {
 
   /** Creates a file that only this user can read, as createTempFile does. */
   static OutputFile create() {
+    return create(Path.of(System.getProperty("java.io.tmpdir", "/tmp")), MEMORY);
+  }
+
+  /** On a full disk a program's output would be lost, and nothing would say so. */
+  static OutputFile create(Path usual, Path other) {
+    List<Path> folders =
+        hasRoom(usual) || !hasRoom(other) ? List.of(usual, other) : List.of(other, usual);
     try {
-      Path path = Files.createTempFile("ec2cluster-output-", ".tmp");
-      return new OutputFile(path, new RandomAccessFile(path.toFile(), "rw"));
+      return createIn(folders.get(0));
     } catch (IOException failure) {
-      throw new EnvironmentException(
-          "cannot make a file for a program's output: "
-              + failure
-              + "; expected room and write permission in the temporary folder (java.io.tmpdir)",
-          failure);
+      try {
+        return createIn(folders.get(1));
+      } catch (IOException again) {
+        failure.addSuppressed(again);
+        throw new EnvironmentException(
+            "cannot make a file for a program's output: "
+                + failure
+                + "; expected room and write permission in the temporary folder (java.io.tmpdir)",
+            failure);
+      }
     }
+  }
+
+  private static boolean hasRoom(Path folder) {
+    return folder.toFile().getUsableSpace() >= ROOM;
+  }
+
+  private static OutputFile createIn(Path folder) throws IOException {
+    Path path = Files.createTempFile(folder, "ec2cluster-output-", ".tmp");
+    return new OutputFile(path, new RandomAccessFile(path.toFile(), "rw"));
   }
 
   /**

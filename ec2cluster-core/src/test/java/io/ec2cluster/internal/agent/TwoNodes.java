@@ -157,7 +157,7 @@ final class TwoNodes {
 
   /** What {@code status} prints on i-1. */
   String status() {
-    return new StatusQuery(context(), first).answer().text();
+    return new StatusQuery(context(), first.id(), first).answer().text();
   }
 
   /** Calls the agent as a primary does in a handover. */

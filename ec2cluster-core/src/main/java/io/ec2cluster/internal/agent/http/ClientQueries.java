@@ -4,6 +4,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.disk.DiskReport;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.status.MemberResponse;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -60,9 +61,21 @@ public final class ClientQueries {
   Optional<HttpResponse> answer(String path) {
     return switch (path) {
       case Topology.PATH -> Optional.of(HttpResponse.json(HttpResponse.OK, topology()));
+      case DiskReport.PATH -> Optional.of(disks());
       case MemberResponse.STATUS, MemberResponse.FAILOVER -> Optional.of(shared(path));
       default -> Optional.empty();
     };
+  }
+
+  private HttpResponse disks() {
+    return health
+        .disks()
+        .map(sample -> new DiskReport(samples.cluster(), samples.self(), sample.volumes()))
+        .map(report -> HttpResponse.json(HttpResponse.OK, report))
+        .orElseGet(
+            () ->
+                HttpResponse.problem(
+                    HttpResponse.UNAVAILABLE, "the disks were not measured lately"));
   }
 
   private Topology topology() {

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.http;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.Health;
+import io.ec2cluster.internal.agent.monitor.DiskSampler;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Reading;
@@ -90,6 +91,19 @@ public final class HealthChecks {
   /** The last probe, while it is valid. */
   public Optional<ServerStatus> serverStatus() {
     return samples.statusWithin(maxAges.probe(), time.nanos());
+  }
+
+  /** The last measurement of the disks, while it is valid. */
+  Optional<DiskSampler.Sample> disks() {
+    return samples.disksWithin(maxAges.probe(), time.nanos());
+  }
+
+  /** Whether this node would take over, given whether it would notice a dead primary. */
+  public Health candidacy(Health watching) {
+    Optional<String> obstacle = disks().flatMap(DiskSampler.Sample::obstacle);
+    return watching.yes() && obstacle.isPresent()
+        ? Health.no("cannot take over: " + obstacle.get())
+        : watching;
   }
 
   /** The role record as last read, while the reading is valid. */

@@ -2,8 +2,10 @@ package io.ec2cluster.internal.agent.http;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
+import io.ec2cluster.internal.agent.monitor.DiskSampler.Sample;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.disk.Volume;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -42,6 +44,7 @@ final class Metrics {
     record(text);
     failover(text);
     backups(text);
+    disks(text);
     taskFamilies(text);
     return text.end();
   }
@@ -182,6 +185,60 @@ final class Metrics {
         "ec2cluster_archive_failing",
         "Whether this primary's log does not reach the backups.",
         engine -> Optional.of(flag(engine.samples().backups().archiveFails())));
+  }
+
+  private void disks(OpenMetrics text) {
+    gauge(
+        text,
+        "ec2cluster_writes_failing",
+        "Whether this primary cannot write, although it runs.",
+        engine -> engine.answers().disks().map(sample -> flag(sample.refusesWrites())));
+    volumes(
+        text,
+        "ec2cluster_disk_free_bytes",
+        BYTES,
+        "The room that is left on a disk, without what is reserved for root.",
+        volume -> Optional.of(Long.toString(volume.freeBytes())));
+    volumes(
+        text,
+        "ec2cluster_disk_size_bytes",
+        BYTES,
+        "What is used and what is left of a disk.",
+        volume -> Optional.of(Long.toString(volume.sizeBytes())));
+    volumes(
+        text,
+        "ec2cluster_disk_free_inodes",
+        NO_UNIT,
+        "How many more files a disk can hold.",
+        volume -> volume.inodes().map(inodes -> Long.toString(inodes.free())));
+    volumes(
+        text,
+        "ec2cluster_disk_low",
+        NO_UNIT,
+        "Whether a disk is nearly full.",
+        volume -> Optional.of(flag(volume.isLow())));
+    volumes(
+        text,
+        "ec2cluster_disk_unwritable",
+        NO_UNIT,
+        "Whether a disk is full or read-only.",
+        volume -> Optional.of(flag(volume.isUnwritable())));
+  }
+
+  private void volumes(
+      OpenMetrics text,
+      String name,
+      Optional<String> unit,
+      String help,
+      Function<Volume, Optional<String>> value) {
+    text.family(name, GAUGE, unit, help);
+    for (Endpoints.Engine engine : engines) {
+      for (Volume volume : engine.answers().disks().map(Sample::volumes).orElse(List.of())) {
+        value
+            .apply(volume)
+            .ifPresent(known -> text.sample(name, with(engine, "path", volume.path()), known));
+      }
+    }
   }
 
   private void counter(

@@ -41,6 +41,7 @@ public final class Samples {
   private volatile LeaseSample lease = LeaseSample.NONE;
   private volatile Optional<PrimaryTerm> term = Optional.empty();
   private volatile BackupHealth backups = BackupHealth.NONE;
+  private volatile Optional<DiskSampler.Sample> disks = Optional.empty();
   private boolean readingFailed;
 
   public Samples(String engine, String cluster, String self) {
@@ -99,6 +100,15 @@ public final class Samples {
 
   public void backups(BackupHealth now) {
     backups = now;
+  }
+
+  /** The last measurement of the disks, unless it is older than a limit. */
+  public Optional<DiskSampler.Sample> disksWithin(Duration bound, long now) {
+    return disks.filter(sample -> now - sample.begun() <= bound.toNanos());
+  }
+
+  public void disks(DiskSampler.Sample now) {
+    disks = Optional.of(now);
   }
 
   public Counters counters() {

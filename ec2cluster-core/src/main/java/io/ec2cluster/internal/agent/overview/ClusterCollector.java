@@ -174,7 +174,7 @@ public final class ClusterCollector {
   private StatusSnapshot status() {
     OperationContext context = contexts.get();
     StatusSnapshot status =
-        new StatusQuery(context, engine.node(context)).snapshot(unimportant -> {});
+        new StatusQuery(context, engine.id(), engine.node(context)).snapshot(unimportant -> {});
     status.record().ifPresent(roles::read);
     readTakeovers(context);
     status

@@ -86,6 +86,7 @@ record ClusterModel(
                   problems.add(status.report().verdict());
                 }
                 problems.addAll(status.report().problems());
+                problems.addAll(status.report().notices());
               }
             });
     return problems;

@@ -34,7 +34,7 @@ public record MemberResponse(
       EngineNode node = engine.node(context);
       Query.Answer answer =
           path.equals(STATUS)
-              ? new StatusQuery(context, node).answer()
+              ? new StatusQuery(context, engine.id(), node).answer()
               : new FailoverQuery(context, engine.id(), node).show();
       Optional<Record> value = Optional.of(answer.value());
       return new MemberResponse(

@@ -67,7 +67,7 @@ public final class RemoteStatusQueries {
     Supplier<RoleView> view = Suppliers.memoize(() -> RoleSteps.lease(context).view());
     Answer answer =
         Membership.self(context, engine, view).isPresent()
-            ? new StatusQuery(context, engine.node(context)).answer(view.get())
+            ? new StatusQuery(context, engine.id(), engine.node(context)).answer(view.get())
             : new RemoteStatusQueries(context, Optional.of(engine.id()), view.get()).status();
     return new Answer(answer.value(), answer.text(), answer.exitCode(), again);
   }

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.role.steps.Membership;
@@ -50,11 +51,13 @@ public final class StatusQuery {
   public static final int CONTRADICTION = 12;
 
   private final OperationContext context;
+  private final String engine;
   private final EngineNode node;
   private final String self;
 
-  public StatusQuery(OperationContext context, EngineNode node) {
+  public StatusQuery(OperationContext context, String engine, EngineNode node) {
     this.context = context;
+    this.engine = engine;
     this.node = node;
     this.self = context.cloud().metadata().instanceId();
   }
@@ -98,9 +101,16 @@ public final class StatusQuery {
         BackupRepository.find(context)
             .map(found -> BackupHealth.of(found, view.record(), primary))
             .orElse(BackupHealth.NONE);
+    List<Finding> writes =
+        new WriteFindings(context, engine, node)
+            .of(
+                members,
+                view.record()
+                    .filter(any -> members.stream().anyMatch(StatusQuery::isRunningOwner)));
     List<String> problems =
         Stream.of(
                 findings.problems().stream(),
+                WriteFindings.lines(writes, Finding.Verdict.PROBLEM).stream(),
                 obstacle(probe, view).stream(),
                 backups.problems().stream(),
                 FailoverReadiness.problem(context, view.record()).stream())
@@ -119,7 +129,7 @@ public final class StatusQuery {
             problems,
             verdict(code),
             backups.last(),
-            List.of());
+            WriteFindings.lines(writes, Finding.Verdict.WARNING, Finding.Verdict.NOT_CHECKED));
     return new StatusSnapshot(
         report,
         code,

@@ -47,6 +47,7 @@ final class StatusText {
     }
     report.contradictions().forEach(line -> line(text, "contradiction", line));
     report.problems().forEach(line -> line(text, "problem", line));
+    report.notices().forEach(line -> line(text, "notice", line));
     line(text, "verdict", report.verdict());
     return text.toString();
   }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.steps;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +19,12 @@ public final class PoolLeaveTime {
 
   /** Written before the record goes and again after it: a crash between them loses little. */
   void record() {
-    file.write(context.time().now() + "\n");
+    try {
+      file.write(context.time().now() + "\n");
+    } catch (EnvironmentException unwritable) {
+      // Staying in the pool would be worse than a restart that does not wait for the TTL.
+      context.progress().note(String.valueOf(unwritable.getMessage()));
+    }
   }
 
   /**

@@ -18,14 +18,14 @@ import java.util.List;
  * The directories of tablespaces. A copy has them at the same paths as the primary, and
  * pg_basebackup requires them to be absent or empty (documentation, pg_basebackup, "Notes").
  */
-final class Tablespaces {
+public final class Tablespaces {
   private static final String QUESTION =
       "SELECT coalesce(string_agg(pg_tablespace_location(oid), chr(10)), '') FROM pg_tablespace"
           + " WHERE pg_tablespace_location(oid) LIKE '/%'";
 
   private final Server server;
 
-  Tablespaces(Server server) {
+  public Tablespaces(Server server) {
     this.server = server;
   }
 
@@ -57,7 +57,8 @@ final class Tablespaces {
     }
   }
 
-  private List<Path> local() {
+  /** Those of the data here; none if this user may not look into it. */
+  public List<Path> local() {
     Path folder = server.data().path().resolve("pg_tblspc");
     List<Path> places = new ArrayList<>();
     if (Files.isDirectory(folder)) {

@@ -26,6 +26,7 @@ import java.util.Optional;
  *     "Standby Server Operation", {@code pg_last_wal_receive_lsn}): it may have more than it
  *     reports
  * @param delayed whether a standby applies changes late on purpose
+ * @param readOnly whether a standby would refuse writes after its promotion
  */
 record CandidateStatus(
     boolean inRecovery,
@@ -36,7 +37,8 @@ record CandidateStatus(
     Optional<Duration> delay,
     List<String> targets,
     boolean replaysOwnLog,
-    boolean delayed) {
+    boolean delayed,
+    boolean readOnly) {
   /** CASE avoids calling functions of a primary in recovery, where they fail. */
   static final String QUESTION =
       """
@@ -62,9 +64,11 @@ record CandidateStatus(
               WHERE name IN ('recovery_target', 'recovery_target_time', 'recovery_target_xid',
                              'recovery_target_name', 'recovery_target_lsn') AND setting <> ''),
              recovers AND pg_last_wal_receive_lsn() IS NULL,
-             recovers AND coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0'
+             recovers AND coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0',
+             recovers AND %s
       FROM (SELECT pg_is_in_recovery() AS recovers) AS now
-      """;
+      """
+          .formatted(WriteCheck.READ_ONLY);
 
   CandidateStatus {
     targets = List.copyOf(targets);
@@ -83,7 +87,8 @@ record CandidateStatus(
             .map(millis -> Duration.ofMillis(Math.max(0, millis))),
         Splitter.on(' ').omitEmptyStrings().splitToList(row.get(6)),
         row.get(7).equals("t"),
-        row.get(8).equals("t"));
+        row.get(8).equals("t"),
+        row.get(9).equals("t"));
   }
 
   /** Why this server must not be promoted; empty if it may be. */
@@ -92,7 +97,12 @@ record CandidateStatus(
         .or(
             () ->
                 Optional.of("its replay is delayed on purpose: set recovery_min_apply_delay to 0")
-                    .filter(any -> delayed));
+                    .filter(any -> delayed))
+        .or(
+            () ->
+                Optional.of(
+                        "it would refuse writes as the primary: turn default_transaction_read_only off")
+                    .filter(any -> readOnly));
   }
 
   /** What keeps this standby from following its primary. */

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -113,11 +114,24 @@ public final class FollowPrimary {
     new SettingsSteps(server, Role.REPLICA, assignment, plan).write(step);
     applySettings(plan, step);
     Optional<String> host = plan.ownsConnection() ? plan.writtenHost() : Optional.empty();
+    RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
     step.await(
         "the replica to stream on timeline " + timeline,
         server.startTimeout(),
         "postgres.start-timeout",
-        () -> Interruptible.ask(() -> streamsOn(timeline, host, Optional.empty())));
+        () -> Interruptible.ask(() -> hasTurned(timeline, host, conflicts)));
+  }
+
+  /** A reader may keep this standby from turning, unless the primary's commits wait for that. */
+  private boolean hasTurned(int timeline, Optional<String> host, RecoveryConflicts conflicts)
+      throws InterruptedException {
+    if (streamsOn(timeline, host, Optional.empty())) {
+      return true;
+    }
+    if (server.context().settings().synchronous().replicas() > 0) {
+      conflicts.resolve();
+    }
+    return false;
   }
 
   /** A standby that is ahead of the new primary would ask for log in vain for ever. */

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -91,7 +92,7 @@ public final class Promotion {
       startAgain(step);
     }
     if (isInRecovery(step)) {
-      applyLimits(step);
+      endPause(step);
       step.progress("promoting");
       new PgBackRest(server).markPromotion(true);
       Command command = command();
@@ -106,11 +107,15 @@ public final class Promotion {
 
   /**
    * A standby that paused because of too low settings would shut down if it were promoted like
-   * this.
+   * this. Any other pause would outlast the promotion before version 13 (release notes).
    */
-  private void applyLimits(StepContext step) throws InterruptedException {
-    if (state().filter(ServerState::replayPaused).isPresent()
-        && StandbyLimits.lacking(server).isPresent()) {
+  private void endPause(StepContext step) throws InterruptedException {
+    if (state().filter(ServerState::replayPaused).isEmpty()) {
+      return;
+    }
+    if (StandbyLimits.lacking(server).isEmpty()) {
+      server.sql().execute("SELECT pg_wal_replay_resume();");
+    } else {
       step.progress("restarting the standby with the settings that its primary had");
       new StopSteps(server).stopAndProve(step);
       StandbyLimits.raise(server);
@@ -119,12 +124,13 @@ public final class Promotion {
   }
 
   private void awaitPromoted(StepContext step) throws InterruptedException {
+    RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
     try {
       step.await(
           "the server to leave recovery",
           server.startTimeout(),
           "postgres.start-timeout",
-          () -> hasEnded() || Interruptible.ask(this::isPromoted));
+          () -> hasEnded() || Interruptible.ask(() -> isPromotedDespite(conflicts)));
     } catch (DeadlineException late) {
       throw new DeadlineException(
           what()
@@ -141,6 +147,11 @@ public final class Promotion {
               + " failed: it ended meanwhile. Running this again starts it and continues"
               + server.control().logOfStart());
     }
+  }
+
+  private boolean isPromotedDespite(RecoveryConflicts conflicts) throws InterruptedException {
+    conflicts.resolve();
+    return isPromoted();
   }
 
   private boolean hasEnded() {

@@ -1,0 +1,119 @@
+package io.ec2cluster.internal.agent.monitor;
+
+import com.google.common.base.Suppliers;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.rules.ServerState;
+import io.ec2cluster.internal.disk.Disks;
+import io.ec2cluster.internal.disk.Inodes;
+import io.ec2cluster.internal.disk.Volume;
+import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Measures this node's disks, and finds out whether a primary can write. It has a thread of its
+ * own, because a disk can hang.
+ */
+public final class DiskSampler {
+  /** For what costs a process or a query. */
+  private static final Duration SELDOM = Duration.ofSeconds(15);
+
+  private static final String SUBJECT = "disks";
+
+  private final Samples samples;
+  private final Supplier<EngineNode> remembered;
+  private final OperationContext context;
+  private final Time time;
+  private final AgentLog log;
+  private final Map<Path, Optional<Inodes>> inodes = new HashMap<>();
+
+  private long refreshed;
+  private boolean refusesWrites;
+
+  /**
+   * One measurement.
+   *
+   * @param obstacle why this node could not take over
+   * @param refusesWrites whether the server is a primary that cannot write, whatever the reason
+   * @param begun by the monotonic clock
+   */
+  public record Sample(
+      List<Volume> volumes, Optional<String> obstacle, boolean refusesWrites, long begun) {}
+
+  public DiskSampler(ManagedEngine engine, Samples samples, AgentLog log) {
+    this.samples = samples;
+    this.remembered = Suppliers.memoizeWithExpiration(engine::node, 5, TimeUnit.MINUTES);
+    this.context = engine.context();
+    this.time = context.time();
+    this.log = log;
+    this.refreshed = time.nanos() - SELDOM.toNanos();
+  }
+
+  /** Waits until the next round is due. */
+  public void pause() throws InterruptedException {
+    time.sleep(context.settings().agent().every());
+  }
+
+  /** Takes one sample. */
+  public void round() {
+    long begun = time.nanos();
+    EngineNode node = remembered.get();
+    boolean primary = samples.lastState() == ServerState.PRIMARY;
+    if (begun - refreshed >= SELDOM.toNanos()) {
+      refreshed = begun;
+      inodes.clear();
+      refusesWrites = primary && refusesWrites(node);
+    }
+    Disks disks = Disks.of(node, context.stateDirectory(), this::inodesAt);
+    List<Volume> volumes = disks.volumes();
+    boolean noRoom = volumes.stream().anyMatch(volume -> volume.data() && volume.isUnwritable());
+    samples.disks(
+        new Sample(
+            volumes,
+            disks.whyNotPromotable().or(this::leaseObstacle),
+            primary && (refusesWrites || noRoom),
+            begun));
+    volumes.stream()
+        .filter(Volume::isUnwritable)
+        .findFirst()
+        .ifPresentOrElse(
+            volume -> log.warn(SUBJECT, volume.fault()), () -> log.clearWarning(SUBJECT));
+  }
+
+  private Optional<Inodes> inodesAt(Path directory) {
+    return inodes.computeIfAbsent(directory, any -> Inodes.at(directory, context.commands()));
+  }
+
+  private Optional<String> leaseObstacle() {
+    return context.settings().failover() == FailoverPolicy.AUTOMATIC
+        ? WriteLeaseFile.of(context).whyNotWritable()
+        : Optional.empty();
+  }
+
+  private boolean refusesWrites(EngineNode node) {
+    try {
+      return node.hasDiskError()
+          || samples.record().filter(samples::isPublished).stream()
+              .flatMap(own -> node.writeFindings(PoolMembers.of(own.owner())).stream())
+              .anyMatch(finding -> finding.verdict() == Finding.Verdict.PROBLEM);
+    } catch (EnvironmentException | RefusedException notAsked) {
+      // The probe reports a server that cannot be asked.
+      return refusesWrites;
+    }
+  }
+}
