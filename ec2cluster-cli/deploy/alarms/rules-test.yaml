@@ -219,6 +219,34 @@ tests:
     exp_samples:
     - {labels: '{alertname="Ec2clusterRoleRecordUnreadable",cluster="db",instance="b"}', value: 1}
 
+- name: one disk fills fast, one is nearly full and then full, and a large one stays as it is
+  interval: 1m
+  input_series:
+  - {series: 'ec2cluster_serves_writers{cluster="db",engine="postgres",instance="a"}', values: 1x30}
+  - {series: 'ec2cluster_serves_readers{cluster="db",engine="postgres",instance="b"}', values: 1x30}
+  - {series: 'ec2cluster_disk_low{cluster="db",engine="postgres",instance="a",path="/d"}', values: 1x30}
+  - {series: 'ec2cluster_disk_unwritable{cluster="db",engine="postgres",instance="a",path="/d"}', values: 0x19 1x10}
+  - {series: 'ec2cluster_writes_failing{cluster="db",engine="postgres",instance="a"}', values: 0x19 1x10}
+  - {series: 'ec2cluster_disk_size_bytes{cluster="db",engine="postgres",instance="b",path="/d"}', values: 1000x30}
+  - {series: 'ec2cluster_disk_free_bytes{cluster="db",engine="postgres",instance="b",path="/d"}', values: 450-5x30}
+  - {series: 'ec2cluster_disk_size_bytes{cluster="db",engine="postgres",instance="c",path="/d"}', values: 1000x30}
+  - {series: 'ec2cluster_disk_free_bytes{cluster="db",engine="postgres",instance="c",path="/d"}', values: 150x30}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+  - expr: *firing
+    eval_time: 15m
+    exp_samples:
+    - {labels: '{alertname="Ec2clusterDiskFilling",cluster="db",instance="a"}', value: 1}
+    - {labels: '{alertname="Ec2clusterDiskFilling",cluster="db",instance="b"}', value: 1}
+  - expr: *firing
+    eval_time: 23m
+    exp_samples:
+    - {labels: '{alertname="Ec2clusterDiskFilling",cluster="db",instance="a"}', value: 1}
+    - {labels: '{alertname="Ec2clusterDiskFilling",cluster="db",instance="b"}', value: 1}
+    - {labels: '{alertname="Ec2clusterDiskFull",cluster="db",instance="a"}', value: 1}
+    - {labels: '{alertname="Ec2clusterWritesFailing",cluster="db",instance="a"}', value: 1}
+
 - name: a takeover, a demotion and a restart
   interval: 1m
   input_series:

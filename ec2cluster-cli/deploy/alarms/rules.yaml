@@ -100,6 +100,36 @@ groups:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot archive its log"
       runbook: /usr/share/doc/ec2cluster/manual/alarms.md#failing-archive
 
+  - alert: Ec2clusterDiskFilling
+    # Nearly full as for 'ec2cluster status', or half full and full in 4 hours at the last hour's pace.
+    expr: |
+      ec2cluster_disk_low == 1
+      or (
+        ec2cluster_disk_free_bytes < ec2cluster_disk_size_bytes / 2
+        and predict_linear(ec2cluster_disk_free_bytes[1h], 4 * 3600) < 0
+      )
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "A disk of {{ $labels.instance }} of {{ $labels.cluster }} is filling up"
+      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#full-disk
+
+  - alert: Ec2clusterDiskFull
+    expr: ec2cluster_disk_unwritable == 1
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "A disk of {{ $labels.instance }} of {{ $labels.cluster }} is full or read-only"
+      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#full-disk
+
+  - alert: Ec2clusterWritesFailing
+    expr: ec2cluster_writes_failing == 1
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "The primary of {{ $labels.cluster }} runs, and cannot write"
+      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#failing-writes
+
   - alert: Ec2clusterRoleRecordUnreadable
     expr: |
       ec2cluster_role_record_age_seconds > 300

@@ -115,8 +115,9 @@ public final class PhaseHooks {
         .action(
             step -> {
               run(hook, phase, step);
-              unmarked.remove(hook.name());
-              pending(hook).clear();
+              if (!unmarked.remove(hook.name())) {
+                pending(hook).clear();
+              }
             });
   }
 

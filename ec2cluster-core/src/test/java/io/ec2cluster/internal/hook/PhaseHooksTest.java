@@ -18,6 +18,8 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -243,6 +245,19 @@ class PhaseHooksTest {
           .containsExactly(
               "hook before-" + phase.label(), "start the engine", "hook after-" + phase.label());
     }
+  }
+
+  @Test
+  void aStateDirectoryThatCannotBeWrittenHoldsUpNoPromotionAndLosesNoHook() throws IOException {
+    hooks = Map.of("after-promote", AFTER, "after-start", AFTER);
+    Files.createFile(state.resolve("hooks"));
+    assertThat(run().outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
+
+    List<Step> promotion = phaseHooks().around(HookPhase.PROMOTE, List.of(start()));
+    Report report = context().run(Plan.builder().steps(promotion).build());
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
+    assertThat(acts).containsExactly("start", "/opt/after");
   }
 
   private Report run() {

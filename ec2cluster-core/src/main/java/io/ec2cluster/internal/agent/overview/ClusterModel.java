@@ -26,6 +26,7 @@ record ClusterModel(
     String cluster,
     Headline headline,
     List<Advice> problems,
+    List<String> notices,
     Optional<TopologyDiagram> picture,
     List<MemberModel> members,
     List<LagChart> charts,
@@ -41,6 +42,11 @@ record ClusterModel(
   /** Whether there is something to do. */
   boolean attention() {
     return !problems.isEmpty();
+  }
+
+  /** Whether something is worth knowing that is no problem yet. */
+  boolean noticed() {
+    return !notices.isEmpty();
   }
 
   /** Whether there is a lag to show. */
@@ -62,6 +68,7 @@ record ClusterModel(
         known.cluster(),
         Headline.of(known, times),
         problems(known, times).stream().map(Advice::of).toList(),
+        known.status().status().map(status -> status.report().notices()).orElse(List.of()),
         TopologyDiagram.of(members),
         members,
         LagChart.of(replicas, known.lags()),
@@ -86,7 +93,6 @@ record ClusterModel(
                   problems.add(status.report().verdict());
                 }
                 problems.addAll(status.report().problems());
-                problems.addAll(status.report().notices());
               }
             });
     return problems;

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.status;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.disk.DiskReport;
@@ -16,6 +17,7 @@ import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,7 +79,7 @@ final class WriteFindings {
         members.stream()
             .filter(member -> !member.instance().equals(self) && member.address().isPresent())
             .toList();
-    if (others.isEmpty() || !context.settings().agent().openToNetwork()) {
+    if (others.isEmpty() || !areAgentsReachable()) {
       return List.of();
     }
     return Interruptible.ask(
@@ -86,6 +88,13 @@ final class WriteFindings {
         .flatMap(List::stream)
         .sorted(Comparator.comparing(Finding::found))
         .toList();
+  }
+
+  /** By default they listen at 127.0.0.1. Nodes that share a machine have addresses beside it. */
+  private boolean areAgentsReachable() {
+    AgentSettings agent = context.settings().agent();
+    return agent.openToNetwork()
+        || !agent.address().getAddress().equals(InetAddress.getLoopbackAddress());
   }
 
   private List<Finding> ask(MemberStatus member) {

@@ -38,7 +38,7 @@ final class HandoverCandidate {
   private final Candidate self;
   private final HandoverOptions options;
   private final Supplier<PoolMembers> pool;
-  private final Map<String, Boolean> agents = new HashMap<>();
+  private final Map<String, AgentClient.Status> agents = new HashMap<>();
 
   HandoverCandidate(
       OperationContext context,
@@ -84,16 +84,21 @@ final class HandoverCandidate {
   }
 
   /**
-   * If the agent of the best member is down, one that automatic failover could use takes its place.
+   * If the agent of the best member is down, or says that it could not take over, one that
+   * automatic failover could use takes its place.
    */
   private String withAgent(String best, PoolMembers roster, RoleRecord record) {
-    if (!asksAgents() || roster.find(best).filter(this::hasAgent).isPresent()) {
+    if (!asksAgents()) {
+      return best;
+    }
+    boolean present = roster.find(best).filter(this::hasAgent).isPresent();
+    if (present && roster.find(best).filter(this::isReady).isPresent()) {
       return best;
     }
     return FailoverCandidates.of(context, node, record).rows().stream()
         .filter(row -> row.whyNot().isEmpty() && !row.node().equals(best))
         .sorted(Comparator.comparingLong(row -> row.lag().orElse(Long.MAX_VALUE)))
-        .filter(row -> hasAgent(row.member()))
+        .filter(row -> present ? isReady(row.member()) : hasAgent(row.member()))
         .map(FailoverCandidates.Row::node)
         .findFirst()
         .orElse(best);
@@ -103,21 +108,26 @@ final class HandoverCandidate {
     return !options.candidateWaits() && context.settings().failover() == FailoverPolicy.AUTOMATIC;
   }
 
-  /**
-   * Any answer will do, because a handover does not need the heartbeat lease. Each agent is asked
-   * once.
-   */
+  /** Any answer will do, because a handover does not need the heartbeat lease. */
   private boolean hasAgent(Member member) {
+    return agent(member) != AgentClient.Status.ABSENT;
+  }
+
+  private boolean isReady(Member member) {
+    return agent(member) == AgentClient.Status.YES;
+  }
+
+  /** Each agent is asked once. */
+  private AgentClient.Status agent(Member member) {
     return agents.computeIfAbsent(
         member.instanceId(),
         id -> {
           AgentClient.CallResult reply =
               AgentClient.of(context, engine, member).checkReachability();
-          boolean absent = reply.verdict() == AgentClient.Status.ABSENT;
-          if (absent) {
+          if (reply.verdict() == AgentClient.Status.ABSENT) {
             context.progress().progress(reply.reason());
           }
-          return !absent;
+          return reply.verdict();
         });
   }
 

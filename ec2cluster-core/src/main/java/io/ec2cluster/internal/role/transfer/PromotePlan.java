@@ -5,6 +5,8 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.Change;
+import io.ec2cluster.internal.disk.Disks;
+import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.candidates.FenceStep;
 import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
@@ -228,6 +230,18 @@ public final class PromotePlan {
     }
     if (verdict instanceof PromotionVerdict.Allowed allowed) {
       requireRunning(allowed);
+      requireRoom();
+    }
+  }
+
+  private void requireRoom() {
+    Optional<String> obstacle =
+        Disks.of(node, context.stateDirectory(), path -> Inodes.at(path, context.commands()))
+            .whyNotPromotable();
+    if (obstacle.isPresent()) {
+      throw new RefusedException(
+          "%s cannot take the role, because %s: make room there, or hand over to another replica"
+              .formatted(candidate.self().instanceId(), obstacle.get()));
     }
   }
 

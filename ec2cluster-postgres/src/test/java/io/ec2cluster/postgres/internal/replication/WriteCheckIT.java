@@ -1,0 +1,136 @@
+package io.ec2cluster.postgres.internal.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.Outcome;
+import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.doctor.Finding.Verdict;
+import io.ec2cluster.postgres.TestCluster;
+import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.spi.Member;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** What keeps a real server from writing, as it and its replica find out. */
+@Tag("ci")
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class WriteCheckIT {
+  private static final String SETTING = "default_transaction_read_only";
+
+  private final TestCluster cluster = new TestCluster();
+  private final Node primary =
+      cluster.node(11, settings -> settings.settings(Map.of("fsync", "off", "autovacuum", "off")));
+  private final Node replica = cluster.node(12);
+
+  @BeforeAll
+  void startServers() {
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    assertThat(cluster.init(replica).outcome()).isEqualTo(Outcome.DONE);
+  }
+
+  @AfterAll
+  void stopServers() {
+    cluster.close();
+  }
+
+  @Test
+  void aReadOnlyPrimaryIsAProblem() {
+    setReadOnly(primary, "on");
+    try {
+      assertFound(Verdict.PROBLEM, "i-11 refuses writes, because " + SETTING);
+    } finally {
+      setReadOnly(primary, "off");
+    }
+  }
+
+  @Test
+  void aReadOnlyDatabaseIsAWarningAndAReadOnlyRoleIsNothing() {
+    cluster.sql(primary, "CREATE DATABASE \"old\tshop\";");
+    cluster.sql(primary, "ALTER ROLE replicator SET " + SETTING + " = on;");
+    assertThat(findings(replica)).isEmpty();
+    cluster.sql(primary, "ALTER ROLE replicator RESET ALL;");
+
+    cluster.sql(primary, "ALTER DATABASE \"old\tshop\" SET " + SETTING + " = true;");
+    try {
+      assertFound(Verdict.WARNING, "for the database \"old\\tshop\"");
+    } finally {
+      cluster.sql(primary, "DROP DATABASE \"old\tshop\";");
+    }
+  }
+
+  @Test
+  void theWraparoundIsAWarningAndThenAProblem() {
+    try {
+      setAge(1_700_000_000);
+      assertFound(Verdict.WARNING, "runs out of transaction ids: the database \"template0\"");
+      setAge(2_145_000_000);
+      assertFound(Verdict.PROBLEM, "refuses writes, or is about to");
+    } finally {
+      setAge(0);
+    }
+  }
+
+  @Test
+  void aReplicaThatWouldBeReadOnlyAsThePrimaryIsUnfit() {
+    setReadOnly(replica, "on");
+    try {
+      assertThat(cluster.engine(replica).standing().unfit().orElse("")).contains(SETTING);
+      assertThat(cluster.engine(primary).standingOf(member(replica)).unfit().orElse(""))
+          .contains(SETTING);
+    } finally {
+      setReadOnly(replica, "off");
+    }
+    assertThat(cluster.engine(replica).standing().unfit()).isEmpty();
+  }
+
+  @Test
+  void tablespacesAreWatchedAndHoldUpNoPromotion() {
+    Path folder = cluster.ownedFolder("space");
+    Path link = primary.data().resolve("pg_tblspc").resolve("99999");
+    assertThat(cluster.program(List.of("ln", "-s", folder + "", link + "")).succeeded()).isTrue();
+
+    assertThat(cluster.engine(primary).dataDirectories())
+        .containsExactly(primary.data(), primary.data().resolve("pg_wal"), folder);
+    assertThat(cluster.engine(primary).promotionDirectories()).doesNotContain(folder);
+  }
+
+  private void setReadOnly(Node node, String value) {
+    cluster.append(node, "postgresql.conf", SETTING + " = " + value + "\n");
+    cluster.sql(node, "SELECT pg_reload_conf();");
+    cluster.awaitSql(node, "SHOW " + SETTING + ";", value);
+  }
+
+  private void setAge(long age) {
+    cluster.sql(
+        primary,
+        "UPDATE pg_database SET datfrozenxid = ((txid_current() - %s + 2 ^ 32)::bigint %% 4294967296)::text::xid WHERE datname = 'template0';"
+            .formatted(age));
+  }
+
+  private void assertFound(Verdict verdict, String text) {
+    for (Node asking : List.of(primary, replica)) {
+      assertThat(findings(asking))
+          .singleElement()
+          .satisfies(
+              finding -> {
+                assertThat(finding.verdict()).isEqualTo(verdict);
+                assertThat(finding.found()).contains(text);
+              });
+    }
+  }
+
+  private List<Finding> findings(Node asking) {
+    return cluster.engine(asking).writeFindings(member(primary));
+  }
+
+  private Member member(Node node) {
+    return new Member(node.id(), node.address(), cluster.port());
+  }
+}
