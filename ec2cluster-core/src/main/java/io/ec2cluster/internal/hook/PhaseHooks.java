@@ -115,7 +115,8 @@ public final class PhaseHooks {
         .action(
             step -> {
               run(hook, phase, step);
-              if (!unmarked.remove(hook.name())) {
+              unmarked.remove(hook.name());
+              if (pending(hook).isSet()) {
                 pending(hook).clear();
               }
             });
