@@ -1,5 +1,6 @@
 package io.ec2cluster.spi;
 
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import java.nio.file.Path;
@@ -340,6 +341,31 @@ public interface EngineNode {
    * default.
    */
   default List<Path> keptAside() {
+    return List.of();
+  }
+
+  /**
+   * The directories in which the engine keeps data, the main one first. {@code status} and the
+   * agent watch the room on their disks. Called every few seconds. None by default.
+   */
+  default List<Path> dataDirectories() {
+    return List.of();
+  }
+
+  /**
+   * The directories that a promotion writes to. A replica is no candidate for automatic failover
+   * while one of them is full or read-only. The {@link #dataDirectories} by default.
+   */
+  default List<Path> promotionDirectories() {
+    return dataDirectories();
+  }
+
+  /**
+   * What makes a running primary, perhaps this node, refuse writes or will soon, apart from its
+   * disks; asked within 4 seconds. {@code status} shows problems as problems, and warnings and what
+   * was not checked as notices. None by default.
+   */
+  default List<Finding> writeFindings(Member primary) {
     return List.of();
   }
 

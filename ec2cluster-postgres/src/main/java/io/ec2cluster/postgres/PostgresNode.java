@@ -2,11 +2,13 @@ package io.ec2cluster.postgres;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
+import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
@@ -15,6 +17,7 @@ import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.ServerProbe;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
+import io.ec2cluster.postgres.internal.replication.WriteCheck;
 import io.ec2cluster.postgres.internal.server.ClientCommand;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.LayoutFinder;
@@ -253,6 +256,25 @@ final class PostgresNode implements EngineNode {
     return Stream.of(DataDirectory.OLD, DataDirectory.LOST)
         .flatMap(mark -> server.get().data().leftovers(mark).stream())
         .toList();
+  }
+
+  @Override
+  public List<Path> dataDirectories() {
+    Path data = server.get().data().path();
+    return Stream.concat(
+            Stream.of(data, data.resolve("pg_wal")), new Tablespaces(server.get()).local().stream())
+        .toList();
+  }
+
+  @Override
+  public List<Path> promotionDirectories() {
+    Path data = server.get().data().path();
+    return List.of(data, data.resolve("pg_wal"), server.get().layout().configDirectory());
+  }
+
+  @Override
+  public List<Finding> writeFindings(Member primary) {
+    return Interruptible.ask(() -> new WriteCheck(server.get()).of(primary));
   }
 
   @Override

@@ -225,6 +225,17 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
+  public List<Path> dataDirectories() {
+    return List.of(server.get().layout().directory());
+  }
+
+  @Override
+  public List<Path> promotionDirectories() {
+    return List.of(
+        server.get().layout().directory(), server.get().layout().includeFile().resolveSibling(""));
+  }
+
+  @Override
   public OptionalLong lostCommits() {
     return lostCommits;
   }

@@ -57,6 +57,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The operations that every role engine has. */
 public final class RoleOperations {
@@ -307,7 +308,7 @@ public final class RoleOperations {
             report.problems(),
             report.verdict(),
             report.lastBackup(),
-            notices);
+            Stream.concat(report.notices().stream(), notices.stream()).toList());
     return new Query.Answer(noticed, text.toString(), answer.exitCode(), answer.again());
   }
 
