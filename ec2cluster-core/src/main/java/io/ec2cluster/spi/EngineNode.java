@@ -346,7 +346,9 @@ public interface EngineNode {
 
   /**
    * The directories in which the engine keeps data, the main one first. {@code status} and the
-   * agent watch the room on their disks. Called every few seconds. None by default.
+   * agent watch the room on their disks. The main one, which need not exist, also tells the servers
+   * of several clusters on one machine apart. Called every few seconds. None by default: {@link
+   * #port} tells them apart then.
    */
   default List<Path> dataDirectories() {
     return List.of();

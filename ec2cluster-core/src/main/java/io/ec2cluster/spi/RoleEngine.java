@@ -1,6 +1,5 @@
 package io.ec2cluster.spi;
 
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -16,14 +15,6 @@ public interface RoleEngine extends EngineModule {
    * backup.to} is set. Creating them reads and starts nothing.
    */
   default Optional<Backups> backups(OperationContext context) {
-    return Optional.empty();
-  }
-
-  /**
-   * The directory of the server's data, which need not exist. It tells the servers of several
-   * clusters on one machine apart. Empty by default: {@link EngineNode#port} does that then.
-   */
-  default Optional<Path> dataDirectory(OperationContext context) {
     return Optional.empty();
   }
 

@@ -16,7 +16,6 @@ import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,12 +88,6 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public List<Inspection> inspections(OperationContext context) {
     return new PostgresInspections(context, machine).all();
-  }
-
-  @Override
-  public Optional<Path> dataDirectory(OperationContext context) {
-    PostgresSettings settings = context.settings(PostgresSettings.class);
-    return Optional.of(PostgresNode.server(context, settings, machine).layout().dataDirectory());
   }
 
   @Override

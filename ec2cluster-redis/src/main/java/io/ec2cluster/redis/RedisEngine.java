@@ -15,7 +15,6 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -90,12 +89,6 @@ public final class RedisEngine implements RoleEngine {
             listener.ifPresent(SentinelListener::close);
           }
         });
-  }
-
-  @Override
-  public Optional<Path> dataDirectory(OperationContext context) {
-    RedisSettings settings = context.settings(RedisSettings.class);
-    return Optional.of(RedisNode.server(context, settings, machine).layout().directory());
   }
 
   @Override

@@ -205,9 +205,9 @@ public final class ServerClaim {
   /** What tells the configured server from others on this machine; empty if there is none. */
   private Optional<String> findServer() {
     try {
-      Optional<Path> directory = engine.dataDirectory(context);
-      if (directory.isPresent()) {
-        return Optional.of("directory " + real(directory.get()));
+      List<Path> directories = node.get().dataDirectories();
+      if (!directories.isEmpty()) {
+        return Optional.of("directory " + real(directories.get(0)));
       }
       int port = node.get().port();
       String settings = context.settings(engine.settings()).toString();

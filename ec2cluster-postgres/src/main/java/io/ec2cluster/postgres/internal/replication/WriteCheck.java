@@ -13,11 +13,16 @@ import java.util.Optional;
 
 /** Finds what makes a primary refuse writes, without writing. Any database role may ask this. */
 public final class WriteCheck {
-  /** Whether the whole server is read-only, as opposed to the role or database that asks. */
+  /**
+   * Whether the whole server is read-only, as opposed to the role or database that asks. Where a
+   * role or database is exempt, the default is a precaution, and the application can write.
+   */
   static final String READ_ONLY =
       """
       EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only'
-              AND setting = 'on' AND source NOT IN ('user', 'database', 'database user'))""";
+              AND setting = 'on' AND source NOT IN ('user', 'database', 'database user')
+              AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS line
+                WHERE line ~* '^default_transaction_read_only=(of|f|n|0)'))""";
 
   /**
    * A role that only reads is usual, and is not reported. A limit of -2 marks a database whose drop

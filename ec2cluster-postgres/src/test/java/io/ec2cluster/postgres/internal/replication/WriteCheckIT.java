@@ -51,6 +51,21 @@ class WriteCheckIT {
   }
 
   @Test
+  void aReadOnlyDefaultWithAnExemptRoleIsNoFault() {
+    cluster.sql(primary, "CREATE ROLE writer; ALTER ROLE writer SET " + SETTING + " = false;");
+    cluster.awaitSql(replica, "SELECT count(*) FROM pg_db_role_setting;", "1");
+    List.of(primary, replica).forEach(node -> setReadOnly(node, "on"));
+    try {
+      assertThat(findings(primary)).isEmpty();
+      assertThat(cluster.engine(replica).standing().unfit()).isEmpty();
+    } finally {
+      List.of(primary, replica).forEach(node -> setReadOnly(node, "off"));
+      cluster.sql(primary, "DROP ROLE writer;");
+      cluster.awaitSql(replica, "SELECT count(*) FROM pg_db_role_setting;", "0");
+    }
+  }
+
+  @Test
   void aReadOnlyDatabaseIsAWarningAndAReadOnlyRoleIsNothing() {
     cluster.sql(primary, "CREATE DATABASE \"old\tshop\";");
     cluster.sql(primary, "ALTER ROLE replicator SET " + SETTING + " = on;");
