@@ -7,11 +7,12 @@ import io.ec2cluster.cli.internal.parser.LazyCommand;
 import io.ec2cluster.config.EffectiveSetting;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** {@code config}: checks, shows and imports the configuration. */
 record ConfigCommand(Core core) {
   /** The JSON answer of {@code check} for a configuration without problems. */
-  record Checked(Optional<String> file, List<Record> problems) {}
+  record Checked(Optional<String> file, List<Record> problems, List<String> warnings) {}
 
   /** The JSON answer of {@code show}. */
   record Shown(Optional<String> file, List<EffectiveSetting> settings) {}
@@ -31,8 +32,12 @@ record ConfigCommand(Core core) {
   private int check(CommandCall call) {
     Configured configured = core.configure(call.options());
     configured.requireComplete();
-    String text = configured.file().orElse("no configuration file") + ": no problems";
-    return call.printer().listing(text, new Checked(configured.file(), List.of()));
+    List<String> warnings = configured.warnings();
+    String text =
+        warnings.stream().map(warning -> "warning: " + warning + "\n").collect(Collectors.joining())
+            + configured.file().orElse("no configuration file")
+            + ": no problems";
+    return call.printer().listing(text, new Checked(configured.file(), List.of(), warnings));
   }
 
   /** Shows the values in force, with secrets hidden. */

@@ -56,6 +56,11 @@ interface Core {
     /** Throws if the configured engine lacks a setting that its commands need. */
     default void requireComplete() {}
 
+    /** The settings that are valid, but weaken what the cluster promises. */
+    default List<String> warnings() {
+      return List.of();
+    }
+
     /**
      * Opens this node.
      *

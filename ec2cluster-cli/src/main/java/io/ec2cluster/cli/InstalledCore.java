@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
+import io.ec2cluster.api.Node;
 import io.ec2cluster.cli.internal.output.GlobalOptions;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationException;
@@ -127,6 +128,20 @@ final class InstalledCore implements Core {
     @Override
     public void requireComplete() {
       configuration.cluster().engine().ifPresent(this::requireComplete);
+    }
+
+    @Override
+    public List<String> warnings() {
+      return configuration.sections().stream()
+          .map(catalog()::get)
+          .flatMap(
+              module ->
+                  module
+                      .warnings(
+                          configuration.cluster(),
+                          configuration.section(module.id(), module.settings()))
+                      .stream())
+          .toList();
     }
 
     private void requireComplete(String engine) {

@@ -2,6 +2,7 @@ package io.ec2cluster.spi;
 
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.api.ClusterView;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Inspection;
 import java.util.List;
@@ -78,5 +79,15 @@ public interface EngineModule {
    */
   default boolean worksOnNode() {
     return false;
+  }
+
+  /**
+   * What {@code config check} warns of: settings that are valid, but weaken what the cluster
+   * promises. Reads nothing. None by default.
+   *
+   * @param own this engine's settings, as the record type that {@link #settings()} declares
+   */
+  default List<String> warnings(ClusterSettings cluster, Record own) {
+    return List.of();
   }
 }

@@ -2,7 +2,9 @@ package io.ec2cluster.spi;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.role.Role;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What {@code reload} and {@code restart} need from an engine on this node. */
 public interface Maintenance {
@@ -56,4 +58,28 @@ public interface Maintenance {
    * @param values from {@link State#pending}
    */
   void restore(Role role, Map<String, String> values);
+
+  /**
+   * The names of the settings in the configuration that the server has not been given, because no
+   * {@code reload} has worked since they were changed. None by default.
+   */
+  default Set<String> unapplied() throws InterruptedException {
+    return Set.of();
+  }
+
+  /**
+   * A server setting that weakens what the cluster promises.
+   *
+   * @param text the setting, its effect and what to do, without naming the member
+   * @param losesCommits whether a takeover could now lose commits in spite of {@code synchronous}
+   */
+  record Caveat(String text, boolean losesCommits) {}
+
+  /**
+   * The caveats of a member's running server, this node's included, however they were set. Asks
+   * over the network, and does not throw if there is no answer. None by default.
+   */
+  default List<Caveat> caveatsOf(Member member) {
+    return List.of();
+  }
 }

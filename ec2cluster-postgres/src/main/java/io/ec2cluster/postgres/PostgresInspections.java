@@ -12,13 +12,19 @@ import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
+import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The checks of {@code doctor} for this node's server. */
@@ -44,6 +50,7 @@ final class PostgresInspections {
     all.add(
         Inspection.of(
             "certificates", "", server, PROGRAMS, here -> () -> new Certificates(here).finding()));
+    all.add(Inspection.of("settings", "", server, PROGRAMS, here -> () -> settings(here)));
     all.add(
         Inspection.of("pgbouncer", "", server, PROGRAMS, here -> () -> PgBouncer.finding(here)));
     if (context.settings().backup().to().isPresent()) {
@@ -128,5 +135,21 @@ final class PostgresInspections {
     return ListeningPort.inspection(
             "", "postgres.port", () -> server.layout().port(), () -> server.processes().all())
         .look();
+  }
+
+  /** A running server is asked, because not every setting is in a file. */
+  private Finding settings(Server here) {
+    Set<String> found = new LinkedHashSet<>();
+    if (here.processes().postmaster().isPresent()) {
+      Member self =
+          new Member(here.instanceId(), here.serverSettings().ownHost(), here.layout().port());
+      new Durability(here).of(self).forEach(caveat -> found.add(caveat.text()));
+    }
+    Map<String, String> inFiles = new HashMap<>(here.config().userValues());
+    inFiles.putAll(here.settings().settings());
+    found.addAll(Durability.weakening(inFiles, context.settings().synchronous()));
+    return found.isEmpty()
+        ? Finding.ok("none weakens what the cluster promises")
+        : Finding.warning(String.join("; ", found), "correct them, then run 'ec2cluster reload'");
   }
 }

@@ -22,12 +22,14 @@ import io.ec2cluster.postgres.internal.server.ClientCommand;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
 import io.ec2cluster.postgres.internal.steps.Promotion;
 import io.ec2cluster.postgres.internal.steps.Rejoin;
 import io.ec2cluster.postgres.internal.steps.Reload;
 import io.ec2cluster.postgres.internal.steps.ReplicaPreparation;
+import io.ec2cluster.postgres.internal.steps.SettingsTrial;
 import io.ec2cluster.postgres.internal.steps.StartSteps;
 import io.ec2cluster.postgres.internal.steps.StopSteps;
 import io.ec2cluster.postgres.internal.steps.VerifySteps;
@@ -189,15 +191,28 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
-    new HbaBlock(server.get()).require();
+    SettingsInUse inUse = server.get().inUse();
+    inUse.use(
+        Interruptible.ask(inUse::isEmergency)
+            ? SettingsInUse.Source.WORKING
+            : SettingsInUse.Source.TRIAL);
+    if (!inUse.keepsWorking()) {
+      new HbaBlock(server.get()).require();
+    }
     return role == Role.PRIMARY
         ? Interruptible.ask(() -> preparePrimary(assignment))
         : new ReplicaPreparation(server.get(), assignment).steps();
   }
 
   private List<Step> preparePrimary(Supplier<Assignment> assignment) throws InterruptedException {
-    new UsersAndDatabases(server.get()).require(() -> data().kind() == NodeData.Kind.EMPTY);
+    if (createsUsers()) {
+      new UsersAndDatabases(server.get()).require(() -> data().kind() == NodeData.Kind.EMPTY);
+    }
     return new PrimaryPreparation(server.get(), assignment).steps();
+  }
+
+  private boolean createsUsers() {
+    return !server.get().inUse().keepsWorking() || !server.get().inUse().hasUntriedUsers();
   }
 
   @Override
@@ -207,8 +222,9 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
-    List<Step> steps = new ArrayList<>(new VerifySteps(server.get(), assignment).steps(role));
-    if (role == Role.PRIMARY) {
+    List<Step> proof = new VerifySteps(server.get(), assignment).steps(role);
+    List<Step> steps = new ArrayList<>(new SettingsTrial(server.get(), role).deciding(proof));
+    if (role == Role.PRIMARY && createsUsers()) {
       // Not part of a promotion: clients wait for that, and a new database can take a checkpoint.
       steps.addAll(new UsersAndDatabases(server.get()).steps());
     }
@@ -227,11 +243,18 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> demote(Supplier<Assignment> assignment) {
-    return rejoin(assignment, Rejoining.inPlace());
+    // A handover is the primary's planned restart.
+    server.get().inUse().use(SettingsInUse.Source.TRIAL);
+    return rejoining(assignment, Rejoining.inPlace());
   }
 
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
+    server.get().inUse().use(SettingsInUse.Source.WORKING);
+    return rejoining(assignment, how);
+  }
+
+  private List<Step> rejoining(Supplier<Assignment> assignment, Rejoining how) {
     return new Rejoin(server.get(), assignment, how, count -> lostCommits = OptionalLong.of(count))
         .steps();
   }

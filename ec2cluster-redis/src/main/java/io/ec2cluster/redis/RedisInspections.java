@@ -11,11 +11,13 @@ import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.connection.TlsInspection;
 import io.ec2cluster.redis.internal.format.RedisLayout;
+import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.BootGuardSteps;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,7 @@ final class RedisInspections {
 
   List<Inspection> all() {
     List<Inspection> all = new ArrayList<>(ofServer());
+    all.add(Inspection.of("settings", "", server, PROGRAM, here -> () -> settings(here)));
     if (context.settings(RedisSettings.class).tls()) {
       all.add(
           Inspection.of(
@@ -127,5 +130,19 @@ final class RedisInspections {
     return ListeningPort.inspection(
             "", "redis.port", () -> server.layout().port(), () -> server.processes().all())
         .look();
+  }
+
+  /** A running server is asked, because not every setting is in a file. */
+  private Finding settings(Server here) {
+    List<String> found =
+        here.isRunning()
+            ? new WriteSafety(here)
+                .of(new Member("this node", here.serverSettings().ownHost(), here.layout().port()))
+            : WriteSafety.warnings(here.settings());
+    return found.isEmpty()
+        ? Finding.ok("none weakens what the cluster promises")
+        : Finding.warning(
+            String.join("; ", found),
+            "correct what you did not intend, then run 'ec2cluster reload'");
   }
 }

@@ -9,11 +9,13 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.role.steps.MemberCaveats;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.role.StatusReport;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +36,14 @@ import java.util.stream.Collectors;
  *
  * @param settings a short hash of each value, since a value may hold a secret
  * @param pending what waits for a restart
+ * @param unapplied the other settings in which the server differs from its configuration
  */
 public record MemberFacts(
-    String version, Map<String, String> settings, List<String> pending, boolean primaryFirst) {
+    String version,
+    Map<String, String> settings,
+    List<String> pending,
+    boolean primaryFirst,
+    List<String> unapplied) {
   private static final int HASH_LENGTH = 6;
   private static final int KEY_LENGTH = 16;
 
@@ -55,7 +62,12 @@ public record MemberFacts(
         state.version(),
         Map.copyOf(Maps.transformValues(state.settings(), value -> hash(value, HASH_LENGTH))),
         List.copyOf(pending),
-        state.primaryFirst());
+        state.primaryFirst(),
+        node.maintenance().stream()
+            .flatMap(engine -> Interruptible.ask(engine::unapplied).stream())
+            .filter(name -> !pending.contains(name))
+            .sorted()
+            .toList());
   }
 
   /** A package has replaced the file (proc(5), /proc/pid/exe). */
@@ -95,7 +107,8 @@ public record MemberFacts(
         fields.getOrDefault("version", ""),
         QueryString.parse(fields.getOrDefault("settings", "")),
         QueryString.words(fields, "pending"),
-        Boolean.parseBoolean(fields.get("primary-first")));
+        Boolean.parseBoolean(fields.get("primary-first")),
+        QueryString.words(fields, "unapplied"));
   }
 
   String text() {
@@ -108,7 +121,9 @@ public record MemberFacts(
             "pending",
             String.join(" ", pending),
             "primary-first",
-            Boolean.toString(primaryFirst)));
+            Boolean.toString(primaryFirst),
+            "unapplied",
+            String.join(" ", unapplied)));
   }
 
   private static RecordKey key(OperationContext context, String instanceId) {
@@ -122,7 +137,7 @@ public record MemberFacts(
         .substring(0, length);
   }
 
-  /** For {@code status}: who waits for a restart, and whose settings or versions differ. */
+  /** For {@code status}: who waits for a restart, and whose settings differ or weaken a promise. */
   public static List<String> notices(
       OperationContext context, EngineNode node, StatusReport status) {
     Map<String, MemberFacts> all = new LinkedHashMap<>();
@@ -142,7 +157,28 @@ public record MemberFacts(
       }
     }
     lines.addAll(notices(all));
+    if (status.members().stream().anyMatch(member -> self.equals(Optional.of(member.instance())))) {
+      lines.addAll(caveats(node, status));
+    }
     return lines;
+  }
+
+  private static List<String> caveats(EngineNode node, StatusReport status) {
+    try {
+      List<Member> answering =
+          status.members().stream()
+              .filter(member -> member.answers().equals("yes"))
+              .flatMap(
+                  member ->
+                      member
+                          .address()
+                          .map(host -> new Member(member.instance(), host, node.port()))
+                          .stream())
+              .toList();
+      return MemberCaveats.ask(node, answering).notices();
+    } catch (EnvironmentException | UsageException | RefusedException unknown) {
+      return List.of("the servers' settings could not be checked: " + unknown.getMessage());
+    }
   }
 
   static List<String> notices(Map<String, MemberFacts> all) {
@@ -151,6 +187,11 @@ public record MemberFacts(
         (id, facts) -> {
           if (!facts.pending.isEmpty()) {
             lines.add(id + " waits for a restart: " + String.join(", ", facts.pending));
+          }
+          if (!facts.unapplied.isEmpty()) {
+            lines.add(
+                "%s runs with other settings than its file has: %s. 'ec2cluster reload' there applies them"
+                    .formatted(id, String.join(", ", facts.unapplied)));
           }
         });
     difference(all, MemberFacts::version, true)

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.maintenance;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -16,6 +17,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.transfer.ClientPause;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;
@@ -124,7 +126,26 @@ public final class NodeRestart {
                         .description(
                             "Write the server's settings, and let it take those that need no restart")
                         .action(step -> maintenance.reload(assignment, step))));
+    if (node.maintenance().isPresent()) {
+      plan.steps(synchronising()).steps(new Schedule(context, engine).steps(assignment.role()));
+    }
     return plan.finalizer("report what waits for a restart", this::publish);
+  }
+
+  /** With automatic failover the agent does this, as soon as it has read the configuration. */
+  private List<Step> synchronising() {
+    boolean needed =
+        assignment.role() == Role.PRIMARY
+            && node.canSynchronise()
+            && RoleSteps.isSynchronisedHere(context, node)
+            && context.names().replica().isPresent();
+    return needed
+        ? node.synchronise(
+            () ->
+                PoolMembers.read(context, node).others().stream()
+                    .map(Member::instanceId)
+                    .collect(ImmutableSet.toImmutableSet()))
+        : List.of();
   }
 
   private void publish(StepContext step) throws InterruptedException {

@@ -10,6 +10,8 @@ import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.TakeoverHistory;
 import io.ec2cluster.internal.failover.TakeoverHistory.Entry;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
+import io.ec2cluster.internal.role.steps.MemberCaveats;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** {@code failover show}: who would take over if the primary died now. */
 public final class FailoverQuery {
@@ -121,7 +124,8 @@ public final class FailoverQuery {
                 .toList(),
             past(),
             "by the last heartbeat of %s, %s would take over after %s s; no member could be asked"
-                .formatted(record.owner(), String.join(" or ", named), lease.after().toSeconds()));
+                .formatted(record.owner(), String.join(" or ", named), lease.after().toSeconds()),
+            List.of());
   }
 
   private FailoverReport askMembers(Heartbeat lease, RoleRecord record) {
@@ -150,6 +154,16 @@ public final class FailoverQuery {
           "commits wait for replicas, and only %d of the %d candidates that have to say how much data they have could do it"
               .formatted(ready.size(), lease.answers()));
     }
+    MemberCaveats caveats =
+        MemberCaveats.ask(
+            node.get(),
+            Stream.concat(
+                    Stream.of(PoolMembers.of(record.owner())),
+                    candidates.rows().stream()
+                        .filter(FailoverCandidates.Row::alive)
+                        .map(FailoverCandidates.Row::member))
+                .distinct()
+                .toList());
     return new FailoverReport(
         mode(),
         lease.holder(),
@@ -157,15 +171,26 @@ public final class FailoverQuery {
         next,
         members,
         past(),
-        "if %s died, %s would take over after %s s, and %s would be lost%s"
+        "if %s died, %s would take over after %s s, and %s%s"
             .formatted(
                 record.owner(),
                 next.get(),
                 lease.after().toSeconds(),
-                lease.answers() > 0 ? "no confirmed commit" : lag(candidates, next.get()),
+                lease.answers() > 0
+                    ? synchronousLoss(caveats)
+                    : lag(candidates, next.get()) + " would be lost",
                 context.settings().failover() == FailoverPolicy.OBSERVE
                     ? "; it is only observed, and nothing is done"
-                    : ""));
+                    : ""),
+        caveats.notices());
+  }
+
+  private static String synchronousLoss(MemberCaveats caveats) {
+    if (!caveats.losingCommits().isEmpty()) {
+      return "confirmed commits could be lost: " + String.join("; ", caveats.losingCommits());
+    }
+    return "no confirmed commit would be lost"
+        + (caveats.notices().isEmpty() ? "" : " by that alone; but see the notices");
   }
 
   /** What the next primary lacks now. */
@@ -215,7 +240,8 @@ public final class FailoverQuery {
         Optional.empty(),
         members,
         past(),
-        "nobody would take over: " + reason);
+        "nobody would take over: " + reason,
+        List.of());
   }
 
   private List<Entry> past() {
@@ -266,6 +292,7 @@ public final class FailoverQuery {
                           member.why().orElse("-"))));
       text.append('\n').append(TextTable.of(rows)).append('\n');
     }
+    report.notices().forEach(notice -> StatusText.line(text, "notice", notice));
     StatusText.line(text, "verdict", report.verdict());
     if (!report.takeovers().isEmpty()) {
       text.append('\n').append(TextTable.of(takeovers(report.takeovers())));

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param members the other members of the replica pool, with what keeps each from taking over
  * @param takeovers the last ones, the newest first
  * @param verdict one sentence
+ * @param notices the members' settings that weaken what the cluster promises
  */
 public record FailoverReport(
     String mode,
@@ -26,10 +27,12 @@ public record FailoverReport(
     Optional<String> next,
     List<Member> members,
     List<Entry> takeovers,
-    String verdict) {
+    String verdict,
+    List<String> notices) {
   public FailoverReport {
     members = List.copyOf(members);
     takeovers = List.copyOf(takeovers);
+    notices = List.copyOf(notices);
   }
 
   /** The same for applications. */

@@ -32,7 +32,8 @@ class StoredFormatsTest {
 
   @Test
   void noticesNameWhoWaitsAndWhoDiffers() {
-    MemberFacts old = new MemberFacts("15.8", Map.of("jit", "aa"), List.of("upgrade"), false);
+    MemberFacts old =
+        new MemberFacts("15.8", Map.of("jit", "aa"), List.of("upgrade"), false, List.of());
     MemberFacts fresh = MemberFacts.parse("version=15.9&settings=jit%3Daa%26work_mem%3Dbb");
     assertThat(MemberFacts.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
         .containsExactly(
@@ -40,5 +41,15 @@ class StoredFormatsTest {
             "the versions differ: 15.8 on i-1 | 15.9 on i-2, i-3",
             "work_mem differs in the configurations: i-1 | i-2, i-3");
     assertThat(MemberFacts.notices(Map.of("i-2", fresh, "i-3", fresh))).isEmpty();
+  }
+
+  @Test
+  void aMemberThatRunsWithOtherSettingsThanItsFileIsNamed() {
+    MemberFacts facts = new MemberFacts("15.8", Map.of(), List.of(), false, List.of("hba", "jit"));
+
+    assertThat(MemberFacts.notices(Map.of("i-1", MemberFacts.parse(facts.text()))))
+        .singleElement()
+        .asString()
+        .startsWith("i-1 runs with other settings than its file has: hba, jit.");
   }
 }

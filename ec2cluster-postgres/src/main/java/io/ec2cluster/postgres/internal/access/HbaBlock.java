@@ -4,6 +4,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.HbaFile;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.hba.InvalidHbaLineException;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Our block in {@code pg_hba.conf}. The first matching line decides, so what the cluster itself
@@ -28,7 +30,24 @@ public final class HbaBlock {
     this.server = server;
   }
 
-  /** The lines of the block. */
+  /**
+   * The lines that this operation writes. Replicas log in as the configuration says, so the lines
+   * for another replication user are added to those that last worked.
+   */
+  public List<String> linesInUse() {
+    Optional<List<String>> kept = server.inUse().keptHba();
+    if (kept.isEmpty()) {
+      return lines();
+    }
+    String user = " " + SqlQuoting.identifier(server.settings().replicationUser()) + " ";
+    return kept.get().stream()
+            .takeWhile(line -> !line.equals(HEADING))
+            .anyMatch(line -> line.contains(user))
+        ? kept.get()
+        : Stream.concat(server.auth().hbaLines().stream(), kept.get().stream()).toList();
+  }
+
+  /** The lines of the block by the configuration. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>(replication());
     List<HbaLine> configured = configured();
@@ -103,7 +122,8 @@ public final class HbaBlock {
                     server.settings().replicationUser(),
                     server.settings().hba().isEmpty() ? "" : " and the lines of postgres.hba",
                     server.config().hbaFile()))
-        .check(step -> isWritten() ? Check.State.DONE : Check.State.NEEDED)
+        .check(
+            step -> server.config().hbaHolds(linesInUse()) ? Check.State.DONE : Check.State.NEEDED)
         .action(step -> write());
   }
 
@@ -112,7 +132,8 @@ public final class HbaBlock {
     return step().withAction(this::writeIfRight);
   }
 
-  boolean isWritten() {
+  /** Whether the file has the lines of the configuration. */
+  public boolean isWritten() {
     return server.config().hbaHolds(lines());
   }
 
@@ -125,6 +146,10 @@ public final class HbaBlock {
   }
 
   private void write() throws InterruptedException {
+    if (server.inUse().keepsWorking()) {
+      server.config().writeHba(linesInUse());
+      return;
+    }
     require();
     Path file = server.config().hbaFile();
     String before = OwnedFiles.read(file);

@@ -31,6 +31,7 @@ public final class Server {
   private final OwnedFiles files;
   private final ServerProcesses processes;
   private final DataDirectory data;
+  private final SettingsInUse inUse;
   private final Supplier<List<String>> otherPoolHosts = Suppliers.memoize(this::findOtherPoolHosts);
 
   public Server(
@@ -45,6 +46,7 @@ public final class Server {
     this.files = new OwnedFiles(owner, context.random());
     this.processes = new ServerProcesses(layout.dataDirectory());
     this.data = new DataDirectory(layout, programs);
+    this.inUse = new SettingsInUse(this);
   }
 
   public OperationContext context() {
@@ -98,6 +100,10 @@ public final class Server {
 
   public ServerSettings serverSettings() {
     return new ServerSettings(settings, layout, machine, context.cloud().metadata().localIpv4());
+  }
+
+  public SettingsInUse inUse() {
+    return inUse;
   }
 
   public ReplicationAuth auth() {

@@ -10,17 +10,21 @@ import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
+import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
+import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
+import io.ec2cluster.spi.Reply;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -31,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Brings changed settings to the running server. */
@@ -43,6 +49,9 @@ public final class Reload implements Maintenance {
       WHERE context = 'postmaster' AND name !~ '^(recovery_target|primary_|restore_command)'
       UNION ALL SELECT 'server_version', false, split_part(current_setting('server_version'), ' ', 1);
       """;
+
+  private static final String LOADED =
+      "SELECT floor(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint;";
 
   private final Server server;
 
@@ -144,6 +153,7 @@ public final class Reload implements Maintenance {
 
   @Override
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
+    server.inUse().use(SettingsInUse.Source.RELOADED);
     Map<Path, String> before = new LinkedHashMap<>();
     Stream.of(server.config().owned(), server.config().hbaFile(), server.layout().passFile())
         .filter(Files::exists)
@@ -152,11 +162,15 @@ public final class Reload implements Maintenance {
       run(new SettingsSteps(server, assignment.role(), () -> assignment).steps(), step);
       signal(step);
       requireTls();
+      if (assignment.role() == Role.PRIMARY) {
+        run(new VerifySteps(server, () -> assignment).steps(Role.PRIMARY), step);
+      }
     } catch (Ec2ClusterException refused) {
       before.forEach(server.files()::rewrite);
       server.control().reload();
       throw refused;
     }
+    new SettingsTrial(server, assignment.role()).accept();
     server
         .config()
         .overridden(server.settings().settings())
@@ -171,7 +185,6 @@ public final class Reload implements Maintenance {
                                 ? " with ALTER SYSTEM RESET " + name
                                 : "")));
     if (assignment.role() == Role.PRIMARY) {
-      run(new VerifySteps(server, () -> assignment).steps(Role.PRIMARY), step);
       run(new UsersAndDatabases(server).steps(), step);
       if (new PgBackRest(server).isOn()) {
         run(List.of(new PostgresBackups(() -> server).preparation()), step);
@@ -195,13 +208,26 @@ public final class Reload implements Maintenance {
         "the server to read its settings",
         server.settings().connectTimeout(),
         "postgres.connect-timeout",
-        () -> loaded() > before);
+        () -> hasLoadedSince(before));
+  }
+
+  /** A setting such as a missing session_preload_libraries locks out every new session. */
+  private boolean hasLoadedSince(long before) {
+    Reply<List<List<String>>> reply = Interruptible.ask(() -> server.sql().ask(LOADED));
+    if (reply instanceof Reply.Refusal<List<List<String>>> refusal) {
+      throw new UsageException(
+          "with the new settings the server lets no session in: %s. The old settings are back"
+              .formatted(refusal.why()));
+    }
+    return millis(reply) > before;
   }
 
   private long loaded() {
-    return Interruptible.ask(() -> ServerState.ask(server))
-        .map(ServerState::settingsLoadedMillis)
-        .orElse(0L);
+    return millis(Interruptible.ask(() -> server.sql().ask(LOADED)));
+  }
+
+  private static long millis(Reply<List<List<String>>> reply) {
+    return reply.answer().map(rows -> Long.parseLong(rows.get(0).get(0))).orElse(0L);
   }
 
   /** A server that cannot use its certificate only logs that, and declines TLS (08004). */
@@ -234,7 +260,37 @@ public final class Reload implements Maintenance {
     if (server.settings().manage()) {
       Map<String, String> restored = new LinkedHashMap<>(server.config().ownedValues());
       restored.putAll(values);
+      server.inUse().goBack(values);
       server.config().write(restored, role, true);
     }
+  }
+
+  @Override
+  public Set<String> unapplied() throws InterruptedException {
+    Map<String, String> written = server.config().ownedValues();
+    Set<String> names = new TreeSet<>();
+    if (server.settings().manage()) {
+      Map<String, String> wanted =
+          SettingsSteps.fitted(server, server.data().preparedRole(), server.inUse().configured());
+      names.addAll(SettingsInUse.differing(wanted, written));
+      names.removeIf(name -> SettingsInUse.isOfRole(name) && !wanted.containsKey(name));
+      if (!new HbaBlock(server).isWritten()) {
+        names.add("hba");
+      }
+    }
+    if (server.data().preparedRole() == Role.PRIMARY && server.inUse().hasUntriedUsers()) {
+      names.add("users");
+    }
+    if (server.context().settings().synchronous().replicas() == 0
+        && !server.settings().settings().containsKey(SynchronousStandbys.SETTING)
+        && !written.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
+      names.add("synchronous");
+    }
+    return names;
+  }
+
+  @Override
+  public List<Caveat> caveatsOf(Member member) {
+    return new Durability(server).of(member);
   }
 }

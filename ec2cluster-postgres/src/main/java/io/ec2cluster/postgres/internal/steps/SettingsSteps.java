@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -51,7 +52,7 @@ final class SettingsSteps {
   }
 
   List<Step> steps() {
-    if (backups.isOn()) {
+    if (backups.isOn() && !server.inUse().keepsWorking()) {
       backups.require();
     }
     return steps(new HbaBlock(server).step());
@@ -94,6 +95,7 @@ final class SettingsSteps {
     Optional<RecoverySettings> recovery = recovery();
     recovery.ifPresent(r -> r.notes().forEach(step::note));
     if (needsFile()) {
+      server.inUse().dropPending();
       Set<String> removed =
           server.config().write(content(recovery), role, server.settings().manage());
       if (!removed.isEmpty()) {
@@ -139,7 +141,7 @@ final class SettingsSteps {
       throws InterruptedException {
     Map<String, String> values = new LinkedHashMap<>();
     if (server.settings().manage()) {
-      values.putAll(ofBothRoles());
+      values.putAll(ofBothRoles(server, role));
     }
     if (server.layout().hasStandbySignal()) {
       if (role == Role.REPLICA) {
@@ -148,9 +150,7 @@ final class SettingsSteps {
       recovery.ifPresent(r -> values.putAll(r.settings()));
     }
     if (role == Role.PRIMARY) {
-      // The list of synchronous standbys changes with the members and is written separately.
-      Optional.ofNullable(server.config().ownedValues().get(SynchronousStandbys.SETTING))
-          .ifPresent(names -> values.putIfAbsent(SynchronousStandbys.SETTING, names));
+      writtenStandbys().ifPresent(names -> values.put(SynchronousStandbys.SETTING, names));
     }
     if (isStrict() && values.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
       // On a standby too, so that it holds from the first commit after a promotion.
@@ -159,18 +159,40 @@ final class SettingsSteps {
     return values;
   }
 
-  private Map<String, String> ofBothRoles() throws InterruptedException {
+  /** The settings in use, fitted to this node and its role. */
+  static Map<String, String> ofBothRoles(Server server, Role role) throws InterruptedException {
+    Map<String, String> values = fitted(server, role, server.inUse().values());
+    if (role == Role.PRIMARY && server.inUse().keepsWorking()) {
+      // This can have worked only on a standby.
+      values.remove("default_transaction_read_only");
+    }
+    return values;
+  }
+
+  static Map<String, String> fitted(Server server, Role role, Map<String, String> settings)
+      throws InterruptedException {
+    Map<String, String> values = new LinkedHashMap<>(settings);
     Map<String, String> own = server.config().userValues();
-    boolean copied = role == Role.REPLICA && !server.data().isEmpty();
-    Map<String, Integer> least = copied ? server.data().control().limits() : Map.of();
-    Map<String, String> values = server.serverSettings().of(own, least);
-    values.putAll(backups.serverSettings());
+    if (role == Role.REPLICA && !server.data().isEmpty()) {
+      StandbyLimits.raise(values, own, server.data().control().limits());
+    }
     SynchronizedSlots.without(
             SlotName.of(server.instanceId()),
             values.getOrDefault(
                 SynchronizedSlots.SETTING, own.getOrDefault(SynchronizedSlots.SETTING, "")))
         .ifPresent(slots -> values.put(SynchronizedSlots.SETTING, slots));
+    if (server.context().settings().synchronous().replicas() > 0) {
+      // A takeover relies on our list.
+      values.remove(SynchronousStandbys.SETTING);
+    }
     return values;
+  }
+
+  /** The list of synchronous standbys changes with the members and is written separately. */
+  private Optional<String> writtenStandbys() {
+    return Optional.ofNullable(server.config().ownedValues().get(SynchronousStandbys.SETTING))
+        .filter(any -> server.context().settings().synchronous().replicas() > 0)
+        .map(names -> !isStrict() && names.equals(SynchronousStandbys.NO_REPLICA_YET) ? "" : names);
   }
 
   private boolean isStrict() {
@@ -195,7 +217,8 @@ final class SettingsSteps {
   }
 
   private void reportRequiredSettings(StepContext step) throws InterruptedException {
-    ofBothRoles().forEach((name, value) -> step.note("set " + ConfFile.line(name, value).strip()));
+    ofBothRoles(server, role)
+        .forEach((name, value) -> step.note("set " + ConfFile.line(name, value).strip()));
     new HbaBlock(server)
         .lines().stream()
             .filter(line -> !line.startsWith("#"))

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
+import com.google.common.base.Splitter;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -25,11 +26,13 @@ public final class StartSteps {
   private final Server server;
   private final Role role;
   private final ServerControl control;
+  private final SettingsTrial trial;
 
   public StartSteps(Server server, Role role) {
     this.server = server;
     this.role = role;
     this.control = server.control();
+    this.trial = new SettingsTrial(server, role);
   }
 
   public List<Step> steps() {
@@ -50,6 +53,14 @@ public final class StartSteps {
 
   private void start(StepContext step) throws InterruptedException {
     requireMadeForRole();
+    trial.orTakeBack(this::startOrApply, step);
+    // A primary has yet to prove that it takes writes.
+    if (role == Role.REPLICA && !server.inUse().keepsWorking()) {
+      trial.accept();
+    }
+  }
+
+  private void startOrApply(StepContext step) throws InterruptedException {
     if (server.processes().postmaster().filter(PostmasterPidFile::isStopping).isPresent()) {
       new StopSteps(server).stopAndProve(step);
     }
@@ -65,6 +76,14 @@ public final class StartSteps {
   /** Starts a stopped server and waits until it answers. */
   void startStopped(StepContext step) throws InterruptedException {
     requireNoOrphans();
+    if (server.inUse().keepsWorking()) {
+      trial.startWithWorking(this::startAsWritten, step);
+    } else {
+      startAsWritten(step);
+    }
+  }
+
+  private void startAsWritten(StepContext step) throws InterruptedException {
     control.start(step);
     awaitAnswer(step);
   }
@@ -123,8 +142,7 @@ public final class StartSteps {
       return;
     }
     new StopSteps(server).stopAndProve(step);
-    control.start(step);
-    awaitAnswer(step);
+    startStopped(step);
   }
 
   /** Up to version 11 the server reads recovery.conf only when it starts. */
@@ -157,7 +175,7 @@ public final class StartSteps {
   }
 
   private boolean answersOrEnded() {
-    return ask().isPresent() || server.processes().postmaster().isEmpty();
+    return askOrFailTrial().isPresent() || server.processes().postmaster().isEmpty();
   }
 
   private void awaitLoaded(StepContext step) throws InterruptedException {
@@ -165,7 +183,19 @@ public final class StartSteps {
         "the server to apply its changed settings (if it does not, its log says why)",
         server.settings().connectTimeout(),
         "postgres.connect-timeout",
-        () -> ask().map(this::hasLoaded).orElse(false));
+        () -> askOrFailTrial().map(this::hasLoaded).orElse(false));
+  }
+
+  /** New settings that lock sessions out are not waited for. */
+  private Optional<ServerState> askOrFailTrial() {
+    return Interruptible.ask(
+        () -> {
+          Optional<ServerState> state = ServerState.ask(server);
+          if (state.isEmpty() && trial.isUnderWay()) {
+            server.sql().requireAccess();
+          }
+          return state;
+        });
   }
 
   private Optional<ServerState> ask() {
@@ -191,7 +221,11 @@ public final class StartSteps {
    * the first address at which it does listen. A running primary may still have a list of before.
    */
   private void requireOwnAddress() {
-    String wanted = server.serverSettings().listenAddresses().get(0);
+    List<String> addresses =
+        Splitter.on(',')
+            .trimResults()
+            .splitToList(server.inUse().values().getOrDefault("listen_addresses", "*"));
+    String wanted = addresses.get(0);
     Optional<PostmasterPidFile> running = server.processes().postmaster();
     if (!server.settings().manage()
         || running.isEmpty()
@@ -200,7 +234,7 @@ public final class StartSteps {
     }
     String place = wanted + ":" + running.get().port() + ", where the other nodes look for it";
     List<String> inForce = ask().map(ServerState::listenAddresses).orElse(List.of());
-    if (inForce.equals(server.serverSettings().listenAddresses())) {
+    if (inForce.equals(addresses)) {
       throw new EnvironmentException(
           "the server of "
               + server.data().path()

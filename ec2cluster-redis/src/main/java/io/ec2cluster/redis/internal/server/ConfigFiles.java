@@ -71,6 +71,14 @@ public final class ConfigFiles {
     return name + " " + (tokens.isEmpty() ? "\"\"" : rest);
   }
 
+  /** The value from which {@link #line} makes this directive. */
+  static String value(RedisConf.Directive directive) {
+    List<String> tokens = directive.arguments();
+    return WHOLE.contains(directive.name()) || tokens.equals(List.of(""))
+        ? String.join(" ", tokens)
+        : String.join(" ", tokens.stream().map(ConfTokenizer::quoted).toList());
+  }
+
   /** Whether our file exists and the server reads it. */
   public boolean isManaged() {
     return Files.exists(owned) && isIncluded();

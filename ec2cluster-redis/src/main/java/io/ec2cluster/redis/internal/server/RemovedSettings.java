@@ -1,11 +1,15 @@
 package io.ec2cluster.redis.internal.server;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,6 +19,10 @@ import java.util.TreeSet;
  * new with each start (documentation, INFO).
  */
 public final class RemovedSettings {
+  /** What {@code redis.replicas-expected} sets, with the server's defaults (redis.conf). */
+  private static final Map<String, String> RESETTABLE =
+      ImmutableMap.of("min-replicas-to-write", "0", "min-replicas-max-lag", "10");
+
   private final Server server;
   private final Path note;
 
@@ -48,6 +56,20 @@ public final class RemovedSettings {
     return unconfigured(names);
   }
 
+  /** Those that can be taken back at once, with the values that a restart would give them. */
+  public Map<String, String> resets(ServerInfo info) {
+    Set<String> removed = in(info);
+    server
+        .settings()
+        .settings()
+        .keySet()
+        .forEach(name -> removed.remove(ServerSettings.currentName(name)));
+    Map<String, String> values =
+        new LinkedHashMap<>(Maps.filterKeys(RESETTABLE, removed::contains));
+    values.replaceAll((name, usual) -> server.serverSettings().ownValue(name).orElse(usual));
+    return values;
+  }
+
   private Set<String> generated() {
     Path file = server.layout().includeFile();
     Set<String> names = new TreeSet<>();
@@ -60,7 +82,7 @@ public final class RemovedSettings {
     names.removeAll(Set.of("user", ServerSettings.REPLICAOF));
     names.removeAll(ServerSettings.SECRET);
     names.removeAll(server.serverSettings().places().keySet());
-    names.removeAll(server.serverSettings().common().keySet());
+    names.removeAll(server.serverSettings().configured().keySet());
     return names;
   }
 }

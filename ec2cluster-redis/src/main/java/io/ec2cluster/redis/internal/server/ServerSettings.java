@@ -48,8 +48,13 @@ public final class ServerSettings {
     return values;
   }
 
-  /** The settings of both roles. */
+  /** The settings of both roles that are {@linkplain SettingsInUse in use}. */
   public Map<String, String> common() {
+    return server.inUse().values();
+  }
+
+  /** The settings of both roles that the configuration asks for. */
+  public Map<String, String> configured() {
     Map<String, String> values = new LinkedHashMap<>();
     // A running server takes these in order: it has its password before it listens.
     new PasswordGuard(server)
@@ -74,12 +79,34 @@ public final class ServerSettings {
         "replica-announce-port",
         String.valueOf(settings.announcePort().orElse(server.layout().port())));
     values.put("replica-priority", priority());
-    if (settings.replicasExpected().orElse(0) >= TOO_MANY_TO_LOSE) {
+    if (needsReplica(settings)) {
       values.put("min-replicas-to-write", "1");
       values.put("min-replicas-max-lag", String.valueOf(settings.minReplicasMaxLag().toSeconds()));
     }
+    // Otherwise the server would be told one value and then the other, again and again.
+    settings.settings().keySet().stream()
+        .filter(name -> name.contains("slave"))
+        .forEach(name -> values.remove(currentName(name)));
     values.putAll(settings.settings());
     return values;
+  }
+
+  /** Whether a primary without a replica has to refuse writes. */
+  public static boolean needsReplica(RedisSettings settings) {
+    return settings.replicasExpected().orElse(0) >= TOO_MANY_TO_LOSE;
+  }
+
+  /** The server also takes the names from before version 5 (source, config.c). */
+  public static String currentName(String name) {
+    return name.replace("slave", "replica");
+  }
+
+  /** What the user's own files set, by either name. */
+  Optional<String> ownValue(String name) {
+    return server.conf().without(server.layout().includeFile()).directives().stream()
+        .filter(line -> currentName(line.name()).equals(name))
+        .flatMap(line -> line.arguments().stream())
+        .reduce((earlier, later) -> later);
   }
 
   /** The user's own file may say 0, "never the primary", as under Sentinel. */
@@ -87,11 +114,7 @@ public final class ServerSettings {
     if (settings.replicaPriority() != USUAL_PRIORITY) {
       return String.valueOf(settings.replicaPriority());
     }
-    return server.conf().without(server.layout().includeFile()).directives().stream()
-        .filter(line -> Set.of("replica-priority", "slave-priority").contains(line.name()))
-        .flatMap(line -> line.arguments().stream())
-        .reduce((earlier, later) -> later)
-        .orElse(String.valueOf(USUAL_PRIORITY));
+    return ownValue("replica-priority").orElse(String.valueOf(USUAL_PRIORITY));
   }
 
   /** The value of {@code replicaof} for a primary. It overrides every other line. */
@@ -128,7 +151,7 @@ public final class ServerSettings {
   }
 
   /** The host by which this node reaches its own server. */
-  String ownHost() {
+  public String ownHost() {
     return listenAddresses().stream()
         .filter(address -> !address.contains("*") && !isAny(address))
         .findFirst()

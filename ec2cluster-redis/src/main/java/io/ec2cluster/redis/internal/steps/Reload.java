@@ -1,24 +1,28 @@
 package io.ec2cluster.redis.internal.steps;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
-import io.ec2cluster.redis.internal.format.RedisConf;
 import io.ec2cluster.redis.internal.format.ServerInfo;
+import io.ec2cluster.redis.internal.replication.WriteSafety;
+import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.server.SettingsValidator;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.StepContext;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Brings changed settings to the running server. */
 public final class Reload implements Maintenance {
@@ -39,7 +43,8 @@ public final class Reload implements Maintenance {
         }
       }
       ServerInfo info = connection.info();
-      for (String name : new RemovedSettings(server).in(info)) {
+      RemovedSettings removed = new RemovedSettings(server);
+      for (String name : Sets.difference(removed.in(info), removed.resets(info).keySet())) {
         connection.setting(name).ifPresent(running -> pending.put(name, running));
       }
       String valkey = info.get("valkey_version");
@@ -55,7 +60,8 @@ public final class Reload implements Maintenance {
 
   private Map<String, String> differing(ServerConnection connection) throws ServerException {
     Map<String, String> running = new LinkedHashMap<>();
-    for (String name : new RuntimeConfig(connection).differing(server.serverSettings().common())) {
+    for (String name :
+        new RuntimeConfig(connection).differing(server.serverSettings().configured())) {
       running.put(name, connection.setting(name).orElse(""));
     }
     return running;
@@ -69,13 +75,14 @@ public final class Reload implements Maintenance {
 
   @Override
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
+    server.inUse().use(SettingsInUse.Source.RELOADED);
     try (ServerConnection connection = server.open()) {
       Map<String, String> before = differing(connection);
       RuntimeConfig running = new RuntimeConfig(connection);
       try {
-        List<String> unused = running.apply(server.serverSettings().common());
+        List<String> unused = running.apply(server.serverSettings().configured());
       } catch (EnvironmentException refused) {
-        before.keySet().removeAll(running.differing(server.serverSettings().common()));
+        before.keySet().removeAll(running.differing(server.serverSettings().configured()));
         List<String> unused = running.apply(before);
         throw new UsageException(refused.getMessage() + ". The old settings are back", refused);
       }
@@ -83,6 +90,7 @@ public final class Reload implements Maintenance {
       throw new EnvironmentException(refused.text(), refused);
     }
     new SettingsSteps(server, assignment.role(), () -> assignment).write();
+    new SettingsTrial(server).accept();
     new UserSteps(server).apply();
   }
 
@@ -93,14 +101,30 @@ public final class Reload implements Maintenance {
 
   @Override
   public void restore(Role role, Map<String, String> values) {
-    Path own = server.layout().includeFile();
-    Map<String, String> restored = new LinkedHashMap<>();
-    for (RedisConf.Directive line : RedisConf.lines(own, OwnedFiles.read(own))) {
-      if (!line.name().equals("user")) {
-        restored.put(line.name(), String.join(" ", line.arguments()));
-      }
-    }
+    server.inUse().goBack(values);
+    Map<String, String> restored = server.inUse().written();
+
     restored.putAll(values);
     server.config().write(restored);
+  }
+
+  @Override
+  public Set<String> unapplied() {
+    Set<String> names = new TreeSet<>(server.inUse().untried());
+    try (ServerConnection connection = server.open()) {
+      names.addAll(differing(connection).keySet());
+    } catch (ServerException refused) {
+      throw new EnvironmentException(refused.text(), refused);
+    }
+    if (!new ApplicationUsers(server).exist()) {
+      names.add("users");
+    }
+    return names;
+  }
+
+  @Override
+  public List<Caveat> caveatsOf(Member member) {
+    return new WriteSafety(server)
+        .of(member).stream().map(text -> new Caveat(text, false)).toList();
   }
 }

@@ -53,6 +53,7 @@ public final class SettingsSteps {
     }
     server.makePlaces();
     new RemovedSettings(server).remember();
+    server.inUse().dropPending();
     server.config().write(values());
   }
 

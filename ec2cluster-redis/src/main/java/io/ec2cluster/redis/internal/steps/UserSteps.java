@@ -10,24 +10,30 @@ import io.ec2cluster.spi.Step;
 final class UserSteps {
   private final ApplicationUsers users;
   private final PasswordGuard guard;
+  private final Server server;
 
   UserSteps(Server server) {
     this.users = new ApplicationUsers(server);
     this.guard = new PasswordGuard(server);
+    this.server = server;
   }
 
   Step step() {
     return Step.named("set the passwords")
         .description("Create the users of redis.users, and let nobody in without a password")
-        .check(
-            step -> users.exist() && guard.gaps().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+        .check(step -> hasUsers() && guard.gaps().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
         .action(step -> apply());
   }
 
   void apply() throws InterruptedException {
-    if (!users.exist()) {
+    if (!hasUsers()) {
       users.create();
     }
     guard.close();
+  }
+
+  /** The users that have worked are in the server's own files. */
+  private boolean hasUsers() {
+    return (server.inUse().keepsWorking() && server.config().isManaged()) || users.exist();
   }
 }

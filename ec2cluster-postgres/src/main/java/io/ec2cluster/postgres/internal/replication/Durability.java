@@ -1,0 +1,183 @@
+package io.ec2cluster.postgres.internal.replication;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.Member;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The server settings by which a confirmed commit can be lost (documentation, "Write Ahead Log",
+ * "Settings"). They are named and left alone, because each has its uses.
+ */
+public final class Durability {
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private static final String COMMIT = "synchronous_commit";
+  private static final List<String> CRASH_SAFETY = List.of("fsync", "full_page_writes");
+
+  /**
+   * With these a commit waits for a replica's disk (source, {@code synchronous_commit_options}).
+   */
+  private static final Set<String> WAITING = Set.of("on", "true", "yes", "1", "remote_apply");
+
+  /** What ALTER ROLE and ALTER DATABASE have set, which every user may read. One a line. */
+  private static final String DEFAULTS =
+      """
+      SELECT string_agg(split_part(setting, '=', 2) || '=' || CASE
+          WHEN setrole = 0 AND setdatabase <> 0 THEN format('DATABASE %I', datname)
+          ELSE 'ROLE ' || coalesce(quote_ident(rolname), 'ALL')
+            || coalesce(' IN DATABASE ' || quote_ident(datname), '') END, chr(10) ORDER BY setrole, setdatabase)
+      FROM pg_catalog.pg_db_role_setting CROSS JOIN unnest(setconfig) AS setting
+        LEFT JOIN pg_catalog.pg_roles ON pg_roles.oid = setrole
+        LEFT JOIN pg_catalog.pg_database ON pg_database.oid = setdatabase
+      WHERE lower(split_part(setting, '=', 1)) = 'synchronous_commit'
+      """;
+
+  /** Every user sees these columns. */
+  private static final String REPLICAS =
+      "SELECT count(*) FROM pg_catalog.pg_stat_replication WHERE pid <> pg_backend_pid() AND application_name <> 'ec2cluster'";
+
+  private final Server server;
+  private final ClusterSettings.Synchronous synchronous;
+
+  public Durability(Server server) {
+    this.server = server;
+    this.synchronous = server.context().settings().synchronous();
+  }
+
+  /** The warnings for {@code postgres.settings}. */
+  public static List<String> warnings(
+      Map<String, String> settings, ClusterSettings.Synchronous synchronous) {
+    List<String> found = new ArrayList<>(weakening(settings, synchronous));
+    if (synchronous.replicas() > 0 && settings.containsKey(SynchronousStandbys.SETTING)) {
+      found.add(
+          SynchronousStandbys.SETTING
+              + " is ignored, because synchronous.replicas sets it: remove it");
+    }
+    return found.stream().map(text -> "postgres.settings: " + text).toList();
+  }
+
+  /** What is wrong with the values that a server's files or the server itself have. */
+  public static List<String> weakening(
+      Map<String, String> values, ClusterSettings.Synchronous synchronous) {
+    return Stream.concat(commit(values, synchronous).stream(), crashSafety(values).stream())
+        .toList();
+  }
+
+  private static Optional<String> commit(
+      Map<String, String> values, ClusterSettings.Synchronous synchronous) {
+    return Optional.ofNullable(values.get(COMMIT))
+        .filter(value -> synchronous.replicas() > 0 && !waits(value))
+        .map(value -> doesNotWait(value) + ": set it to on");
+  }
+
+  private static List<String> crashSafety(Map<String, String> values) {
+    return CRASH_SAFETY.stream()
+        .filter(name -> isOff(values.getOrDefault(name, "on")))
+        .map(
+            name ->
+                name
+                    + " is off, so a power loss can destroy data and confirmed commits: set it to on")
+        .toList();
+  }
+
+  private static boolean waits(String value) {
+    return WAITING.contains(Ascii.toLowerCase(value));
+  }
+
+  /** Any unambiguous prefix will do (documentation, "Parameter Names and Values"). */
+  private static boolean isOff(String value) {
+    String word = Ascii.toLowerCase(value);
+    return !word.isEmpty()
+        && !word.equals("o")
+        && Stream.of("off", "false", "no", "0").anyMatch(whole -> whole.startsWith(word));
+  }
+
+  private static String doesNotWait(String value) {
+    return "%s is %s, so commits do not wait for a replica's disk in spite of synchronous.replicas"
+        .formatted(COMMIT, value);
+  }
+
+  /** Asks a member. A physical replication connection gets no role's or database's defaults. */
+  public List<Maintenance.Caveat> of(Member member) {
+    List<Maintenance.Caveat> found = new ArrayList<>();
+    boolean primary = true;
+    try {
+      ReplicationConnection.Address address = server.address(member.host(), member.port());
+      Map<String, String> values = new HashMap<>();
+      try (ReplicationConnection connection = ReplicationConnection.tryOpen(address, TIMEOUT)) {
+        primary = !connection.inRecovery().orElse(false);
+        for (String name :
+            Iterables.concat(CRASH_SAFETY, List.of(COMMIT, SynchronousStandbys.SETTING))) {
+          connection.setting(name).ifPresent(value -> values.put(name, value));
+        }
+      }
+      boolean loses = primary;
+      commit(values, synchronous).ifPresent(text -> found.add(new Maintenance.Caveat(text, loses)));
+      crashSafety(values).forEach(text -> found.add(new Maintenance.Caveat(text, false)));
+      if (primary && synchronous.replicas() > 0) {
+        ofPrimary(address, values.getOrDefault(SynchronousStandbys.SETTING, ""))
+            .forEach(text -> found.add(new Maintenance.Caveat(text, true)));
+      }
+    } catch (SQLException | EnvironmentException | UsageException unasked) {
+      if (synchronous.replicas() > 0) {
+        found.add(
+            new Maintenance.Caveat(
+                "whether its settings let commits wait is not known: " + unasked.getMessage(),
+                primary));
+      }
+    }
+    return found;
+  }
+
+  private List<String> ofPrimary(ReplicationConnection.Address address, String standbys)
+      throws SQLException {
+    List<String> found = new ArrayList<>();
+    try (ServerConnection connection = ServerConnection.tryOpen(address, TIMEOUT)) {
+      for (String line : connection.tryRow(DEFAULTS).get(0).lines().toList()) {
+        List<String> parts = Splitter.on('=').limit(2).splitToList(line);
+        if (parts.size() == 2 && !waits(parts.get(0))) {
+          found.add(
+              "%s: run ALTER %s RESET %s"
+                  .formatted(doesNotWait(parts.get(0)), parts.get(1), COMMIT));
+        }
+      }
+      boolean alone = !synchronous.strict() && connection.tryRow(REPLICAS).equals(List.of("0"));
+      if (standbys.isEmpty() ? !alone : !isOurs(standbys)) {
+        found.add(
+            "%s is '%s', so commits do not wait as synchronous.replicas says: if that lasts, run 'ec2cluster reload' there"
+                .formatted(SynchronousStandbys.SETTING, standbys));
+      }
+    }
+    return found;
+  }
+
+  /** Whether {@link SynchronousStandbys#value} could have made this list. */
+  private boolean isOurs(String standbys) {
+    List<String> parts = Splitter.on('"').splitToList(standbys);
+    Set<String> names =
+        IntStream.range(0, parts.size())
+            .filter(index -> index % 2 == 1)
+            .mapToObj(parts::get)
+            .collect(ImmutableSet.toImmutableSet());
+    return !names.contains("*")
+        && SynchronousStandbys.value(names, synchronous.replicas()).equals(standbys);
+  }
+}
