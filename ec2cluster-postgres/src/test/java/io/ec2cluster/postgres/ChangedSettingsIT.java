@@ -17,6 +17,7 @@ import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.StatusOptions;
 import io.ec2cluster.spi.EngineCatalog;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;
@@ -115,6 +116,9 @@ class ChangedSettingsIT {
     cluster.stop(first, "fast");
     init(with(first, CANNOT_START, "missing"), 5);
     assertThat(cluster.sql(first, "SHOW " + CANNOT_START)).isEmpty();
+    cluster.stop(first, "fast");
+    init(with(first, LOCKS_OUT, "missing", "shared_buffers", "24MB"), 5);
+    assertThat(cluster.sql(first, "SHOW shared_buffers")).isEqualTo("16MB");
 
     Files.writeString(note(), Files.readString(note()).replaceFirst("boot .*", "boot earlier"));
     init(with(first, "work_mem", "7MB"), 0);
@@ -141,6 +145,23 @@ class ChangedSettingsIT {
     cluster.stop(first, "immediate");
     OwnedFiles.deleteTree(sockets);
     assertThat(init(first, 0).notes()).anyMatch(note -> note.contains("the configuration did"));
+  }
+
+  @Test
+  @Tag("full")
+  void aHandoverThatIsTakenBackHasTriedNothing() {
+    init(first, 0);
+    Node edited = with(first, LOCKS_OUT, "missing");
+    EngineNode engine = cluster.engine(edited);
+    assertThat(engine.demote(TestCluster.replicaOf(second, Optional.empty()))).isNotEmpty();
+    assertThat(cluster.run(engine.verify(Role.PRIMARY, TestCluster.founder(first))).outcome())
+        .isEqualTo(Outcome.DONE);
+
+    cluster.stop(first, "immediate");
+    init(edited, 0);
+
+    assertThat(cluster.sql(first, "SHOW " + LOCKS_OUT)).isEmpty();
+    assertThat(note()).content().doesNotContain(LOCKS_OUT);
   }
 
   @Test

@@ -270,10 +270,7 @@ public final class Reload implements Maintenance {
     Map<String, String> written = server.config().ownedValues();
     Set<String> names = new TreeSet<>();
     if (server.settings().manage()) {
-      Map<String, String> wanted =
-          SettingsSteps.fitted(server, server.data().preparedRole(), server.inUse().configured());
-      names.addAll(SettingsInUse.differing(wanted, written));
-      names.removeIf(name -> SettingsInUse.isOfRole(name) && !wanted.containsKey(name));
+      names.addAll(new SettingsTrial(server, server.data().preparedRole()).unwritten());
       if (!new HbaBlock(server).isWritten()) {
         names.add("hba");
       }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.role.Role;
@@ -13,6 +14,7 @@ import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -60,15 +62,27 @@ public final class SettingsTrial {
     }
   }
 
-  /** Notes that the running server works with the configuration. */
+  /** The settings in which the generated file differs from the configuration. */
+  Set<String> unwritten() throws InterruptedException {
+    Map<String, String> wanted = SettingsSteps.fitted(server, role, inUse.configured());
+    Set<String> names = SettingsInUse.differing(wanted, server.config().ownedValues());
+    names.removeIf(SettingsInUse::isOfRole);
+    return names;
+  }
+
+  /**
+   * Notes that the running server works with the configuration, if it has been given that. A
+   * handover that is taken back starts the server without.
+   */
   void accept() throws InterruptedException {
-    if (server.settings().manage()) {
+    if (server.settings().manage() && unwritten().isEmpty()) {
       inUse.accept(new Reload(server).state().pending());
     }
   }
 
   /** If the action fails in a trial, the server runs with the earlier settings afterwards. */
   void orTakeBack(Action action, StepContext step) throws InterruptedException {
+    Optional<Long> before = pid();
     try {
       action.run(step);
     } catch (EnvironmentException failed) {
@@ -77,7 +91,7 @@ public final class SettingsTrial {
       }
       Set<String> names = inUse.untried();
       try {
-        takeBack(step);
+        takeBack(before, step);
       } catch (EnvironmentException again) {
         failed.addSuppressed(again);
         throw failed;
@@ -90,12 +104,18 @@ public final class SettingsTrial {
     }
   }
 
-  private void takeBack(StepContext step) throws InterruptedException {
+  private Optional<Long> pid() {
+    return server.processes().postmaster().map(PostmasterPidFile::pid);
+  }
+
+  /** A server that the trial has started may have settings that only a restart changes. */
+  private void takeBack(Optional<Long> before, StepContext step) throws InterruptedException {
     inUse.use(SettingsInUse.Source.WORKING);
     write();
-    if (server.processes().postmaster().isPresent()) {
+    if (before.isPresent() && before.equals(pid())) {
       server.control().reload();
     } else {
+      new StopSteps(server).stopAndProve(step);
       new StartSteps(server, role).startStopped(step);
     }
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -113,6 +114,14 @@ public final class SettingsInUse {
     Set<String> names = new TreeSet<>(Sets.union(configured.keySet(), worked.keySet()));
     names.removeIf(name -> Objects.equals(configured.get(name), worked.get(name)));
     return names;
+  }
+
+  /** Whether the generated file has the configuration's settings. */
+  public boolean hasWrittenConfiguration() {
+    Map<String, String> configured = server.serverSettings().configured();
+    Map<String, String> written = Maps.filterKeys(written(), configured::containsKey);
+    return ConfigFiles.content(new TreeMap<>(configured))
+        .equals(ConfigFiles.content(new TreeMap<>(written)));
   }
 
   /** Whether the server is being given something that can be taken back. */

@@ -89,6 +89,10 @@ public final class SettingsTrial {
 
   /** Takes back what the configuration has dropped, and notes that the server works with it. */
   void accept() {
+    if (!inUse.hasWrittenConfiguration()) {
+      // A handover that is taken back starts the server without.
+      return;
+    }
     try (ServerConnection connection = server.open()) {
       List<String> unused =
           new RuntimeConfig(connection)
