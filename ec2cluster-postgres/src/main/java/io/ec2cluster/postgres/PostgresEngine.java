@@ -2,10 +2,12 @@ package io.ec2cluster.postgres;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.agent.Task;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -83,6 +85,11 @@ public final class PostgresEngine implements RoleEngine {
     PostgresSettings settings = context.settings(PostgresSettings.class);
     Server server = PostgresNode.server(context, settings, machine);
     return new SlotPruning(context, server, options.grace()).plan();
+  }
+
+  @Override
+  public List<String> warnings(ClusterSettings cluster, Record own) {
+    return Durability.warnings(((PostgresSettings) own).settings(), cluster.synchronous());
   }
 
   @Override

@@ -2,12 +2,14 @@ package io.ec2cluster.redis;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.api.ClusterView;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.connection.Tls;
+import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.spi.Backups;
@@ -57,6 +59,11 @@ public final class RedisEngine implements RoleEngine {
   @Override
   public List<Operation<?>> operations() {
     return List.of(RoleDemo.operation(new RedisDemo(machine, System.getenv())));
+  }
+
+  @Override
+  public List<String> warnings(ClusterSettings cluster, Record own) {
+    return WriteSafety.warnings((RedisSettings) own);
   }
 
   @Override

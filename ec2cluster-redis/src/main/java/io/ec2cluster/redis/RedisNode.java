@@ -14,12 +14,14 @@ import io.ec2cluster.redis.internal.server.LayoutFinder;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PersistenceFiles;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.steps.FollowPrimary;
 import io.ec2cluster.redis.internal.steps.KeepData;
 import io.ec2cluster.redis.internal.steps.Promotion;
 import io.ec2cluster.redis.internal.steps.Rejoin;
 import io.ec2cluster.redis.internal.steps.Reload;
 import io.ec2cluster.redis.internal.steps.RolePreparation;
+import io.ec2cluster.redis.internal.steps.SettingsTrial;
 import io.ec2cluster.redis.internal.steps.StartSteps;
 import io.ec2cluster.redis.internal.steps.StopSteps;
 import io.ec2cluster.redis.internal.steps.VerifySteps;
@@ -152,17 +154,20 @@ final class RedisNode implements EngineNode {
 
   @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
+    new SettingsTrial(server.get()).beginUnlessEmergency();
     return new RolePreparation(server.get(), assignment).steps(role);
   }
 
   @Override
   public List<Step> start(Role role, Supplier<Assignment> assignment) {
-    return new StartSteps(server.get(), role, assignment).steps();
+    return new SettingsTrial(server.get())
+        .starting(new StartSteps(server.get(), role, assignment).steps());
   }
 
   @Override
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
-    return new VerifySteps(server.get(), assignment).steps(role);
+    return new SettingsTrial(server.get())
+        .deciding(new VerifySteps(server.get(), assignment).steps(role));
   }
 
   @Override
@@ -172,6 +177,8 @@ final class RedisNode implements EngineNode {
 
   @Override
   public List<Step> demote(Supplier<Assignment> assignment) {
+    // A handover is the primary's planned restart.
+    server.get().inUse().use(SettingsInUse.Source.TRIAL);
     return rejoin(assignment, Rejoining.inPlace());
   }
 

@@ -51,6 +51,7 @@ public final class Server {
   private final ServerProcesses processes;
   private final OwnedFiles files;
   private final Credentials access;
+  private final SettingsInUse inUse = new SettingsInUse(this);
 
   /**
    * Made once, so that the files are read only once and later handshakes are short (RFC 8446, 2.2).
@@ -141,7 +142,7 @@ public final class Server {
 
   private PersistenceFiles persistence(Path directory) {
     Path own = layout.includeFile();
-    return new PersistenceFiles(directory, conf().without(own).with(own, settings.settings()));
+    return new PersistenceFiles(directory, conf().without(own).with(own, inUse.ofPersistence()));
   }
 
   /** Which data a primary that starts now would leave unread. */
@@ -155,6 +156,10 @@ public final class Server {
 
   public ServerSettings serverSettings() {
     return new ServerSettings(this);
+  }
+
+  public SettingsInUse inUse() {
+    return inUse;
   }
 
   public ConfigFiles config() {

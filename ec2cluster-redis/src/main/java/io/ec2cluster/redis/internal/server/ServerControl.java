@@ -44,6 +44,10 @@ public final class ServerControl {
    * @throws EnvironmentException if it does not run
    */
   public void start(StepContext step) throws InterruptedException {
+    server.inUse().start(this::startAsWritten, step);
+  }
+
+  private void startAsWritten(StepContext step) throws InterruptedException {
     server.makePlaces();
     long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
     if (zeros > 0) {
