@@ -405,7 +405,8 @@ Resources:
                 archive='etcd-v${EtcdVersion}-linux-${EtcdArchitecture}'
                 fetch "${EtcdSource}/v${EtcdVersion}/$archive.tar.gz" '${EtcdChecksum}' etcd.tar.gz
                 tar --extract --gzip --no-same-owner --file etcd.tar.gz
-                install --mode=0755 "$archive/etcd" "$archive/etcdctl" /usr/bin/
+                # etcd, etcdctl, and from 3.5 on etcdutl, which tests and restores snapshots.
+                install --mode=0755 "$archive/etcd"* /usr/bin/
                 cd /
                 rm -r "$work"
                 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/etcd

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A real member whose database is full. */
 @Tag("ci")
@@ -33,6 +35,34 @@ class AlarmIT {
       assertThat(status.exitCode()).isEqualTo(10);
       assertThat(status.json())
           .contains("i-1 has raised the alarm NOSPACE", "etcdctl alarm disarm");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
+  void statusAndDoctorWarnWhileWritesStillWork(Path binary, @TempDir Path directory)
+      throws IOException, InterruptedException {
+    String settings = "size: 1\n  extra-args: [--quota-backend-bytes=4194304]";
+    try (NodeFixture fixture = new NodeFixture(directory, settings, binary)) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+      assertThat(fixture.ask("status", "i-1", A).exitCode()).isZero();
+
+      Eventually.holds(
+          "the database is nearly full",
+          NodeFixture.TIMEOUT,
+          () -> {
+            fixture.api(A).put("key", "x".repeat(40_000));
+            return fixture.api(A).status().databaseSize() > 3_400_000;
+          });
+
+      NodeFixture.Output status = fixture.ask("status", "i-1", A);
+      assertThat(status.exitCode()).isEqualTo(10);
+      assertThat(status.json())
+          .contains("of its quota of 4 MiB", "etcdctl compact")
+          .doesNotContain("NOSPACE");
+      assertThat(fixture.ask("doctor", "i-1", A).json()).contains("quota of 4 MiB, and at 100 %");
+      fixture.api(A).put("key", "still written");
     }
   }
 

@@ -73,6 +73,10 @@ class EtcdApiIT {
       etcd.awaitHealthy(B);
       assertThat(etcd.api(B).get("greeting")).contains("grüß Gott");
       assertThat(etcd.api(B).get("nothing")).isEmpty();
+      assertThat(api.metrics())
+          .containsKeys(
+              "process_start_time_seconds",
+              "etcd_network_peer_sent_bytes_total{To=\"" + learner.id() + "\"}");
 
       Eventually.holds(
           "the successor leads",

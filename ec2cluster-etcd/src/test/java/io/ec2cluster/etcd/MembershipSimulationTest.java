@@ -28,14 +28,16 @@ class MembershipSimulationTest {
   private static final int LARGE_COUNT = 2;
 
   /** What a seed has come to, or several have. */
-  private record Seen(long formed, long replaced, long departed, Optional<Throwable> violation) {
-    static final Seen NOTHING = new Seen(0, 0, 0, Optional.empty());
+  private record Seen(
+      long formed, long replaced, long departed, long updated, Optional<Throwable> violation) {
+    static final Seen NOTHING = new Seen(0, 0, 0, 0, Optional.empty());
 
     static Seen of(SimWorld world) {
       return new Seen(
           world.record.filter(FoundingRecord::isFormed).isPresent() ? 1 : 0,
           world.record.filter(record -> record.generation() > 1).isPresent() ? 1 : 0,
           world.departures(),
+          world.updates,
           Optional.empty());
     }
 
@@ -45,6 +47,7 @@ class MembershipSimulationTest {
           formed + other.formed,
           replaced + other.replaced,
           departed + other.departed,
+          updated + other.updated,
           violation.or(other::violation));
     }
   }
@@ -68,6 +71,7 @@ class MembershipSimulationTest {
     assertThat(seen.formed()).isGreaterThan(count * 9 / 10);
     assertThat(seen.replaced()).isGreaterThan(count / 100);
     assertThat(seen.departed()).isGreaterThan(count / 2);
+    assertThat(seen.updated()).isGreaterThan(count / 20);
   }
 
   @Test
@@ -95,10 +99,10 @@ class MembershipSimulationTest {
               try {
                 return schedule.run(seed);
               } catch (SimViolation | AssertionError violation) {
-                return new Seen(0, 0, 0, Optional.of(violation));
+                return new Seen(0, 0, 0, 0, Optional.of(violation));
               } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                return new Seen(0, 0, 0, Optional.of(interrupted));
+                return new Seen(0, 0, 0, 0, Optional.of(interrupted));
               }
             })
         .reduce(Seen.NOTHING, Seen::plus);
@@ -130,7 +134,7 @@ class MembershipSimulationTest {
     try {
       for (int step = 0; step < STEPS; step++) {
         world.time.advance(Duration.ofMillis(choice.nextInt(3000)));
-        if (choice.nextInt(100) < 6) {
+        if (choice.nextInt(100) < 8) {
           disturb(world, choice);
         }
         world.round(world.nodes.get(choice.nextInt(world.nodes.size())));
@@ -157,7 +161,7 @@ class MembershipSimulationTest {
     if (node.terminated) {
       return;
     }
-    switch (choice.nextInt(9)) {
+    switch (choice.nextInt(11)) {
       case 0 -> stop(world, node);
       case 1 -> {
         stop(world, node);
@@ -189,6 +193,16 @@ class MembershipSimulationTest {
           world.addNode(Optional.empty());
         }
       }
+      case 6 -> {
+        stop(world, node);
+        world.trace(node, "TERMINATED, AND ITS DISK IS KEPT");
+        node.terminated = true;
+        world.addNode(Optional.empty()).disk = node.disk;
+      }
+      case 7 -> {
+        world.trace(node, "ITS ETCD IS BROKEN OR MENDED");
+        node.cannotStart = !node.cannotStart;
+      }
       default -> world.nodes.forEach(other -> other.off = false);
     }
   }
@@ -207,6 +221,7 @@ class MembershipSimulationTest {
         node -> {
           node.off = false;
           node.isolated = false;
+          node.cannotStart = false;
         });
     for (int round = 0; round < rounds; round++) {
       world.time.advance(Duration.ofSeconds(3));

@@ -189,6 +189,12 @@ public final class NodeFixture implements AutoCloseable {
     return directory.resolve(node).resolve("data");
   }
 
+  /** Gives the data of a stopped node to a new one, as a kept volume does. */
+  void moveData(String from, String to) throws IOException {
+    Files.createDirectories(directory.resolve(to));
+    Files.move(data(from), data(to));
+  }
+
   Path log(String node) {
     return directory.resolve(node + ".log");
   }

@@ -17,6 +17,7 @@ import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.spi.Query;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -64,6 +65,7 @@ public final class NodeProgram {
                     "refound",
                     new RefoundCommand.Options(
                         Boolean.parseBoolean(arguments[3]), Optional.of("a test")));
+            case "doctor" -> doctor(cluster);
             default -> ask(cluster, arguments[0]);
           };
     } catch (Ec2ClusterException failed) {
@@ -87,6 +89,12 @@ public final class NodeProgram {
     System.err.print(answer.text());
     System.out.flush();
     return answer.exitCode();
+  }
+
+  private static int doctor(Ec2Cluster cluster) {
+    System.out.print(JsonText.of(cluster.doctor(List.of("etcd"))));
+    System.out.flush();
+    return 0;
   }
 
   private static int serve(Ec2Cluster cluster) {

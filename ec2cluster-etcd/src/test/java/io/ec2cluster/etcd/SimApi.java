@@ -9,7 +9,9 @@ import io.ec2cluster.etcd.api.EtcdStatus;
 import io.ec2cluster.etcd.api.MemberList;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,6 +37,9 @@ final class SimApi implements EtcdApi {
     request();
     Target target = target();
     ClusterMember me = target.member();
+    if (world.time.nanos() < target.node().loadsUntil) {
+      throw world.nobody;
+    }
     boolean quorum = world.hasQuorum(target.cluster(), target.node());
     if (quorum) {
       publish(target);
@@ -83,7 +88,9 @@ final class SimApi implements EtcdApi {
 
   private boolean isInSync(SimCluster cluster, EtcdId member) {
     Long since = cluster.runsSince.get(member);
-    return since != null && world.time.nanos() - since >= CATCHING_UP_NANOS;
+    return since != null
+        && world.runningAs(member).stream().noneMatch(node -> node.neverCatchesUp)
+        && world.time.nanos() - since >= CATCHING_UP_NANOS;
   }
 
   @Override
@@ -191,6 +198,42 @@ final class SimApi implements EtcdApi {
       world.change(caller, cluster, "removal of " + member, () -> cluster.members.remove(member));
     }
     answer("remove");
+  }
+
+  @Override
+  public void updatePeerUrl(EtcdId member, String peerUrl) throws InterruptedException {
+    request();
+    SimCluster cluster = confirmed().cluster();
+    ClusterMember moved =
+        Optional.ofNullable(cluster.members.get(member))
+            .orElseThrow(() -> refusal(5, "member not found"));
+    if (cluster.findByPeerUrl(peerUrl).isPresent()) {
+      throw refusal(FORBIDDEN, "Peer URLs already exists");
+    }
+    if (moved.learner()) {
+      throw world.violation(caller.name() + " updates a learner, which gives it a vote");
+    }
+    world.trace(caller, "update of " + member + " to " + peerUrl);
+    world.updates++;
+    cluster.put(
+        new ClusterMember(member, moved.name(), List.of(peerUrl), moved.clientUrls(), false));
+    answer();
+  }
+
+  @Override
+  public Map<String, Double> metrics() throws InterruptedException {
+    request();
+    Target target = target();
+    Map<String, Double> metrics = new HashMap<>();
+    metrics.put("process_start_time_seconds", (double) world.nodes.indexOf(target.node()));
+    for (ClusterMember learner : target.cluster().learners()) {
+      if (world.runningAs(learner.id()).stream()
+          .anyMatch(node -> world.time.nanos() < node.loadsUntil)) {
+        metrics.put("etcd_network_snapshot_send_inflights_total{To=\"" + learner.id() + "\"}", 1.0);
+      }
+    }
+    answer();
+    return metrics;
   }
 
   @Override

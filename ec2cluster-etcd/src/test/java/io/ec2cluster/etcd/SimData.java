@@ -28,7 +28,8 @@ final class SimData implements DataDirectory {
                   .record
                   .filter(record -> record.cluster().equals(cluster.id) && record.isFormed())
                   .isPresent();
-          if (counts && cluster.members.containsKey(identity.memberId())) {
+          boolean copy = !world.runningAs(identity.memberId()).isEmpty() && node.process.isEmpty();
+          if (counts && !copy && cluster.members.containsKey(identity.memberId())) {
             throw world.violation(node.name() + " moves data aside that its cluster counts on");
           }
         });

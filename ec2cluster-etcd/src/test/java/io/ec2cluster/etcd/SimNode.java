@@ -13,6 +13,16 @@ public final class SimNode {
   public boolean terminated;
   public boolean off;
   boolean isolated;
+
+  /** Its etcd ends at once, before it has written anything. */
+  boolean cannotStart;
+
+  /** As a learner its etcd runs, and never catches up. */
+  boolean neverCatchesUp;
+
+  /** Until when the leader sends it a snapshot, during which it answers nobody. */
+  long loadsUntil = Long.MIN_VALUE;
+
   Optional<NodeLifecycle> life = Optional.empty();
 
   /** The group takes it out, and holds it until its hook is completed. */

@@ -36,10 +36,15 @@ final class SimServer implements EtcdServer {
     return isOpen() ? node.self.clientUrl() : node.privateUrl();
   }
 
+  @Override
+  public boolean mayListenAt(String host) {
+    return false;
+  }
+
   /** Its data is never damaged. */
   @Override
   public Optional<String> tryOut(EtcdLaunch launch) {
-    return Optional.empty();
+    return node.cannotStart ? Optional.of("bind: address already in use") : Optional.empty();
   }
 
   @Override
@@ -47,6 +52,9 @@ final class SimServer implements EtcdServer {
     world.point(node);
     if (node.process.isPresent()) {
       throw world.violation(node.name() + " starts a second etcd");
+    }
+    if (node.cannotStart) {
+      return;
     }
     if (node.disk.isEmpty()) {
       if (launch.bootstrap().isEmpty()) {

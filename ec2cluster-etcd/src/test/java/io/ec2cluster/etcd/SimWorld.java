@@ -54,6 +54,9 @@ public final class SimWorld {
   final EtcdSilence nobody =
       new EtcdSilence(URI.create("http://nobody"), "call", "connection refused");
 
+  /** How often a member has got a new peer URL. */
+  int updates;
+
   private final Set<EtcdId> opened = new TreeSet<>();
   private final Set<SimNode> inRound = new HashSet<>();
   private Optional<SimNode> holder = Optional.empty();
@@ -213,6 +216,15 @@ public final class SimWorld {
     return ids;
   }
 
+  /** The nodes whose etcd runs as a member. */
+  List<SimNode> runningAs(EtcdId member) {
+    return nodes.stream()
+        .filter(
+            node ->
+                node.process.isPresent() && node.process.get().identity().memberId().equals(member))
+        .toList();
+  }
+
   public boolean hasQuorum(SimCluster cluster, SimNode from) {
     return cluster.voters(reachable(cluster.id, from)) >= cluster.quorum();
   }
@@ -306,6 +318,12 @@ public final class SimWorld {
       wanted.add(node.name());
       if (node.process.filter(SimNode.Etcd::open).isEmpty()) {
         wrong.add(node.name() + " does not serve");
+      }
+      if (cluster
+          .findByPeerUrl(node.self.peerUrl())
+          .filter(own -> own.name().equals(node.name()))
+          .isEmpty()) {
+        wrong.add(node.name() + " is not listed at its address");
       }
     }
     if (wanted.isEmpty() ? names.size() != 1 : !names.equals(wanted)) {

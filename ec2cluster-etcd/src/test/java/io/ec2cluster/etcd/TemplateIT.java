@@ -204,6 +204,27 @@ class TemplateIT {
   }
 
   @Test
+  void userDataInstallsEveryProgramOfTheRelease(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path release = Files.createDirectory(directory.resolve("release"));
+    Path installed = Files.createDirectory(directory.resolve("bin"));
+    for (String file : List.of("etcd", "etcdctl", "etcdutl", "README-etcdctl.md")) {
+      Files.createFile(release.resolve(file));
+    }
+    String install =
+        Files.readAllLines(TEMPLATE).stream()
+            .filter(line -> line.strip().startsWith("install ") && line.contains("$archive"))
+            .findFirst()
+            .orElseThrow();
+
+    ProcessBuilder shell = new ProcessBuilder("bash", "-c", install.replace("/usr/bin/", "bin/"));
+    shell.directory(directory.toFile()).environment().put("archive", "release");
+
+    assertThat(shell.start().waitFor()).isZero();
+    assertThat(installed.toFile().list()).containsExactlyInAnyOrder("etcd", "etcdctl", "etcdutl");
+  }
+
+  @Test
   void zoneIsSetWhereThereIsOne(@TempDir Path directory) throws IOException, InterruptedException {
     create(Map.of("HostedZone", "example.org", "HostedZoneId", "Z1"));
 

@@ -88,6 +88,30 @@ class TlsRunIT {
   }
 
   @Test
+  void membersThatAllHaveNewAddressesFindEachOtherOverTls()
+      throws IOException, InterruptedException {
+    String group = "size: 2\n  grace: 10m\n  tls: " + tls(", client-cert-auth: true");
+    EtcdApi.Access access = access(authority.certificate(), Optional.empty());
+    try (NodeFixture fixture =
+        new NodeFixture(directory, group, RealEtcd.packaged(), "https", access)) {
+      fixture.run("i-1", A);
+      fixture.run("i-2", B);
+      fixture.awaitMembers(Map.of("i-1", A, "i-2", B));
+      fixture.api(A).put("key", "value");
+      fixture.kill("i-1");
+      fixture.kill("i-2");
+
+      fixture.moveData("i-1", "i-3");
+      fixture.moveData("i-2", "i-4");
+      fixture.run("i-3", C);
+      fixture.run("i-4", D);
+
+      fixture.awaitMembers(Map.of("i-3", C, "i-4", D));
+      assertThat(fixture.api(D).get("key")).contains("value");
+    }
+  }
+
+  @Test
   void threeFoundOverTlsOneIsReplacedAndNobodyIsSpokenToInPlainText()
       throws IOException, InterruptedException {
     String group = "size: 3\n  tls: " + tls("");

@@ -72,7 +72,7 @@ public final class OpenFolder implements Closeable {
     return at;
   }
 
-  private static boolean isRoot() {
+  static boolean isRoot() {
     return System.getProperty("user.name", "").equals("root");
   }
 

@@ -68,6 +68,25 @@ public interface EtcdApi {
   /** Removes a member; a missing one is not an error. */
   void remove(EtcdId member) throws InterruptedException;
 
+  /**
+   * Changes where the others reach a voter. Not for a learner: before 3.5.31 and 3.6.12 that gives
+   * it a vote (etcd issue 21694).
+   *
+   * @throws UnsupportedOperationException unless it is overridden, as {@link EtcdGateway} does
+   */
+  default void updatePeerUrl(EtcdId member, String peerUrl) throws InterruptedException {
+    throw new UnsupportedOperationException("updatePeerUrl");
+  }
+
+  /**
+   * The member's own metrics, by their names with labels as it writes them, such as {@code
+   * etcd_network_peer_sent_bytes_total{To="8e9e05c52164694d"}}. They need no quorum. By default
+   * there are none.
+   */
+  default Map<String, Double> metrics() throws InterruptedException {
+    return Map.of();
+  }
+
   /** Makes another member the leader. Only the leader accepts this call. */
   void moveLeader(EtcdId successor) throws InterruptedException;
 

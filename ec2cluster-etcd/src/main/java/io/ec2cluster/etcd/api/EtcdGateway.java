@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.api;
 
+import com.google.common.primitives.Doubles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.spi.Reply;
@@ -199,6 +200,24 @@ public final class EtcdGateway implements EtcdApi {
         throw refused;
       }
     }
+  }
+
+  @Override
+  public void updatePeerUrl(EtcdId id, String peerUrl) throws InterruptedException {
+    ask(GatewayCall.update(id, peerUrl));
+  }
+
+  @Override
+  public Map<String, Double> metrics() throws InterruptedException {
+    Map<String, Double> metrics = new LinkedHashMap<>();
+    for (String line : exchange.metrics().lines().toList()) {
+      int blank = line.lastIndexOf(' ');
+      Double value = Doubles.tryParse(line.substring(blank + 1));
+      if (blank > 0 && value != null && !line.startsWith("#")) {
+        metrics.put(line.substring(0, blank), value);
+      }
+    }
+    return metrics;
   }
 
   @Override

@@ -77,7 +77,15 @@ public final class EtcdRefusal extends EnvironmentException {
    * second learner.
    */
   public boolean isForbiddenNow() {
-    return code == FAILED_PRECONDITION || code == UNAVAILABLE;
+    return code == FAILED_PRECONDITION || code == UNAVAILABLE || protectsQuorum(reason);
+  }
+
+  /**
+   * Whether a reason is one of etcd's checks before a change of the members. Their codes are also
+   * those of changes with an unknown result (etcd, v3rpc/util.go: toGRPCErrorMap).
+   */
+  static boolean protectsQuorum(String reason) {
+    return reason.contains("unhealthy cluster") || reason.contains("not enough started members");
   }
 
   /** Whether the cluster requires a login and got no token, or an outdated one. */

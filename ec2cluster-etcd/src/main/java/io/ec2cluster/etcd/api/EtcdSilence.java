@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -18,6 +19,7 @@ public final class EtcdSilence extends EnvironmentException {
       List.of(
           ConnectException.class,
           HttpTimeoutException.class,
+          SocketTimeoutException.class,
           NoRouteToHostException.class,
           UnknownHostException.class);
 

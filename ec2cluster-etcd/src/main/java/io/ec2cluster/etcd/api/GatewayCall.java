@@ -137,6 +137,18 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
     return ofMember("maintenance/transfer-leadership", "targetID", successor);
   }
 
+  static GatewayCall update(EtcdId member, String peerUrl) {
+    return new GatewayCall(
+        "cluster/member/update",
+        json(
+            json -> {
+              json.writeStringField("ID", member.decimal());
+              json.writeFieldName("peerURLs");
+              json.writeArray(new String[] {peerUrl}, 0, 1);
+            }),
+        false);
+  }
+
   private static GatewayCall ofMember(String path, String key, EtcdId member) {
     return new GatewayCall(path, json(json -> json.writeStringField(key, member.decimal())), false);
   }

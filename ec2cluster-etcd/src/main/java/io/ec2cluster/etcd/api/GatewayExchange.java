@@ -1,10 +1,13 @@
 package io.ec2cluster.etcd.api;
 
+import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.Time;
+import io.ec2cluster.etcd.internal.http.SingleRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -116,13 +119,17 @@ final class GatewayExchange {
   /** Waits for the answer to {@link #begin}. Sends the call again if etcd requires a login. */
   JsonObject end(GatewayCall call, Future<HttpResponse<String>> sent) throws InterruptedException {
     try {
-      return read(call, sent.get());
+      HttpResponse<String> response = sent.get();
+      return read(call, response.statusCode(), response.body());
     } catch (EtcdRefusal unknown) {
       if (!unknown.asksForLogin()) {
         throw unknown;
       }
       return ask(call);
     } catch (ExecutionException | IOException failure) {
+      if (mayBeTrailer(failure)) {
+        return ask(call);
+      }
       throw new EtcdSilence(member, call.path(), failure);
     }
   }
@@ -159,9 +166,59 @@ final class GatewayExchange {
       throw plain(call);
     }
     try {
-      return read(call, link.client().send(request(token, call), TEXT));
+      HttpRequest request = request(token, call);
+      return call.reads() ? sendPooled(request, call) : sendSingly(request, call);
     } catch (IOException failure) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException("interrupted during " + call + ": " + failure);
+      }
       throw new EtcdSilence(member, call.path(), failure);
+    }
+  }
+
+  /** Reads are frequent, and share connections. One whose refusal was unreadable is sent again. */
+  private JsonObject sendPooled(HttpRequest request, GatewayCall call)
+      throws IOException, InterruptedException {
+    try {
+      HttpResponse<String> response = link.client().send(request, TEXT);
+      return read(call, response.statusCode(), response.body());
+    } catch (IOException failure) {
+      if (!mayBeTrailer(failure)) {
+        throw failure;
+      }
+      return sendSingly(request, call);
+    }
+  }
+
+  private JsonObject sendSingly(HttpRequest request, GatewayCall call) throws IOException {
+    byte[] body = call.body().getBytes(StandardCharsets.UTF_8);
+    try (SingleRequest sent = SingleRequest.send(request, body, link.context())) {
+      return read(call, sent.status(), sent.text());
+    }
+  }
+
+  /** See {@link SingleRequest}. */
+  private static boolean mayBeTrailer(Exception failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(ProtocolException.class::isInstance);
+  }
+
+  /** The member's metrics in Prometheus's text format. They need no login. */
+  String metrics() throws InterruptedException {
+    GatewayCall status = GatewayCall.status();
+    if (!link.allows(member)) {
+      throw plain(status);
+    }
+    HttpRequest request =
+        HttpRequest.newBuilder(member.resolve("/metrics")).timeout(status.timeout()).build();
+    try {
+      HttpResponse<String> response = link.client().send(request, TEXT);
+      if (response.statusCode() != OK) {
+        throw new IOException("HTTP status " + response.statusCode());
+      }
+      return response.body();
+    } catch (IOException failure) {
+      throw new EtcdSilence(member, "metrics", failure);
     }
   }
 
@@ -184,22 +241,20 @@ final class GatewayExchange {
     return request.build();
   }
 
-  private JsonObject read(GatewayCall call, HttpResponse<String> response) throws IOException {
+  private JsonObject read(GatewayCall call, int status, String body) throws IOException {
     try {
-      JsonObject answer = JsonObject.parse(response.body());
-      if (response.statusCode() != OK) {
-        throw refusal(call, answer, response.statusCode());
+      JsonObject answer = JsonObject.parse(body);
+      if (status != OK) {
+        throw refusal(call, answer, status);
       }
       return answer;
     } catch (IOException failure) {
       // etcd 3.4, embed: a certificate with a common name is rejected in plain text, not in JSON.
-      if (response.statusCode() == UNAUTHORIZED && response.body().contains("CommonName")) {
+      if (status == UNAUTHORIZED && body.contains("CommonName")) {
         throw EtcdRefusal.ofName(member, call.path());
       }
       throw new IOException(
-          "this is no answer of etcd's: HTTP status %d, and no JSON"
-              .formatted(response.statusCode()),
-          failure);
+          "this is no answer of etcd's: HTTP status %d, and no JSON".formatted(status), failure);
     }
   }
 
@@ -212,7 +267,7 @@ final class GatewayExchange {
     String reason = answer.find("error").or(() -> answer.find("message")).orElse("no reason");
     int code = answer.find("code").map(Ints::tryParse).orElse(-httpStatus);
     boolean unknown = code == 14 || code == 4 || code == 1 || code == 2;
-    return unknown && call.needsOthers() && !reason.contains("unhealthy cluster")
+    return unknown && call.needsOthers() && !EtcdRefusal.protectsQuorum(reason)
         ? new EtcdSilence(member, call.path(), reason)
         : EtcdRefusal.of(member, call.path(), code, reason, login.userName());
   }

@@ -44,8 +44,12 @@ public final class GatewayLink {
     return tls.isEmpty() || "https".equals(member.getScheme());
   }
 
+  Optional<SSLContext> context() {
+    return tls.map(Supplier::get);
+  }
+
   synchronized HttpClient client() {
-    Optional<SSLContext> now = tls.map(Supplier::get);
+    Optional<SSLContext> now = context();
     if (!now.equals(made)) {
       made = now;
       client = client(now);

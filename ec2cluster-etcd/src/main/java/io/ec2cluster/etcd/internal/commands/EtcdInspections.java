@@ -1,22 +1,32 @@
 package io.ec2cluster.etcd.internal.commands;
 
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.doctor.DiskSpace;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.doctor.ListeningPort;
 import io.ec2cluster.doctor.WritableFolder;
+import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.cluster.DatabaseSpace;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.server.EtcdDirectory;
+import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
+import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
-import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.tls.TlsContext;
 import io.ec2cluster.etcd.tls.TlsSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.OperationContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +36,8 @@ import java.util.Set;
 public final class EtcdInspections {
   /** etcd keeps five log files of 64 MB, and snapshots beside them. */
   private static final DataSize NEEDED = DataSize.parse("512MiB");
+
+  private static final String INSTALL_TOOL = "install it, or set etcd.snapshot-tool";
 
   private final OperationContext context;
   private final NodeFactory factory;
@@ -43,12 +55,21 @@ public final class EtcdInspections {
     List<Inspection> all = new ArrayList<>();
     all.add(program("binary", settings.binary()));
     settings.previousBinary().ifPresent(previous -> all.add(program("previous-binary", previous)));
-    if (settings.snapshots().isPresent()) {
-      all.add(new Inspection("snapshot tool", "install it, or set etcd.snapshot-tool", this::tool));
+    all.add(new Inspection("snapshot tool", INSTALL_TOOL, this::tool));
+    if (machine.systemdRuns()) {
+      all.add(new Inspection("program systemd-notify", "", () -> notifier(machine)));
     }
     Path data = settings.dataDirectory();
     all.add(WritableFolder.inspection("data directory", data, "etcd.data-directory"));
+    all.add(new Inspection("owner of data", "check etcd.data-directory", this::owner));
     all.add(DiskSpace.inspection("space for data", data, NEEDED));
+    all.add(
+        Inspection.of(
+            "quota",
+            "see 'ec2cluster etcd status'",
+            factory::memberClients,
+            "metadata and certificates",
+            clients -> () -> quota(clients.api())));
     all.add(port("client", settings.ports().client()));
     all.add(port("peer", settings.ports().peer()));
     all.add(port("metrics", settings.ports().metrics()));
@@ -87,10 +108,65 @@ public final class EtcdInspections {
         });
   }
 
-  private Finding tool() {
-    SnapshotTool tool =
-        SnapshotTool.find(settings.snapshotTool(), settings.binary(), context.commands());
-    return Finding.ok(tool.program().toString());
+  /** Without scheduled snapshots, only {@code snapshot} and {@code restore} need it. */
+  private Finding tool() throws InterruptedException {
+    try {
+      return Finding.ok(new SnapshotFactory(context).usableTool().program().toString());
+    } catch (UsageException missing) {
+      String found = String.valueOf(missing.getMessage());
+      return settings.snapshots().isPresent()
+          ? Finding.problem(found, INSTALL_TOOL)
+          : Finding.warning(found, INSTALL_TOOL);
+    }
+  }
+
+  static Finding notifier(Machine machine) {
+    Optional<Path> program = machine.find("systemd-notify");
+    return program.isPresent()
+        ? Finding.ok(program.get().toString())
+        : Finding.warning(
+            "systemd-notify is not in PATH: the unit would never count as started",
+            "install it; it is a part of the package systemd");
+  }
+
+  /** Root can use any file, so for root it is the owners that show what the service cannot. */
+  private Finding owner() {
+    Path data = settings.dataDirectory();
+    Optional<UserPrincipal> other = ServiceUser.of(machine, data).other();
+    String user = other.map(UserPrincipal::getName).orElse(machine.user());
+    Optional<Path> foreign =
+        new EtcdDirectory(data, context.time())
+            .findEntry(
+                entry ->
+                    other.isPresent() ? !belongsTo(entry, other.get()) : !Files.isWritable(entry));
+    return foreign.isEmpty()
+        ? Finding.ok("user '%s' can use what is in %s".formatted(user, data))
+        : Finding.warning(
+            "%s does not belong to user '%s'".formatted(foreign.get(), user),
+            "if 'etcd run' runs as that user: chown -R %s: %s/".formatted(user, data));
+  }
+
+  private static boolean belongsTo(Path entry, UserPrincipal user) {
+    try {
+      return Files.getOwner(entry).equals(user);
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  private Finding quota(EtcdApi.Access access) throws InterruptedException {
+    EtcdProcess process = factory.process();
+    if (!process.runs()) {
+      return Finding.notChecked("etcd does not run here");
+    }
+    try {
+      DatabaseSpace space = DatabaseSpace.of(access.at(process.clientUrl()));
+      return space.isNearlyFull()
+          ? Finding.warning(space.found() + ", and at 100 % all writes stop", space.remedy())
+          : Finding.ok(space.found());
+    } catch (EtcdSilence silent) {
+      return Finding.notChecked(String.valueOf(silent.getMessage()));
+    }
   }
 
   private Inspection port(String key, int port) {

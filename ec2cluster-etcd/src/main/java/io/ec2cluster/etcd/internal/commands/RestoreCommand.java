@@ -10,22 +10,22 @@ import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
+import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.snapshot.SnapshotFile;
 import io.ec2cluster.etcd.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
  * {@code etcd restore}: makes data from a snapshot, then writes the record that names the new
@@ -36,6 +36,8 @@ import java.util.Optional;
 public final class RestoreCommand {
   private final LostCluster lost;
   private final EtcdDirectory data;
+  private final ServiceUser owner;
+  private final RandomGenerator random;
   private final SnapshotTool tool;
   private final SnapshotPlace place;
   private final SnapshotAddress address;
@@ -51,6 +53,8 @@ public final class RestoreCommand {
   private RestoreCommand(
       LostCluster lost,
       EtcdDirectory data,
+      ServiceUser owner,
+      RandomGenerator random,
       SnapshotTool tool,
       SnapshotPlace place,
       SnapshotAddress address,
@@ -58,12 +62,14 @@ public final class RestoreCommand {
       AbandonmentNote note) {
     this.lost = lost;
     this.data = data;
+    this.owner = owner;
+    this.random = random;
     this.tool = tool;
     this.place = place;
     this.address = address;
     // Made on the disk of the data. So a problem with the disk or the user's rights shows before
     // anything is given up.
-    this.scratch = data.stagingFolder();
+    this.scratch = data.stagingFolder().toAbsolutePath();
     this.token = token;
     this.note = note;
   }
@@ -73,11 +79,14 @@ public final class RestoreCommand {
     NodeFactory factory = new NodeFactory(context);
     SnapshotFactory parts = new SnapshotFactory(context);
     LostCluster lost = LostCluster.of(context, factory);
+    ServiceUser owner = ServiceUser.of(Machine.current(), factory.settings().dataDirectory());
     RestoreCommand command =
         new RestoreCommand(
             lost,
             new EtcdDirectory(factory.settings().dataDirectory(), context.time()),
-            parts.tool(),
+            owner,
+            context.random(),
+            new SnapshotTool(parts.usableTool().program(), owner.running(context.commands())),
             parts.place(address),
             address,
             factory.newToken(),
@@ -123,15 +132,10 @@ public final class RestoreCommand {
 
   private void fetch() {
     OwnedFiles.deleteTree(scratch);
-    try {
-      Files.createDirectories(scratch.toAbsolutePath().resolveSibling(""));
-      Files.createDirectory(
-          scratch,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("making the directory", scratch, failure);
-    }
+    owner.createFolders(scratch.resolveSibling(""), random);
+    owner.files(random).createDirectory(scratch);
     Optional<SnapshotFacts> facts = place.fetch(address.name(), file());
+    owner.give(file());
     SnapshotFile whole = SnapshotFile.check(address.toString(), file());
     if (facts.isPresent() && !facts.get().sha256().equals(whole.sha256())) {
       throw new RefusedException(

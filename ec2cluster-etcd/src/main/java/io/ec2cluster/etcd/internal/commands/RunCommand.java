@@ -12,6 +12,7 @@ import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.node.NodeAgent;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.node.NodeLifecycle;
+import io.ec2cluster.etcd.internal.node.RaftRelay;
 import io.ec2cluster.etcd.internal.node.RunningRules;
 import io.ec2cluster.etcd.internal.node.StartRules;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
@@ -21,6 +22,7 @@ import io.ec2cluster.etcd.internal.server.RunLock;
 import io.ec2cluster.etcd.internal.server.VersionGate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
+import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.records.PublicationThread;
 import io.ec2cluster.host.ServiceNotice;
 import io.ec2cluster.spi.OperationContext;
@@ -51,6 +53,7 @@ public final class RunCommand {
   private final LeaveRequest request;
   private final ServiceNotice notice;
   private final Optional<GradualUpgrade> upgrade;
+  private final RaftRelay relay;
   private boolean ready;
 
   private RunCommand(
@@ -71,6 +74,7 @@ public final class RunCommand {
     this.notice = notice;
     this.life = new NodeLifecycle(node, agent, node.reporter());
     this.ending = new Shutdown(node, life, settings, notice, context.progress());
+    this.relay = new RaftRelay(node, new MemberAccess(context, settings).peerContext());
     this.request = factory.leaveRequest();
     this.upgrade = programs.map(both -> new GradualUpgrade(node, both));
   }
@@ -131,7 +135,7 @@ public final class RunCommand {
           .progress("taking over the etcd that an earlier run has left at " + server.clientUrl());
     }
     boolean leaveRequested = false;
-    try {
+    try (relay) {
       while (true) {
         pause(round());
       }
@@ -163,6 +167,7 @@ public final class RunCommand {
   private Duration round() throws InterruptedException {
     try {
       NodeAgent.Pace pace = life.round();
+      relay.round(life.serves());
       notifyAndCheckLeaveRequest();
       return pause(pace);
     } catch (Ec2ClusterException failed) {

@@ -7,21 +7,28 @@ import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
+import io.ec2cluster.etcd.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.snapshot.SnapshotPlace;
+import io.ec2cluster.etcd.snapshot.SnapshotSettings;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /** {@code etcd snapshot}: takes a snapshot and tries it. */
 public final class SnapshotCommand {
   private final NodeFactory factory;
+  private final RandomGenerator random;
   private final SnapshotTaker taker;
   private final SnapshotPlace place;
   private final SnapshotAddress address;
@@ -33,11 +40,13 @@ public final class SnapshotCommand {
 
   private SnapshotCommand(
       NodeFactory factory,
+      RandomGenerator random,
       SnapshotTaker taker,
       SnapshotPlace place,
       SnapshotAddress address,
       MemberAccess.Clients clients) {
     this.factory = factory;
+    this.random = random;
     this.taker = taker;
     this.place = place;
     this.address = address;
@@ -48,12 +57,16 @@ public final class SnapshotCommand {
     SnapshotAddress address = SnapshotAddress.parse("--to", options.to());
     NodeFactory factory = new NodeFactory(context);
     SnapshotFactory parts = new SnapshotFactory(context);
-    SnapshotTool tool = parts.tool();
+    SnapshotTool tool = parts.usableTool();
     MemberAccess.Clients clients = factory.clients();
-    SnapshotTaker taker =
-        new SnapshotTaker(clients, tool, context.time(), factory.clusterFile("snapshot-by-hand"));
+    // Another user could not delete what a killed command of root leaves.
+    Path scratch =
+        factory.clusterFile(
+            Machine.current().privileged() ? "snapshot-by-root" : "snapshot-by-hand");
+    SnapshotTaker taker = new SnapshotTaker(clients, tool, context.time(), scratch);
     SnapshotCommand command =
-        new SnapshotCommand(factory, taker, parts.place(address), address, clients);
+        new SnapshotCommand(
+            factory, context.random(), taker, parts.place(address), address, clients);
     String member = command.member();
     return Plan.builder()
         .step(
@@ -91,11 +104,35 @@ public final class SnapshotCommand {
     taker.take(
         member,
         (file, facts) -> {
-          place.keep(address.name(), file, facts);
+          keep(file, facts);
           step.note(
               "%s: revision %d, %d keys, %d bytes, SHA-256 %s; it was restored to try it"
                   .formatted(
                       address, facts.revision(), facts.keys(), facts.size(), facts.sha256()));
         });
+  }
+
+  /** In the folder of the scheduled snapshots, everything belongs to the user who takes those. */
+  private void keep(Path file, SnapshotFacts facts) {
+    if (!isAmongScheduled()) {
+      place.keep(address.name(), file, facts);
+      return;
+    }
+    ServiceUser owner = ServiceUser.of(Machine.current(), factory.settings().dataDirectory());
+    Path folder = Path.of(address.folder());
+    owner.createFolders(folder, random);
+    place.keep(address.name(), file, facts);
+    owner.give(folder.resolve(address.name()));
+    owner.give(folder.resolve(address.name() + ".json"));
+  }
+
+  private boolean isAmongScheduled() {
+    Optional<SnapshotSettings> scheduled = factory.settings().snapshots();
+    return scheduled.isPresent()
+        && address.bucket().isEmpty()
+        && Path.of(address.folder())
+            .toAbsolutePath()
+            .normalize()
+            .startsWith(Path.of(scheduled.get().to()).toAbsolutePath().normalize());
   }
 }

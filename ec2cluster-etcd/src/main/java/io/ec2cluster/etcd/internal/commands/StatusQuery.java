@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.internal.commands;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdApi;
@@ -10,6 +11,7 @@ import io.ec2cluster.etcd.group.GroupView;
 import io.ec2cluster.etcd.internal.cluster.Alarms;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
+import io.ec2cluster.etcd.internal.cluster.DatabaseSpace;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
@@ -153,6 +155,7 @@ public final class StatusQuery {
     boolean contradiction = addContradictions(findings);
     addMissingNodes(rows, findings);
     own().ifPresent(view -> findings.addAll(alarms.findings(view)));
+    addFullDatabases(rows, findings);
     Optional<RecordsReport> published = published();
     published.ifPresent(report -> findings.addAll(report.findings()));
     ClusterStatus.State state =
@@ -173,6 +176,26 @@ public final class StatusQuery {
         rows,
         published,
         findings);
+  }
+
+  private void addFullDatabases(List<Row> rows, List<String> findings) throws InterruptedException {
+    for (Row row : rows) {
+      if (row.state() == Row.State.SILENT || row.clientUrls().isEmpty()) {
+        continue;
+      }
+      try {
+        DatabaseSpace space = DatabaseSpace.of(access.at(row.clientUrls().get(0)));
+        if (space.isNearlyFull()) {
+          findings.add(
+              "%s: %s, and at 100 %% all writes stop; %s"
+                  .formatted(row.name(), space.found(), space.remedy()));
+        }
+      } catch (EnvironmentException unread) {
+        findings.add(
+            "%s: the size of its database cannot be read: %s"
+                .formatted(row.name(), unread.getMessage()));
+      }
+    }
   }
 
   /** Nothing is published before the cluster has formed. */

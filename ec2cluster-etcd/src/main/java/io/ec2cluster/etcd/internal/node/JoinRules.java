@@ -19,6 +19,9 @@ final class JoinRules {
     /** Wait. */
     record Wait(String reason) implements Act {}
 
+    /** Wait for another node's learner, because etcd takes only one. */
+    record Queue(ClusterMember learner) implements Act {}
+
     /** Remove an old entry of this node. */
     record Remove(ClusterMember member) implements Act {}
 
@@ -38,7 +41,7 @@ final class JoinRules {
             .filter(member -> member.learner() && !own.contains(member))
             .findFirst();
     if (joining.isPresent()) {
-      return new Act.Wait(joining.get().label() + " is joining");
+      return new Act.Queue(joining.get());
     }
     if (own.isEmpty()) {
       return new Act.Add();

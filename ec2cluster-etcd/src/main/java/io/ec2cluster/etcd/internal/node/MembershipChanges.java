@@ -8,6 +8,8 @@ import io.ec2cluster.etcd.api.MemberList;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.server.EtcdLaunch;
+import io.ec2cluster.spi.TimeLimit;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,13 +31,16 @@ final class MembershipChanges {
   }
 
   /**
-   * Adds this node as a learner, after removing its old entries.
+   * Adds this node as a learner, after removing its old entries. A learner that is stuck is removed
+   * in the same turn, so that its node cannot take the place again first.
    *
    * @param clientUrls the client URLs of members
    * @param open whether etcd listens to clients from the start
+   * @param learners watches the learner that is in the way
    * @return how to start etcd; empty if the node has to wait
    */
-  Optional<EtcdLaunch> join(EtcdId cluster, Set<String> clientUrls, boolean open)
+  Optional<EtcdLaunch> join(
+      EtcdId cluster, Set<String> clientUrls, boolean open, LearnerWatch learners)
       throws InterruptedException {
     return underLock(
         turn -> {
@@ -50,18 +55,102 @@ final class MembershipChanges {
               reporter.accept("waiting to join: " + wait.reason());
               return Optional.empty();
             }
+            if (act instanceof JoinRules.Act.Queue queue
+                && !mayDisplace(queue.learner(), view.get(), learners)) {
+              return Optional.empty();
+            }
             turn.requireHeld();
-            if (act instanceof JoinRules.Act.Remove remove) {
+            if (act instanceof JoinRules.Act.Queue queue) {
+              reporter.accept(
+                  "removing the learner %s, which is stuck".formatted(queue.learner().label()));
+              api.remove(queue.learner().id());
+            } else if (act instanceof JoinRules.Act.Remove remove) {
               EtcdId dead = remove.member().id();
               reporter.accept("removing the dead entry %s of this node".formatted(dead));
               api.remove(dead);
             } else {
-              reporter.accept("joining cluster " + cluster);
-              MemberList list = api.addLearner(node.self().peerUrl());
-              return Optional.of(EtcdLaunch.joining(node.self(), list.members(), open));
+              return add(api, view.get(), open);
             }
           }
         });
+  }
+
+  /** A learner that works and is no node of the group was added by a user, and stays. */
+  private boolean mayDisplace(ClusterMember learner, ClusterView cluster, LearnerWatch learners)
+      throws InterruptedException {
+    String waiting =
+        "waiting to join: %s is joining, and etcd takes one learner at a time. "
+            .formatted(learner.label());
+    if (cluster.isLive(learner)
+        && node.group().read().running().stream().noneMatch(other -> other.is(learner))) {
+      reporter.accept(
+          waiting
+              + "It is not in the group: give it its vote, or run 'etcdctl member remove %s'"
+                  .formatted(learner.id()));
+      return false;
+    }
+    reporter.accept(
+        waiting
+            + "It is removed if it makes no progress for %s (limit: etcd.grace)"
+                .formatted(TimeLimit.rounded(learners.patience())));
+    return learners.isStuck(cluster, learner);
+  }
+
+  private Optional<EtcdLaunch> add(EtcdApi api, ClusterView cluster, boolean open)
+      throws InterruptedException {
+    try {
+      MemberList list = api.addLearner(node.self().peerUrl());
+      reporter.accept("joining cluster " + cluster.clusterId());
+      return Optional.of(EtcdLaunch.joining(node.self(), list.members(), open));
+    } catch (EtcdRefusal refused) {
+      List<String> silent =
+          cluster.members().stream()
+              .filter(member -> !cluster.isLive(member))
+              .map(member -> "%s (%s)".formatted(member.label(), member.id()))
+              .toList();
+      if (!refused.isForbiddenNow() || silent.isEmpty()) {
+        throw refused;
+      }
+      reporter.accept(
+          "waiting to join: the cluster does not allow it yet, because the voter %s does not answer. Bring it back, or terminate its instance: it is then removed after etcd.grace. With a fixed list of members, run 'etcdctl member remove ID'. %s"
+              .formatted(String.join(" and ", silent), refused.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes a voter's peer URL this node's.
+   *
+   * @return whether it was done
+   */
+  boolean updatePeerUrl(ClusterMember own, EtcdId cluster, Set<String> clientUrls)
+      throws InterruptedException {
+    String url = node.self().peerUrl();
+    return change(
+        "this node's address has changed: updating member %s from %s to %s"
+            .formatted(own.id(), own.peerUrls(), url),
+        readerOf(cluster, clientUrls),
+        view -> view.members().contains(own),
+        api -> api.updatePeerUrl(own.id(), url));
+  }
+
+  /**
+   * Removes a member, if the cluster can spare it and a condition still holds.
+   *
+   * @return whether it was done
+   */
+  boolean removeIf(
+      ClusterMember member,
+      String reason,
+      EtcdId cluster,
+      Set<String> clientUrls,
+      Predicate<ClusterView> still)
+      throws InterruptedException {
+    return change(
+        "removing member %s (%s), %s".formatted(member.label(), member.id(), reason),
+        readerOf(cluster, clientUrls),
+        view -> view.members().contains(member) && view.canSpare(member) && still.test(view),
+        api -> api.remove(member.id()));
   }
 
   /**
@@ -88,14 +177,7 @@ final class MembershipChanges {
    */
   boolean remove(ClusterMember gone, EtcdId cluster, Set<String> clientUrls)
       throws InterruptedException {
-    return change(
-        "removing member %s (%s), which is gone".formatted(gone.label(), gone.id()),
-        readerOf(cluster, clientUrls),
-        view ->
-            view.find(gone.id())
-                .filter(member -> !view.isLive(member) && view.canSpare(member))
-                .isPresent(),
-        api -> api.remove(gone.id()));
+    return removeIf(gone, "which is gone", cluster, clientUrls, view -> !view.isLive(gone));
   }
 
   /**

@@ -2,6 +2,8 @@ package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.etcd.api.ClusterMember;
+import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdStatus;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.group.GroupView;
@@ -13,9 +15,11 @@ import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.node.RunningRules.Inputs;
 import io.ec2cluster.etcd.internal.node.StartRules.Situation;
 import io.ec2cluster.etcd.internal.server.DamagedDataException;
+import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdLaunch;
 import io.ec2cluster.etcd.internal.server.RestartBackoff;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
+import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +40,9 @@ public final class NodeAgent {
   private final StabilityTimer<FoundingRecord> unchanged;
   private final GoneMembers goneMembers;
   private final RestartBackoff backoff;
+  private final AddressChange addressChange;
+  private final LearnerWatch learners;
+  private final JoinPause joinPause;
   private final DeduplicatingLog reporter;
   private Pace pace = Pace.SOON;
   private boolean serves;
@@ -60,6 +67,9 @@ public final class NodeAgent {
     this.unchanged = new StabilityTimer<>(node.time());
     this.goneMembers = new GoneMembers(node.time(), grace);
     this.backoff = new RestartBackoff(node.time());
+    this.addressChange = new AddressChange(node, membership);
+    this.learners = new LearnerWatch(node.access(), node.time(), grace);
+    this.joinPause = new JoinPause(node.time());
   }
 
   /**
@@ -109,6 +119,10 @@ public final class NodeAgent {
       replaceData(new Situation(node.self(), group, record, Optional.empty(), sighting, age), why);
       return;
     }
+    if (addressChange.holdsBack(situation, urls(group))) {
+      pace = Pace.LATER;
+      return;
+    }
     StartAction decision = startRules.decide(situation);
     if (!(decision instanceof StartAction.Join)) {
       reporter.accept(decision.message());
@@ -132,34 +146,71 @@ public final class NodeAgent {
     } else if (decision instanceof StartAction.StartAsFounder && situation.record().isPresent()) {
       startAsFounder(situation.record().get(), situation.sighting());
     } else if (decision instanceof StartAction.Join join) {
-      boolean open = situation.record().filter(NodeAgent::isTheOnlyOne).isPresent();
-      Optional<EtcdLaunch> joined = membership.join(join.cluster(), urls(situation.group()), open);
-      if (joined.isPresent()) {
-        run(joined.get());
-      } else {
-        pace = Pace.LATER;
+      join(join.cluster(), situation);
+    }
+  }
+
+  private void join(EtcdId cluster, Situation situation) throws InterruptedException {
+    boolean listed =
+        situation
+            .sighting()
+            .find(cluster)
+            .filter(view -> !view.membersOf(node.self()).isEmpty())
+            .isPresent();
+    Duration pause = joinPause.current(listed);
+    if (!pause.isZero()) {
+      reporter.accept(
+          "waiting to join: this node was removed before it got its vote, and leaves the place to others for %s. See etcd's log, its disk, and whether the members reach %s"
+              .formatted(TimeLimit.rounded(pause), node.self().peerUrl()));
+      pace = Pace.LATER;
+      return;
+    }
+    boolean open = situation.record().filter(NodeAgent::isTheOnlyOne).isPresent();
+    Optional<EtcdLaunch> joined = membership.join(cluster, urls(situation.group()), open, learners);
+    if (joined.isEmpty()) {
+      pace = Pace.LATER;
+      return;
+    }
+    joinPause.onAdded();
+    Optional<String> output = runOrTryOut(joined.get());
+    if (output.isPresent()) {
+      // Another node can join during the back-off.
+      joinPause.reset();
+      membership.leave(cluster, urls(situation.group()));
+      reportEnd(output.get());
+    }
+  }
+
+  /** Starts etcd. If it has ended each time and does so again, returns its output. */
+  private Optional<String> runOrTryOut(EtcdLaunch launch) throws InterruptedException {
+    if (backoff.shortRuns() >= CrashLoopDiagnosis.RESTARTS_BEFORE_DIAGNOSIS) {
+      backoff.onStarted();
+      Optional<String> output = node.server().tryOut(launch);
+      if (output.isPresent()) {
+        return output;
       }
     }
+    run(launch);
+    return Optional.empty();
+  }
+
+  private void reportEnd(String output) {
+    reporter.accept("etcd ends whenever it is started: " + CrashLoopDiagnosis.reason(output));
   }
 
   /** If etcd has ended each time, its output shows what to do. */
   private void startWithData(EtcdLaunch launch, Situation situation) throws InterruptedException {
-    if (backoff.shortRuns() < CrashLoopDiagnosis.RESTARTS_BEFORE_DIAGNOSIS) {
-      run(launch);
+    Optional<String> output = runOrTryOut(launch);
+    if (output.isEmpty()) {
       return;
     }
-    backoff.onStarted();
-    Optional<String> output = node.server().tryOut(launch);
-    if (output.isEmpty()) {
-      run(launch);
-    } else if (CrashLoopDiagnosis.isDamage(output.get())) {
+    if (CrashLoopDiagnosis.isDamage(output.get())) {
       replaceData(
           situation,
           "etcd cannot start with its data, which is damaged: "
               + CrashLoopDiagnosis.reason(output.get()));
     } else {
-      reporter.accept(
-          "etcd ends whenever it is started: " + CrashLoopDiagnosis.reason(output.get()));
+      reportEnd(output.get());
     }
   }
 
@@ -221,6 +272,10 @@ public final class NodeAgent {
     Optional<EtcdStatus> own = ownStatus();
     ProbeResults sighting = mayOpen(own, record) ? ProbeResults.none() : probeMembers(group);
     Optional<ClusterView> cluster = own.flatMap(status -> sighting.find(status.clusterId()));
+    if (correctEntry(own, sighting, record, group)) {
+      node.records().accept(Optional.empty());
+      return;
+    }
     Inputs watch =
         new Inputs(
             node.self(),
@@ -232,6 +287,9 @@ public final class NodeAgent {
             goneMembers.observe(node.group(), cluster, reporter),
             age);
     serves = watch.serves();
+    if (serves) {
+      joinPause.reset();
+    }
     node.records().accept(watch.published());
     RunningAction action = watchRules.decide(watch);
     // Until this node serves, the next step depends on the others: the cluster has to form, and the
@@ -240,7 +298,48 @@ public final class NodeAgent {
         action instanceof RunningAction.Keep && cluster.isPresent() && serves
             ? Pace.IDLE
             : Pace.SOON;
-    perform(action, group, record, cluster);
+    if (action instanceof RunningAction.Keep) {
+      own.ifPresent(status -> reporter.accept(state(status, cluster)));
+    } else {
+      perform(action, group, record, cluster);
+    }
+  }
+
+  /**
+   * Compares this node's etcd with what the cluster lists of it, even while it answers nobody.
+   *
+   * @return whether something was changed
+   */
+  private boolean correctEntry(
+      Optional<EtcdStatus> own,
+      ProbeResults sighting,
+      Optional<FoundingRecord> record,
+      Optional<GroupView> group)
+      throws InterruptedException {
+    Optional<DataDirectory.Identity> data =
+        own.map(status -> new DataDirectory.Identity(status.memberId(), status.clusterId()))
+            .or(node.data()::identity);
+    Optional<ClusterView> cluster = data.flatMap(found -> sighting.find(found.clusterId()));
+    if (data.isEmpty() || cluster.isEmpty()) {
+      return false;
+    }
+    Optional<ClusterMember> entry = cluster.get().find(data.get().memberId());
+    if (entry.isPresent()) {
+      return addressChange.follow(entry.get(), cluster.get(), record, urls(group));
+    }
+    // A member that is stuck or cut off does not learn of its removal.
+    reporter.accept("stopping etcd: the cluster has removed member " + data.get().memberId());
+    node.server().kill();
+    return true;
+  }
+
+  private static String state(EtcdStatus own, Optional<ClusterView> cluster) {
+    if (cluster.isEmpty()) {
+      return "etcd runs; no quorum confirms its cluster yet";
+    }
+    return own.learner()
+        ? "etcd runs as a learner, and gets its vote when it has caught up with the leader"
+        : "etcd runs";
   }
 
   /** While all members restart for clients there is no quorum, and this step needs none. */
@@ -284,9 +383,6 @@ public final class NodeAgent {
       retrying(membership.promote(promote.member(), cluster.get().clusterId(), urls(group)));
     } else if (action instanceof RunningAction.Remove remove && cluster.isPresent()) {
       retrying(membership.remove(remove.member(), cluster.get().clusterId(), urls(group)));
-    } else {
-      reporter.accept(
-          "etcd runs" + (cluster.isPresent() ? "" : "; no quorum confirms its cluster yet"));
     }
   }
 
@@ -304,7 +400,9 @@ public final class NodeAgent {
     try {
       return Optional.of(node.access().at(node.server().clientUrl()).status());
     } catch (EnvironmentException notYet) {
-      reporter.accept("etcd does not answer yet: " + notYet.getMessage());
+      reporter.accept(
+          "etcd does not answer yet; it does once it has reached a quorum and loaded its data: "
+              + notYet.getMessage());
       return Optional.empty();
     }
   }

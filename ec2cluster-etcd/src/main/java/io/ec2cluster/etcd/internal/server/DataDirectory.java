@@ -3,7 +3,7 @@ package io.ec2cluster.etcd.internal.server;
 import io.ec2cluster.etcd.api.EtcdId;
 import java.util.Optional;
 
-/** The data of this node's etcd. For use by one thread, while etcd does not run. */
+/** The data of this node's etcd. For use by one thread. */
 public interface DataDirectory {
   /**
    * The member and cluster of the data; empty if there is no data.
@@ -12,7 +12,9 @@ public interface DataDirectory {
    */
   Optional<Identity> identity();
 
-  /** Renames the data, so that etcd starts without any. Nothing is deleted. */
+  /**
+   * Renames the data, while etcd does not run, so that it starts without any. Nothing is deleted.
+   */
   void moveAside();
 
   /**

@@ -26,6 +26,14 @@ public record EtcdCommand(
     EtcdSettings.Ports ports,
     Optional<TlsSettings> tls,
     List<String> extra) {
+  /**
+   * By itself etcd keeps every revision, until its quota stops all writes (etcd documentation,
+   * "Maintenance"). An hour lets watchers catch up. Kubernetes compacts sooner, and etcd then has
+   * nothing to do (etcd, v3compactor/periodic.go).
+   */
+  private static final List<String> COMPACTION =
+      List.of("--auto-compaction-mode=periodic", "--auto-compaction-retention=1h");
+
   public EtcdCommand {
     extra = List.copyOf(extra);
   }
@@ -57,6 +65,9 @@ public record EtcdCommand(
               arguments.add("--initial-cluster=" + list(how.members()));
             });
     tls.ifPresent(settings -> arguments.addAll(settings.arguments()));
+    if (extra.stream().noneMatch(argument -> argument.matches("--?auto-compaction-.*"))) {
+      arguments.addAll(COMPACTION);
+    }
     arguments.addAll(extra);
     return List.copyOf(arguments);
   }

@@ -2,7 +2,9 @@ package io.ec2cluster.etcd.internal.server;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -11,9 +13,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** etcd's data directory on this machine. */
 public final class EtcdDirectory implements DataDirectory {
@@ -42,7 +47,29 @@ public final class EtcdDirectory implements DataDirectory {
    */
   @Override
   public Optional<DataDirectory.Identity> identity() {
+    Optional<Path> closed = findEntry(entry -> !Files.isReadable(entry));
+    if (closed.isPresent()) {
+      String user = Machine.current().user();
+      throw new EnvironmentException(
+          "user '%s' cannot read %s, which another user may have written: nothing is started beside it. Run: chown -R %s: %s/"
+              .formatted(user, closed.get(), user, directory));
+    }
     return firstLog().map(EtcdDirectory::identity);
+  }
+
+  /** The first of etcd's folders and files that meets a condition. */
+  public Optional<Path> findEntry(Predicate<Path> condition) {
+    Path member = directory.resolve(MEMBER);
+    List<Path> entries = new ArrayList<>(List.of(directory, member));
+    for (Path folder : List.of(member.resolve("snap"), member.resolve("wal"))) {
+      entries.add(folder);
+      File[] content = folder.toFile().listFiles();
+      if (content != null) {
+        Stream.of(content).map(File::toPath).forEach(entries::add);
+      }
+    }
+    // In this order, because a running etcd deletes files.
+    return entries.stream().filter(condition).filter(Files::exists).findFirst();
   }
 
   private static DataDirectory.Identity identity(Path log) {

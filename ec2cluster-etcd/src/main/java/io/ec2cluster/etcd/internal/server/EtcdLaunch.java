@@ -4,8 +4,11 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How etcd is started.
@@ -50,9 +53,11 @@ public record EtcdLaunch(GroupMember self, Optional<Bootstrap> bootstrap, boolea
   public static EtcdLaunch joining(
       GroupMember self, Iterable<ClusterMember> members, boolean open) {
     ImmutableMap.Builder<String, String> urls = ImmutableMap.builder();
+    Set<String> taken = new HashSet<>(List.of("", self.name()));
     for (ClusterMember member : members) {
-      String own = member.name().isEmpty() ? "unnamed-" + member.id() : member.name();
-      String name = self.is(member) ? self.name() : own;
+      // After data has changed nodes, two members may have one name for a while.
+      String own = taken.add(member.name()) ? member.name() : "unnamed-" + member.id();
+      String name = member.peerUrls().contains(self.peerUrl()) ? self.name() : own;
       urls.put(name, String.join("," + name + "=", member.peerUrls()));
     }
     return new EtcdLaunch(

@@ -7,6 +7,7 @@ import io.ec2cluster.host.ServiceNotice;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -90,6 +91,15 @@ public final class EtcdProcess implements EtcdServer {
   @Override
   public String clientUrl() {
     return running.map(Running::clientUrl).orElseGet(command::openUrl);
+  }
+
+  @Override
+  public boolean mayListenAt(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host)).contains(command.address());
+    } catch (UnknownHostException unknown) {
+      return true;
+    }
   }
 
   @Override

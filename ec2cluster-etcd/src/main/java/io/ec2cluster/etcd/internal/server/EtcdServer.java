@@ -13,6 +13,9 @@ public interface EtcdServer {
   /** The URL at which this node reaches etcd. */
   String clientUrl();
 
+  /** Whether a host may be the address on which etcd listens. An unknown name may. */
+  boolean mayListenAt(String host);
+
   /**
    * Starts etcd. Returns once the process exists.
    *

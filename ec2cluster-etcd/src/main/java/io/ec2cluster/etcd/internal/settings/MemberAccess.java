@@ -12,6 +12,8 @@ import io.ec2cluster.etcd.tls.TlsSettings;
 import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /** How members are called: with which certificates, and as which user. */
 public final class MemberAccess {
@@ -46,6 +48,26 @@ public final class MemberAccess {
     GatewayLogin login = GatewayLogin.of(user, time, reporter);
     return new Clients(
         EtcdGateway.access(time, link, login), new GatewaySnapshots(link, login, time));
+  }
+
+  /** The context with which a member calls another's peer port; empty without TLS. */
+  public Supplier<Optional<SSLContext>> peerContext() {
+    if (settings.tls().isEmpty()) {
+      return Optional::empty;
+    }
+    TlsSettings tls = settings.tls().get();
+    TlsSettings peer =
+        new TlsSettings(
+            tls.peerCert().orElse(tls.cert()),
+            tls.peerKey().orElse(tls.key()),
+            tls.peerCa().orElse(tls.ca()),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            true);
+    // The context for clients reports what is wrong with any of the files.
+    TlsContext context = TlsContext.open(peer, Optional.empty(), time, message -> {});
+    return () -> Optional.of(context.current());
   }
 
   private GatewayLink plain() {

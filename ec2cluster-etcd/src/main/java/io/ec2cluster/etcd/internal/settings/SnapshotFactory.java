@@ -8,11 +8,18 @@ import io.ec2cluster.etcd.snapshot.S3Place;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes what snapshots need from the settings. */
 public final class SnapshotFactory {
+  private static final Pattern ETCDCTL_VERSION = Pattern.compile("etcdctl version: 3\\.(\\d{1,4})");
+
   private final OperationContext context;
   private final EtcdSettings settings;
 
@@ -24,6 +31,30 @@ public final class SnapshotFactory {
   /** etcd's program for snapshots. */
   public SnapshotTool tool() {
     return SnapshotTool.find(settings.snapshotTool(), settings.binary(), context.commands());
+  }
+
+  /**
+   * The same, for a command that is about to use it.
+   *
+   * @throws UsageException if it is an etcdctl of 3.6 or newer, which has lost {@code snapshot
+   *     status} and {@code snapshot restore} to etcdutl (etcd, CHANGELOG-3.6)
+   */
+  public SnapshotTool usableTool() throws InterruptedException {
+    SnapshotTool tool = tool();
+    if (!tool.program().endsWith("etcdctl")) {
+      return tool;
+    }
+    Command version =
+        Command.of(List.of(tool.program().toString(), "version"))
+            .withoutInherited("ETCD")
+            .within(Duration.ofSeconds(10));
+    Matcher found = ETCDCTL_VERSION.matcher(context.commands().run(version).output());
+    if (found.find() && Integer.parseInt(found.group(1)) >= 6) {
+      throw new UsageException(
+          "etcd: snapshot-tool: found %s of 3.%s, which can neither test nor restore a snapshot: install etcdutl from the same release beside %s, or say where it is"
+              .formatted(tool.program(), found.group(1), settings.binary()));
+    }
+    return tool;
   }
 
   /** The place that an address names. */
