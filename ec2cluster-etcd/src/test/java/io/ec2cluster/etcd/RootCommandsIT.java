@@ -76,6 +76,14 @@ class RootCommandsIT {
           fixture.data("i-1").resolve("member/snap/db"),
           Machine.current().findUser("root").orElseThrow());
       assertThat(fixture.ask("doctor", "i-1", A).json()).contains("chown -R " + USER);
+
+      fixture.terminate("i-1");
+      fixture.launchedBy(node -> AS_USER);
+      fixture.run("i-1", A);
+      Eventually.holds(
+          "the service says how to get its data back",
+          NodeFixture.TIMEOUT,
+          () -> fixture.logText("i-1").contains("chown -R " + USER));
     }
   }
 }

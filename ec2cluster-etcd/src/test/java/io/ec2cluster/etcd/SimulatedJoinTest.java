@@ -118,15 +118,20 @@ class SimulatedJoinTest {
   }
 
   @Test
-  void membersThatHaveSwappedTheirDataSettle() throws InterruptedException {
-    Optional<DataDirectory.Identity> first = world.nodes.get(0).disk;
+  void ofMembersThatHaveSwappedTheirDataOnlyOneJoinsAnew() throws InterruptedException {
+    Optional<DataDirectory.Identity> last = world.nodes.get(2).disk;
     world.nodes.forEach(node -> node.process = Optional.empty());
-    world.nodes.get(0).disk = world.nodes.get(1).disk;
-    world.nodes.get(1).disk = first;
+    world.nodes.get(2).disk = world.nodes.get(1).disk;
+    world.nodes.get(1).disk = world.nodes.get(0).disk;
+    world.nodes.get(0).disk = last;
+    world.nodes.forEach(node -> node.isolated = true);
+    pass(5);
+    world.nodes.forEach(node -> node.isolated = false);
 
     pass(120);
 
     assertThat(world.unsettled()).isEmpty();
+    assertThat(said("removal of")).isOne();
   }
 
   @Test

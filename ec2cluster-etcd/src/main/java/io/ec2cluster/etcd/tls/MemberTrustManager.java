@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -34,11 +35,32 @@ final class MemberTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    if (!HIDDEN.equals(engine.getPeerHost())) {
+    if (HIDDEN.equals(engine.getPeerHost())) {
+      checkHidden(chain, authType);
+    } else {
       ordinary.checkServerTrusted(chain, authType, engine);
-      return;
     }
-    // Without an engine, this method does not check the name.
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    if (socket instanceof SSLSocket secure
+        && HIDDEN.equals(secure.getHandshakeSession().getPeerHost())) {
+      checkHidden(chain, authType);
+    } else {
+      ordinary.checkServerTrusted(chain, authType, socket);
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    ordinary.checkServerTrusted(chain, authType);
+  }
+
+  private void checkHidden(X509Certificate[] chain, String authType) throws CertificateException {
+    // Without a connection, this method does not check the name.
     ordinary.checkServerTrusted(chain, authType);
     CertificateNames names = CertificateNames.of(chain[0]);
     if (!names.covers(self) && !names.covers(HIDDEN)) {
@@ -46,18 +68,6 @@ final class MemberTrustManager extends X509ExtendedTrustManager {
           "the certificate of what listens at %s is for %s, expected this node's address %s"
               .formatted(HIDDEN, names, self));
     }
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    ordinary.checkServerTrusted(chain, authType, socket);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    ordinary.checkServerTrusted(chain, authType);
   }
 
   @Override

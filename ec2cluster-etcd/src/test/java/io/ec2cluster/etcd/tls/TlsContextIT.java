@@ -3,10 +3,18 @@ package io.ec2cluster.etcd.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.etcd.TestAuthority;
+import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.api.EtcdGateway;
+import io.ec2cluster.etcd.api.GatewayLink;
+import io.ec2cluster.etcd.api.GatewayLogin;
 import io.ec2cluster.testing.FakeTime;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -16,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -260,6 +269,43 @@ class TlsContextIT {
         .hasMessageContaining("expected this node's address 10.0.0.2");
     assertThatThrownBy(() -> own.checkServerTrusted(strange, "UNKNOWN", hidden))
         .isInstanceOf(CertificateException.class);
+  }
+
+  /** Changes do not go through Java's HTTP client. */
+  @Test
+  void changesCheckTheCertificateByTheSameRules() throws IOException, InterruptedException {
+    TlsSettings settings = settings("node.pem", "node.key", "authority.pem");
+    FakeTime time = new FakeTime(Instant.now());
+    HttpsServer server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(
+            TlsContext.open(settings, Optional.empty(), time, messages::add).current()));
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write(new byte[] {'{', '}'});
+          }
+        });
+    Function<Optional<String>, EtcdApi> caller =
+        self ->
+            EtcdGateway.access(
+                    time,
+                    GatewayLink.over(TlsContext.open(settings, self, time, messages::add)::current),
+                    GatewayLogin.of(Optional.empty(), time, messages::add))
+                .at("https://127.0.0.1:" + server.getAddress().getPort());
+    server.start();
+    try {
+      caller.apply(Optional.of(HOST)).put("key", "value");
+
+      assertThatThrownBy(() -> caller.apply(Optional.empty()).put("key", "value"))
+          .hasMessageContaining("No subject alternative names matching");
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test

@@ -34,7 +34,7 @@ final class AddressChange {
   private final Node node;
   private final MembershipChanges membership;
   private final Consumer<String> reporter;
-  private final StabilityTimer<ClusterMember> blocked;
+  private final StabilityTimer<List<ClusterMember>> blocked;
 
   /** Peer URLs that have turned out to lead to this node, as a public address does. */
   private List<String> aliases = List.of();
@@ -181,7 +181,8 @@ final class AddressChange {
                 own.id(),
                 own.peerUrls(),
                 holder.map(other -> ", which member " + other.id() + " still has").orElse("")));
-    if (blocked.observe(Optional.of(own)).compareTo(PATIENCE) < 0) {
+    // Any change of the members may free the address, so the wait begins again.
+    if (blocked.observe(Optional.of(cluster.members())).compareTo(PATIENCE) < 0) {
       return false;
     }
     if (holder.isPresent() && !cluster.isLive(holder.get())) {
@@ -195,7 +196,7 @@ final class AddressChange {
         "which cannot get this node's address, to join anew",
         id,
         clientUrls,
-        view -> findHolder(view).equals(holder));
+        view -> view.members().equals(cluster.members()));
   }
 
   private Optional<ClusterMember> findHolder(ClusterView cluster) {
