@@ -117,7 +117,7 @@ public final class NodeLock implements AutoCloseable {
     Path folder = stateDirectory.resolve("locks");
     try {
       Path real = TrustedPath.resolve(folder);
-      Files.createDirectories(real);
+      LockFile.createFolder(real);
       String name = cluster + "-" + instance;
       return real.toRealPath().resolve(AWKWARD.matcher(name).replaceAll("_") + ".lock");
     } catch (IOException failure) {

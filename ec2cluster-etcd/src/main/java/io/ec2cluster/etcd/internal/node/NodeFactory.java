@@ -22,11 +22,13 @@ import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdServer;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
+import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.server.VersionGate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.Regions;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.spi.OperationContext;
 import java.net.InetAddress;
@@ -298,9 +300,9 @@ public final class NodeFactory {
         scheme + authority + ":" + settings.ports().client());
   }
 
-  /** Writes files that belong to this process's own user. */
+  /** Writes files in the state directory that {@code etcd run} can read. */
   OwnedFiles files() {
-    return new OwnedFiles(Optional.empty(), context.random());
+    return ServiceUser.of(Machine.current(), context.stateDirectory()).files(context.random());
   }
 
   /** A file of ec2cluster on this machine, which need not be a node. */
