@@ -219,6 +219,21 @@ class ChangedSettingsIT {
     assertThat(cluster.sql(first, "SHOW synchronous_standby_names")).isEmpty();
   }
 
+  @Test
+  @Tag("full")
+  void anArchiveThatIsTurnedOffIsNamedUntilTheRestart() {
+    Node archiving = with(first, "archive_mode", "on", "archive_command", "true");
+    init(archiving, 0);
+    assertThat(status(archiving)).doesNotContain("WAL piles up");
+
+    reload(first, 0);
+    assertThat(status(first)).contains("WAL piles up");
+
+    cluster.stop(first, "fast");
+    init(first, 0);
+    assertThat(status(first)).doesNotContain("WAL piles up");
+  }
+
   private Path note() {
     return cluster.folder().resolve("i-11-state/maindb-i-11.settings");
   }

@@ -31,6 +31,8 @@ public final class Durability {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final String COMMIT = "synchronous_commit";
   private static final List<String> CRASH_SAFETY = List.of("fsync", "full_page_writes");
+  private static final List<String> ARCHIVING =
+      List.of("archive_mode", "archive_command", "archive_library");
 
   /**
    * With these a commit waits for a replica's disk (source, {@code synchronous_commit_options}).
@@ -125,13 +127,20 @@ public final class Durability {
       try (ReplicationConnection connection = ReplicationConnection.tryOpen(address, TIMEOUT)) {
         primary = !connection.inRecovery().orElse(false);
         for (String name :
-            Iterables.concat(CRASH_SAFETY, List.of(COMMIT, SynchronousStandbys.SETTING))) {
+            Iterables.concat(
+                CRASH_SAFETY, ARCHIVING, List.of(COMMIT, SynchronousStandbys.SETTING))) {
           connection.setting(name).ifPresent(value -> values.put(name, value));
         }
       }
       boolean loses = primary;
       commit(values, synchronous).ifPresent(text -> found.add(new Maintenance.Caveat(text, loses)));
       crashSafety(values).forEach(text -> found.add(new Maintenance.Caveat(text, false)));
+      if (primary && keepsAllWal(values)) {
+        found.add(
+            new Maintenance.Caveat(
+                "archive_mode is on without an archive_command, so WAL piles up until the disk is full: set backup.to, or turn archive_mode off and restart",
+                false));
+      }
       if (primary && synchronous.replicas() > 0) {
         ofPrimary(address, values.getOrDefault(SynchronousStandbys.SETTING, ""))
             .forEach(text -> found.add(new Maintenance.Caveat(text, true)));
@@ -145,6 +154,13 @@ public final class Durability {
       }
     }
     return found;
+  }
+
+  /** So it is after {@code backup.to} was removed, until a restart (documentation, "Archiving"). */
+  private static boolean keepsAllWal(Map<String, String> values) {
+    return !isOff(values.getOrDefault("archive_mode", "off"))
+        && values.getOrDefault("archive_command", "").isEmpty()
+        && values.getOrDefault("archive_library", "").isEmpty();
   }
 
   private List<String> ofPrimary(ReplicationConnection.Address address, String standbys)
