@@ -226,6 +226,28 @@ class DoctorIT {
   }
 
   @Test
+  void loadBalancersOfAwsThatAreNotConfiguredAreNamed() throws Exception {
+    try (ElbStandIn aws =
+            ElbStandIn.serving("web", List.of("i-1", "i-2", "i-3"))
+                .alsoServing("api", List.of("i-1"))
+                .alsoServing("shop", List.of("i-2"));
+        AwsCloud cloud = aws(aws, RECORDS)) {
+      FakeOperationContext context =
+          context(cloud, RECORDS + "elb: {load-balancers: [classic/web]}");
+
+      Finding other = inspect(BALANCERS, context);
+      String text = Files.readString(Path.of("..", "ec2cluster-cli", "deploy", "iam", "elb.json"));
+      aws.allow(IamPolicy.parse(text).without("elasticloadbalancing:DescribeTargetGroups"));
+      Finding unknown = inspect(BALANCERS, context);
+
+      assertThat(other.verdict()).isEqualTo(Verdict.WARNING);
+      assertThat(other.found()).contains("also gets requests from classic/api, where");
+      assertThat(unknown.verdict()).isEqualTo(Verdict.OK);
+      assertThat(unknown.found()).contains("is not known", "DescribeTargetGroups");
+    }
+  }
+
+  @Test
   void thePlanSaysTooThatTheGroupMayReplaceWhatIsOut() throws Exception {
     try (ElbStandIn aws =
             ElbStandIn.serving("web", List.of("i-1", "i-2", "i-3")).judgingByLoadBalancers();

@@ -87,6 +87,14 @@ public interface LoadBalancer {
     return true;
   }
 
+  /**
+   * The other backends of the same proxy that lead to this instance, and are not drained together
+   * with this one. Empty for a load balancer that is no part of a proxy.
+   */
+  default Set<BalancerId> siblings() throws InterruptedException {
+    return Set.of();
+  }
+
   /** How long requests of a removed member may continue, by the load balancer's setting. */
   Duration drainDelay() throws InterruptedException;
 

@@ -47,9 +47,18 @@ public final class AwsBalancers {
 
   /** The load balancers that the back end's credentials can see. */
   public AwsBalancers(AwsCloud cloud, Time time) {
+    this(cloud, time, RETRY_DEADLINE);
+  }
+
+  /**
+   * The same with another limit.
+   *
+   * @param retryDeadline how long a call that fails temporarily is repeated
+   */
+  public AwsBalancers(AwsCloud cloud, Time time, Duration retryDeadline) {
     this.cloud = cloud;
     this.time = time;
-    retry = cloud.retry().atMost(RETRY_DEADLINE);
+    retry = cloud.retry().atMost(retryDeadline);
     classic =
         new ClassicApi(
             Suppliers.memoize(

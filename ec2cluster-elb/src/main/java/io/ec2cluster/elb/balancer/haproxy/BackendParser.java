@@ -4,10 +4,13 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ListMultimap;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the servers of a backend from HAProxy's two answers about them. */
@@ -37,6 +40,14 @@ final class BackendParser {
         .filter(row -> table.text(row, "be_name").equals(backend))
         .map(row -> state(table, row))
         .toList();
+  }
+
+  /** The servers of all backends, by the backend's name. */
+  static ListMultimap<String, ServerState> statesByBackend(String question, String answer) {
+    ResponseTable table = ResponseTable.states(question, answer);
+    ListMultimap<String, ServerState> all = ArrayListMultimap.create();
+    table.rows().forEach(row -> all.put(table.text(row, "be_name"), state(table, row)));
+    return all;
   }
 
   private static ServerState state(ResponseTable table, Map<String, String> row) {
@@ -70,23 +81,40 @@ final class BackendParser {
         ResponseTable.shown(table.text(row, "check_status")));
   }
 
-  /**
-   * The sessions and waiting requests of the servers that track these, directly or through others.
-   * The column "tracked" has BACKEND/SERVER (management guide, "CSV format").
-   */
+  /** The sessions and waiting requests of the servers that track these. */
   static long connectionsOfTrackers(List<String> paths, String question, String answer) {
     ResponseTable table = ResponseTable.statistics(question, answer);
+    return trackers(paths, table).stream()
+        .mapToLong(row -> table.number(row, "scur") + table.number(row, "qcur"))
+        .sum();
+  }
+
+  /** The servers that track these, as BACKEND/SERVER. */
+  static Set<String> trackers(List<String> paths, String question, String answer) {
+    ResponseTable table = ResponseTable.statistics(question, answer);
+    return trackers(paths, table).stream().map(row -> path(table, row)).collect(Collectors.toSet());
+  }
+
+  /**
+   * The rows of the servers that track these, directly or through others. The column "tracked" has
+   * BACKEND/SERVER (management guide, "CSV format").
+   */
+  private static List<Map<String, String>> trackers(List<String> paths, ResponseTable table) {
     ListMultimap<String, Map<String, String>> trackers = ArrayListMultimap.create();
     table.rows().forEach(row -> trackers.put(table.text(row, "tracked"), row));
-    long connections = 0;
+    List<Map<String, String>> found = new ArrayList<>();
     Deque<String> open = new ArrayDeque<>(paths);
     while (!open.isEmpty()) {
       for (Map<String, String> row : trackers.removeAll(open.pop())) {
-        connections += table.number(row, "scur") + table.number(row, "qcur");
-        open.push(table.text(row, "pxname") + "/" + table.text(row, "svname"));
+        found.add(row);
+        open.push(path(table, row));
       }
     }
-    return connections;
+    return found;
+  }
+
+  private static String path(ResponseTable table, Map<String, String> row) {
+    return table.text(row, "pxname") + "/" + table.text(row, "svname");
   }
 
   /** The names of all backends, one per line below a header. */

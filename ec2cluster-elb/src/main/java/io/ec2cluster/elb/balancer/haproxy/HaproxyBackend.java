@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -211,6 +212,29 @@ public final class HaproxyBackend implements LoadBalancer {
         servers.stream().mapToLong(BackendServer::connections).sum()
             + BackendParser.connectionsOfTrackers(
                 servers.stream().map(this::path).toList(), question, socket.ask(question)));
+  }
+
+  @Override
+  public Set<BalancerId> siblings() throws InterruptedException {
+    List<BackendServer> servers = fleet().own();
+    String trackers = "show stat -1 4 -1";
+    Set<String> drained =
+        BackendParser.trackers(
+            servers.stream().map(this::path).toList(), trackers, socket.ask(trackers));
+    String states = "show servers state";
+    String place = id.name().substring(backend.length());
+    Set<BalancerId> siblings = new TreeSet<>();
+    BackendParser.statesByBackend(states, socket.ask(states))
+        .forEach(
+            (other, server) -> {
+              if (!other.equals(backend)
+                  && !drained.contains(other + "/" + server.name())
+                  && server.ordered() == AdminState.READY
+                  && own.isReachedBy(server, servers)) {
+                siblings.add(new BalancerId(BalancerId.Kind.HAPROXY, other + place));
+              }
+            });
+    return siblings;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ec2cluster.elb.balancer.haproxy;
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.UsageException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,6 +61,21 @@ public record OwnServers(Optional<String> name, Set<String> addresses) {
 
   boolean has(BackendServer server) {
     return name.map(server.name()::equals).orElseGet(() -> addresses.contains(server.address()));
+  }
+
+  /**
+   * Whether a server of another backend leads to this instance. Where servers are found by name,
+   * several instances may share an address, so only the same name or the same port counts.
+   *
+   * @param own this instance's servers in the configured backend
+   */
+  boolean isReachedBy(ServerState other, List<BackendServer> own) {
+    return addresses.contains(other.address())
+        || own.stream()
+            .filter(server -> server.hasAddress() && server.address().equals(other.address()))
+            .anyMatch(
+                server ->
+                    server.name().equals(other.name()) || server.state().port() == other.port());
   }
 
   /** A key that all servers of one instance share. */

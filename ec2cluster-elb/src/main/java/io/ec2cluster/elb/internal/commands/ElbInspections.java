@@ -101,7 +101,8 @@ public final class ElbInspections {
 
   private Finding balancers() throws InterruptedException {
     List<String> found = new ArrayList<>();
-    for (LoadBalancer balancer : factory.balancers()) {
+    List<LoadBalancer> balancers = factory.balancers();
+    for (LoadBalancer balancer : balancers) {
       // {@code register} will need this, and HAProxy may have no server of this node.
       List<Membership> unused = balancer.usual();
       List<Target> targets = balancer.targets();
@@ -116,7 +117,12 @@ public final class ElbInspections {
           "%s with %d targets, this instance %s"
               .formatted(balancer.id(), targets.size(), own.isEmpty() ? "not among them" : own));
     }
-    return Finding.ok(String.join("; ", found));
+    OtherBalancers others = factory.besides(balancers, false);
+    others.warning().ifPresent(found::add);
+    others.doubt().ifPresent(found::add);
+    return others.found().isEmpty()
+        ? Finding.ok(String.join("; ", found))
+        : Finding.warning(String.join("; ", found), OtherBalancers.FIX);
   }
 
   private Finding fleet() throws InterruptedException {

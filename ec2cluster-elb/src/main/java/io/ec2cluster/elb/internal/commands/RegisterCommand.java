@@ -10,6 +10,7 @@ import io.ec2cluster.elb.turn.RestartCourse;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class RegisterCommand {
         factory,
         factory.posts(options.loadBalancer()),
         RestartCourse::register,
+        false,
         "register",
         "Put this instance into %s, wait until it is in service, and no longer list it as out");
   }
@@ -62,14 +64,26 @@ public final class RegisterCommand {
         factory,
         posts,
         RestartCourse::repair,
+        true,
         "repair",
-        "Put this instance back where %s list it as out for a restart; where it is kept out it stays out");
+        "Put this instance back where %s list it as out for a restart, once its service is healthy; where it is kept out it stays out");
+  }
+
+  /**
+   * At boot the service may still be starting, and a load balancer may have no check of its own.
+   */
+  private static void awaitHealth(RestartFactory factory, CourseRun run, StepContext step)
+      throws InterruptedException {
+    if (run.advance(step, Move.Register.class::isInstance) instanceof Move.Register) {
+      factory.health().await(step);
+    }
   }
 
   private static Plan plan(
       RestartFactory factory,
       List<Post> posts,
       CourseRun.Beginning beginning,
+      boolean awaitsHealth,
       String name,
       String description) {
     List<BalancerId> names = posts.stream().map(post -> post.balancer().id()).toList();
@@ -80,6 +94,9 @@ public final class RegisterCommand {
                 .description(description.formatted(names))
                 .action(
                     step -> {
+                      if (awaitsHealth) {
+                        awaitHealth(factory, run, step);
+                      }
                       if (run.finish(step) != Move.Outcome.BACK) {
                         throw new DeadlineException(
                             "registered in %s, and not in service within %s (elb: register-timeout). Check the service and its health checks; running again is safe"

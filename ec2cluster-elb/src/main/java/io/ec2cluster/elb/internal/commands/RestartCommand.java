@@ -120,11 +120,13 @@ public final class RestartCommand {
 
   private static Plan plan(RestartFactory factory, ServiceManager manager, RestartOptions options)
       throws InterruptedException {
-    ServiceRestart work = new ServiceRestart(manager, factory.health(), options);
+    ServiceRestart work =
+        new ServiceRestart(manager, factory.health(), factory.shutdown(), options);
     work.require();
-    return new RestartCommand(
-            factory, work, factory.posts(options.loadBalancer()), options.allowZero())
-        .plan();
+    List<Post> posts = factory.posts(options.loadBalancer());
+    Plan plan = new RestartCommand(factory, work, posts, options.allowZero()).plan();
+    factory.warnOfOthers(posts, options.loadBalancer().isPresent());
+    return plan;
   }
 
   /** Plans {@code elb deregister}. */
@@ -132,9 +134,12 @@ public final class RestartCommand {
       throws InterruptedException {
     RestartFactory factory = new RestartFactory(context, options.alone());
     List<Post> posts = factory.posts(Optional.empty());
-    return options.force()
-        ? new ForcedDeregistration(factory, posts).plan()
-        : new RestartCommand(factory, new Absence(), posts, options.allowZero()).plan();
+    if (options.force()) {
+      return new ForcedDeregistration(factory, posts).plan();
+    }
+    Plan plan = new RestartCommand(factory, new Absence(), posts, options.allowZero()).plan();
+    factory.warnOfOthers(posts, false);
+    return plan;
   }
 
   /** An empty plan, with a note that says why. */

@@ -70,6 +70,26 @@ public final class RestartFactory {
         context.commands());
   }
 
+  Shutdown shutdown() {
+    return new Shutdown(context.commands());
+  }
+
+  /**
+   * The load balancers that lead to this instance besides these.
+   *
+   * @param named whether the command names one
+   */
+  OtherBalancers besides(List<LoadBalancer> used, boolean named) throws InterruptedException {
+    return OtherBalancers.find(context, used, named || !settings.loadBalancers().isEmpty());
+  }
+
+  /** Warns of the load balancers that lead to this instance besides these. */
+  void warnOfOthers(List<Post> posts, boolean named) throws InterruptedException {
+    besides(posts.stream().map(Post::balancer).toList(), named)
+        .notes()
+        .forEach(context.progress()::note);
+  }
+
   /** The record of how this instance was in its load balancers before it was taken out. */
   public IntentBook intents() {
     String instance =

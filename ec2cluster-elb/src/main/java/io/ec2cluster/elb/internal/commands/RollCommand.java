@@ -97,6 +97,7 @@ public final class RollCommand {
     Map<String, Member> members = fleet.members(order);
     Duration timeout = fleet.instanceTimeout();
     book.requireRoom(fleet.completed(record));
+    factory.warnOfOthers(posts, false);
     Rolling rolling =
         new Rolling(
             book,

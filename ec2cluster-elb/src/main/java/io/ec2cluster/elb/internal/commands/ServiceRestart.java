@@ -10,13 +10,19 @@ import java.util.Optional;
 final class ServiceRestart implements RestartCommand.Work {
   private final ServiceManager manager;
   private final HealthCheck health;
+  private final Shutdown shutdown;
   private final RestartCommand.RestartOptions options;
   private Optional<EnvironmentException> failure = Optional.empty();
+  private boolean cutShort;
 
   ServiceRestart(
-      ServiceManager manager, HealthCheck health, RestartCommand.RestartOptions options) {
+      ServiceManager manager,
+      HealthCheck health,
+      Shutdown shutdown,
+      RestartCommand.RestartOptions options) {
     this.manager = manager;
     this.health = health;
+    this.shutdown = shutdown;
     this.options = options;
   }
 
@@ -54,13 +60,31 @@ final class ServiceRestart implements RestartCommand.Work {
     return !options.noRegister();
   }
 
-  /** Records the failure, and returns whether the instance is put back. */
+  /**
+   * Records the failure, and returns whether the instance is put back. A shutdown says nothing
+   * about the service, so it ends the restart like a signal: the instance is left to the repair at
+   * boot.
+   */
   private boolean handleFailure(EnvironmentException failed, StepContext step)
       throws InterruptedException {
     failure = Optional.of(failed);
     if (options.noRegister()) {
       return false;
     }
+    if (returnsAfterFailure(step)) {
+      return true;
+    }
+    cutShort = shutdown.isUnderWay(manager, options.service());
+    if (cutShort) {
+      throw new EnvironmentException(
+          "the restart was cut short, because this machine is shutting down or %s no longer answers: %s"
+              .formatted(manager.name(), failed.getMessage()),
+          failed);
+    }
+    return false;
+  }
+
+  private boolean returnsAfterFailure(StepContext step) throws InterruptedException {
     if (options.onFailure().isPresent()) {
       return options.onFailure().get() == RestartCommand.RestartOptions.OnFailure.RE_REGISTER;
     }
@@ -75,7 +99,9 @@ final class ServiceRestart implements RestartCommand.Work {
 
   @Override
   public boolean isHealthy(StepContext step) throws InterruptedException {
-    return manager.isRunning(options.service()) && (!health.isConfigured() || health.isHealthy());
+    return !cutShort
+        && manager.isRunning(options.service())
+        && (!health.isConfigured() || health.isHealthy());
   }
 
   @Override

@@ -65,6 +65,11 @@ public final class ElbStandIn implements AutoCloseable {
             });
   }
 
+  /** Adds another classic load balancer. */
+  public ElbStandIn alsoServing(String balancer, List<String> instances) {
+    return with((classic, groups, fleet) -> classic.create(balancer, Optional.of(300), instances));
+  }
+
   /** Its Auto Scaling group {@code web} replaces whoever is unhealthy by its load balancers. */
   public ElbStandIn judgingByLoadBalancers() {
     return with((classic, groups, fleet) -> fleet.judgesBy("web", "ELB"));
