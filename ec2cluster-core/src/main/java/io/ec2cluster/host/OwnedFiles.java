@@ -245,6 +245,22 @@ public final class OwnedFiles {
     }
   }
 
+  /**
+   * Like {@link #read}, but line ends and all other bytes stay, so that {@link #rewrite} writes
+   * back exactly what was not changed.
+   */
+  public static String readVerbatim(Path path) {
+    try {
+      byte[] bytes = OpenFolder.read(path, Integer.MAX_VALUE);
+      return new String(
+          bytes, TextFile.isUtf8(bytes) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
+    } catch (NoSuchFileException absent) {
+      return "";
+    } catch (IOException failure) {
+      throw failed("reading", path, failure);
+    }
+  }
+
   private static String text(byte[] bytes) {
     try {
       return TextFile.decode(bytes);

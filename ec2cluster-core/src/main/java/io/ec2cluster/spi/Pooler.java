@@ -27,9 +27,9 @@ public interface Pooler {
   boolean leadsTo(Member primary) throws InterruptedException;
 
   /**
-   * Points it at a primary, if that is this node's job.
+   * Points it at a primary, if that is this node's job, and closes its connections to former ones.
    *
-   * @return whether it led elsewhere before
+   * @return whether it led elsewhere before, in which case the caller resumes it
    */
   boolean repoint(Member primary) throws InterruptedException;
 }

@@ -80,15 +80,18 @@ final class LoopbackPooler implements AutoCloseable {
    * disabled.
    */
   String entry() {
+    return console("SHOW DATABASES")
+        .lines()
+        .filter(line -> line.startsWith("postgres|"))
+        .findFirst()
+        .orElse("");
+  }
+
+  /** What the console answers to a command. */
+  String console(String command) {
     try {
-      client("psql", "pgbouncer", "of-the-console", "-XAtc", "SHOW DATABASES", "pgbouncer")
-          .onExit()
-          .join();
-      return Files.readString(folder.resolve("pgbouncer-psql.log"))
-          .lines()
-          .filter(line -> line.startsWith("postgres|"))
-          .findFirst()
-          .orElse("");
+      client("psql", "pgbouncer", "of-the-console", "-XAtc", command, "pgbouncer").onExit().join();
+      return Files.readString(folder.resolve("pgbouncer-psql.log"));
     } catch (IOException failure) {
       throw new AssertionError(failure);
     }

@@ -183,12 +183,14 @@ public final class PoolerReconciler {
     tried = Optional.of(primary);
     next = time.nanos() + RETRY.toNanos();
     List<String> failures = new ArrayList<>();
+    boolean moved = false;
     for (Pooler pooler : poolers()) {
       try {
         if (tookOver) {
           toResume.add(pooler.name());
         }
         if (pooler.repoint(primary)) {
+          moved = true;
           toResume.add(pooler.name());
           log.info(pooler.name() + " leads to " + primary);
         } else if (toResume.contains(pooler.name()) && !pooler.leadsTo(primary)) {
@@ -204,7 +206,8 @@ public final class PoolerReconciler {
       }
     }
     if (failures.isEmpty()) {
-      next = time.nanos() + AGAIN.toNanos();
+      // A transaction may have reached the former primary in the last moment.
+      next = time.nanos() + (moved ? RETRY : AGAIN).toNanos();
       log.clearWarning(SUBJECT);
     } else {
       log.warn(SUBJECT, "tried again: " + String.join("; ", failures));

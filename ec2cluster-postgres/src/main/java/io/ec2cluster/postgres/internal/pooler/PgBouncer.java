@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSortedSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -10,6 +11,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -17,8 +19,10 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Pooler;
 import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,9 @@ public final class PgBouncer implements Pooler {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
   private static final String SHOW = "SHOW DATABASES;\n";
+  private static final String SERVERS = "SHOW SERVERS;\n";
+  private static final String BACKENDS =
+      "SELECT pg_is_in_recovery(), string_agg(pid::text, ',') FROM pg_stat_activity";
   private static final String NO_ADMIN = "admin access needed";
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_:][A-Za-z0-9_.:-]*");
 
@@ -42,12 +49,14 @@ public final class PgBouncer implements Pooler {
   private final String key;
   private final PostgresSettings.PgBouncer settings;
   private final String host;
+  private final ResumeNote toResume;
 
   private PgBouncer(Server server, String name, PostgresSettings.PgBouncer settings, String host) {
     this.server = server;
     this.key = "postgres.pgbouncer." + name;
     this.settings = settings;
     this.host = host;
+    this.toResume = new ResumeNote(server.context(), "pgbouncer-" + name + "-" + host);
   }
 
   /** The configured ones; of an entry without a host, one for each of these members. */
@@ -75,13 +84,30 @@ public final class PgBouncer implements Pooler {
       return Finding.problem("postgres.pgbouncer needs agents", "set failover: automatic");
     }
     for (Pooler pooler : all(server, Set.of(server.serverSettings().ownHost()))) {
-      if (((PgBouncer) pooler).entries().isEmpty()) {
+      PgBouncer bouncer = (PgBouncer) pooler;
+      List<List<String>> entries = bouncer.entries();
+      if (entries.isEmpty()) {
         return Finding.warning(
             pooler.name() + " does not run, or has none of its databases",
             "start it, or correct the settings");
       }
+      List<String> elsewhere = bouncer.outsideIncludeFile(entries);
+      if (!elsewhere.isEmpty()) {
+        return Finding.warning(
+            "%s has %s outside of its include-file, so the agent will add entries without their options"
+                .formatted(pooler.name(), elsewhere),
+            "move these entries into the include-file");
+      }
     }
     return Finding.ok("each console lets this node in");
+  }
+
+  private List<String> outsideIncludeFile(List<List<String>> entries) {
+    if (settings.includeFile().isEmpty() || !isOnThisNode()) {
+      return List.of();
+    }
+    IncludeFile file = new IncludeFile(OwnedFiles.readVerbatim(settings.includeFile().get()));
+    return entries.stream().map(entry -> entry.get(0)).filter(name -> !file.serves(name)).toList();
   }
 
   @Override
@@ -97,7 +123,7 @@ public final class PgBouncer implements Pooler {
   /** PAUSE answers when the database has no server connection left. It stays if we give up. */
   @Override
   public void pause() throws InterruptedException {
-    CommandResult result = console(forEach("PAUSE"), settings.drainTimeout());
+    CommandResult result = console(forEach("PAUSE", settings.databases()), settings.drainTimeout());
     if (result.timedOut()) {
       throw new DeadlineException(
           "%s still has running transactions after %s (%s.drain-timeout), or does not answer: run this again when they have ended. It needs pool_mode = transaction"
@@ -110,18 +136,20 @@ public final class PgBouncer implements Pooler {
   @Override
   public void resume() throws InterruptedException {
     CommandResult result =
-        inSession(
-            "\\set ON_ERROR_STOP 0\n"
-                + forEach("RESUME")
-                + "\\set ON_ERROR_STOP 1\n\\echo :LAST_ERROR_MESSAGE");
+        inSession(mayFail(forEach("RESUME", settings.databases())) + "\\echo :LAST_ERROR_MESSAGE");
     require(result, "RESUME");
     if (result.output().contains(NO_ADMIN)) {
       throw failure(NO_ADMIN, "RESUME");
     }
+    toResume.delete();
   }
 
-  private String forEach(String command) {
-    return settings.databases().stream()
+  private static String mayFail(String commands) {
+    return "\\set ON_ERROR_STOP 0\n" + commands + "\\set ON_ERROR_STOP 1\n";
+  }
+
+  private static String forEach(String command, Collection<String> databases) {
+    return databases.stream()
         .map(database -> command + " " + database + ";\n")
         .collect(Collectors.joining());
   }
@@ -168,13 +196,38 @@ public final class PgBouncer implements Pooler {
     // First, because one that does not run reads the file when it starts.
     boolean changed = here && write(settings.includeFile().get(), primary);
     if (!changed && hasAllAt(entries(), primary)) {
-      return false;
+      return toResume.exists() || killStale(primary);
     }
     if (!here) {
       server.programs().require(command(primary), key + ".repoint-command");
     }
-    CommandResult reloaded = inSession("RELOAD;\n" + SHOW);
+    return reload(primary);
+  }
+
+  /**
+   * KILL closes all connections of a database, and pauses it (PgBouncer's documentation, "Usage").
+   * It comes before RELOAD, while no client can be working with the new primary yet.
+   *
+   * @return whether it runs
+   */
+  private boolean reload(Member primary) throws InterruptedException {
+    Set<String> stale = Set.of();
+    try {
+      stale = withStaleConnections(primary, inUse());
+    } catch (EnvironmentException later) {
+      // New transactions come first. The next call tries again, and reports it.
+    }
+    toResume.create();
+    CommandResult reloaded =
+        inSession(
+            mayFail(forEach("KILL", stale))
+                + "RELOAD;\n"
+                + mayFail(forEach("RESUME", stale))
+                + SHOW);
     require(reloaded, "RELOAD");
+    if (!reloaded.succeeded()) {
+      toResume.delete();
+    }
     if (reloaded.succeeded() && !hasAllAt(entries(reloaded), primary)) {
       throw new EnvironmentException(
           "%s does not lead %s to %s after RELOAD: expected that its [databases] %s"
@@ -188,6 +241,61 @@ public final class PgBouncer implements Pooler {
                       .orElse("is changed by repoint-command")));
     }
     return reloaded.succeeded();
+  }
+
+  /** For connections that have outlasted a RELOAD, ours or anybody's. Returns whether any had. */
+  private boolean killStale(Member primary) throws InterruptedException {
+    Set<String> stale =
+        withStaleConnections(primary, inUse().stream().filter(PooledConnection::outdated).toList());
+    if (stale.isEmpty()) {
+      return false;
+    }
+    toResume.create();
+    require(console(forEach("KILL", stale), TIMEOUT), "KILL");
+    return true;
+  }
+
+  /**
+   * The databases of those connections that are proven to go to another server than the primary.
+   * Another address is no proof: it may be a socket or a load balancer. So the primary is asked for
+   * its backends, and afterwards PgBouncer whether it still has the connection.
+   */
+  private Set<String> withStaleConnections(Member primary, List<PooledConnection> connections)
+      throws InterruptedException {
+    List<PooledConnection> suspects =
+        connections.stream().filter(connection -> !connection.goesTo(primary)).toList();
+    if (suspects.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> backends = backends(primary);
+    return inUse().stream()
+        .filter(connection -> suspects.contains(connection) && !backends.contains(connection.pid()))
+        .map(PooledConnection::database)
+        .collect(ImmutableSortedSet.toImmutableSortedSet(String::compareTo));
+  }
+
+  private List<PooledConnection> inUse() throws InterruptedException {
+    CommandResult result = inSession(SERVERS);
+    require(result, "SHOW SERVERS");
+    return PooledConnection.inUse(result.output()).stream()
+        .filter(connection -> settings.databases().contains(connection.database()))
+        .toList();
+  }
+
+  /** Every user sees the pids (PostgreSQL's documentation, "Viewing Statistics"). */
+  private Set<String> backends(Member primary) {
+    String unknown = "%s may still have connections to a former primary, but %s %s";
+    try (ServerConnection connection =
+        ServerConnection.tryOpen(server.address(primary.host(), primary.port()), TIMEOUT)) {
+      List<String> row = connection.tryRow(BACKENDS);
+      if (row.get(0).equals("t")) {
+        throw new EnvironmentException(unknown.formatted(name(), primary, "runs as a replica"));
+      }
+      return Set.copyOf(Splitter.on(',').splitToList(row.get(1)));
+    } catch (SQLException failure) {
+      throw new EnvironmentException(
+          unknown.formatted(name(), primary, "cannot be asked: " + failure.getMessage()), failure);
+    }
   }
 
   private boolean hasAllAt(List<List<String>> entries, Member primary) {
@@ -204,11 +312,10 @@ public final class PgBouncer implements Pooler {
 
   /** Returns whether the file has changed. */
   private boolean write(Path file, Member primary) {
+    String before = OwnedFiles.readVerbatim(file);
     String text =
-        settings.databases().stream()
-            .map(name -> name + " = host=" + primary.host() + " port=" + primary.port() + "\n")
-            .collect(Collectors.joining("", "; Written by ec2cluster: changes are lost.\n", ""));
-    if (OwnedFiles.read(file).equals(text)) {
+        new IncludeFile(before).pointedAt(settings.databases(), primary.host(), primary.port());
+    if (text.equals(before)) {
       return false;
     }
     server.files().rewrite(file, text);
