@@ -56,6 +56,7 @@ record DefaultRds(Ec2Cluster cluster, String name, boolean dry) implements Rds {
         MasterSettings.of(code.master),
         code.replicas.stream().map(id -> ReplicaSettings.of(id, code.replicaClass)).toList(),
         code.keepAtLeast,
+        RdsClusterSettings.USUAL_MAX_LAG,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

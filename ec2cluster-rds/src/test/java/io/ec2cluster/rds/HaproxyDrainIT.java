@@ -144,7 +144,7 @@ class HaproxyDrainIT {
                 RealHaproxy.main(folder),
                 String.join("', '", RealHaproxy.reload(folder)));
     return new RdsNode(
-        "{clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}], haproxy: %s%s}}}"
+        "{clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}], max-lag: 0s, haproxy: %s%s}}}"
             .formatted(haproxy, drain),
         Map.of(
             "AWS_ENDPOINT_URL_RDS",

@@ -43,6 +43,11 @@ public final class CloudWatchApi {
     this.time = time;
   }
 
+  /** The same with a shorter limit for repeating a request. */
+  public CloudWatchApi retryingAtMost(Duration limit) {
+    return new CloudWatchApi(client, retry.atMost(limit), time);
+  }
+
   /**
    * The metrics that are read (User Guide, "Amazon CloudWatch instance-level metrics for Amazon
    * RDS").

@@ -73,13 +73,15 @@ public final class CreateClusterCommand {
     Optional<PoolSteps> readers =
         pool.map(found -> PoolSteps.of(found, ownership, api, waiter, plan.kept(), fleet));
     readers.ifPresent(found -> found.notes().forEach(context.progress()::note));
+    Optional<HaproxyReconciler> proxy = HaproxyReconciler.find(context, ownership, reader::read);
+    proxy.ifPresent(found -> found.notes(fleet).forEach(context.progress()::note));
     return new FleetSteps(
             ownership,
             api,
             waiter,
             options.demand(),
             readers,
-            HaproxyReconciler.find(context, ownership, reader::read),
+            proxy,
             ConnectionDrain.find(context, cluster, waiter))
         .of(plan, fleet);
   }

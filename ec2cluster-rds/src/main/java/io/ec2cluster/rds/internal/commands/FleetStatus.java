@@ -20,7 +20,8 @@ public record FleetStatus(List<Cluster> clusters) {
    * @param pool the name of its reader pool, if it has one
    * @param instances the master first, then the replicas in the configuration's order, then other
    *     instances that follow the master
-   * @param notes what could not be found out, and which members of the pool are not ours
+   * @param notes what could not be found out, which replicas lag, and which members of the pool are
+   *     not ours
    */
   public record Cluster(
       String name, Optional<String> pool, List<Instance> instances, List<String> notes) {
@@ -49,6 +50,8 @@ public record FleetStatus(List<Cluster> clusters) {
    * @param lagSeconds how many seconds a replica is behind its source; -1 if it does not follow;
    *     absent if this is not known
    * @param lagAgeSeconds how old that number is
+   * @param lagging whether a replica of ours is further behind than {@code max-lag}, or does not
+   *     replicate
    * @param inPool whether a replica is in the reader pool; absent if there is none, or if it could
    *     not be read
    * @param replicationEnded why a replica no longer follows its source; absent while it follows
@@ -69,6 +72,7 @@ public record FleetStatus(List<Cluster> clusters) {
       boolean trouble,
       Optional<Long> lagSeconds,
       Optional<Long> lagAgeSeconds,
+      boolean lagging,
       Optional<Membership> inPool,
       Optional<String> replicationEnded) {}
 
@@ -99,8 +103,8 @@ public record FleetStatus(List<Cluster> clusters) {
   }
 
   /**
-   * Whether the master is missing, or an instance is in trouble, has stopped following or is not
-   * the one that is listed.
+   * Whether the master is missing, or an instance is in trouble, lags, has stopped following or is
+   * not the one that is listed.
    */
   boolean isDegraded() {
     return clusters.stream()
@@ -108,6 +112,7 @@ public record FleetStatus(List<Cluster> clusters) {
         .anyMatch(
             instance ->
                 instance.trouble()
+                    || instance.lagging()
                     || instance.replicationEnded().isPresent()
                     || instance.kind() == Kind.FOREIGN
                     || (instance.kind() == Kind.MASTER && !instance.exists()));

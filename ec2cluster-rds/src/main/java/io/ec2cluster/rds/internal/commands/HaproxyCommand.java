@@ -4,6 +4,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
+import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
@@ -37,7 +38,9 @@ public final class HaproxyCommand {
                     new UsageException(
                         "cluster '%s' has no 'haproxy' section: expected at least haproxy: {file: /etc/haproxy/conf.d/%s.cfg}"
                             .formatted(options.cluster(), options.cluster())));
-    boolean current = proxy.isCurrent(reader.read());
+    Fleet fleet = reader.read();
+    proxy.notes(fleet).forEach(context.progress()::note);
+    boolean current = proxy.isCurrent(fleet);
     return Plan.builder()
         .step(proxy.refresh(step -> current ? Check.State.DONE : Check.State.NEEDED))
         .build();

@@ -113,11 +113,12 @@ public final class ModifyInstanceCommand {
           readers
               .map(pool -> pool.whileOutOfPool(instance.id(), change))
               .orElseGet(() -> List.of(change));
-      plan.steps(proxy.map(there -> there.whileUnlisted(instance.id(), steps)).orElse(steps));
+      plan.steps(
+          proxy.map(there -> there.whileUnlisted(instance.id(), steps, waiter)).orElse(steps));
     } else {
       // An earlier run may have ended between the change and this step.
       readers.ifPresent(pool -> plan.steps(pool.rejoinSteps(instance)));
-      proxy.ifPresent(there -> plan.steps(there.relistSteps(instance.id())));
+      proxy.ifPresent(there -> plan.steps(there.relistSteps(instance.id(), waiter)));
     }
     return plan.build();
   }

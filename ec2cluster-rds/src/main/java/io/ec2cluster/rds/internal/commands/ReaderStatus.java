@@ -11,6 +11,7 @@ import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.readers.PoolView;
 import io.ec2cluster.rds.internal.readers.ReaderPool;
+import io.ec2cluster.rds.internal.readers.ReplicaLags;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.Optional;
  *
  * @param lags the newest lag by instance, in seconds
  * @param pool the pool and its members, if there is one and it could be read
- * @param missing what could not be found out, and why
+ * @param missing what could not be found out and why, and which replicas lag
  */
 record ReaderStatus(Map<String, Datapoint> lags, Optional<Read> pool, List<String> missing) {
   ReaderStatus {
@@ -53,6 +54,14 @@ record ReaderStatus(Map<String, Datapoint> lags, Optional<Read> pool, List<Strin
     Map<String, Datapoint> lags = Map.of();
     try {
       lags = cloudWatch.newest(Metric.LAG, replicas);
+      ReplicaLags known = new ReplicaLags(ownership.settings().maxLag(), lags, Optional.empty());
+      for (String id : replicas) {
+        if (ownership.isReplica(id, fleet)
+            && ownership.isReadable(id, fleet)
+            && (known.isBehind(id) || !lags.containsKey(id))) {
+          missing.add(known.describe(id));
+        }
+      }
     } catch (EnvironmentException unknown) {
       missing.add("lag: " + unknown.getMessage());
     }

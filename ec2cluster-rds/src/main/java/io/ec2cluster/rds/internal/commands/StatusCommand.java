@@ -15,6 +15,7 @@ import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.fleet.Ownership;
+import io.ec2cluster.rds.internal.readers.ReplicaLags;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
@@ -123,6 +124,8 @@ public final class StatusCommand {
   private Instance instance(String id, Kind kind, Owner owner) {
     Optional<DbInstance> found = fleet.find(id);
     Optional<Datapoint> lag = readers.lag(id);
+    ReplicaLags lags =
+        new ReplicaLags(ownership.settings().maxLag(), readers.lags(), Optional.empty());
     return new Instance(
         id,
         kind,
@@ -139,6 +142,7 @@ public final class StatusCommand {
         found.isPresent() && found.get().isInTrouble(),
         lag.map(point -> Math.round(point.value())),
         lag.map(point -> Duration.between(point.at(), now).toSeconds()),
+        kind == Kind.REPLICA && owner != Owner.OTHER && lags.isBehind(id),
         found.filter(there -> kind == Kind.REPLICA).flatMap(readers::membership),
         found.filter(there -> kind == Kind.REPLICA).flatMap(DbInstance::ended));
   }

@@ -151,13 +151,17 @@ public record FleetSteps(
   }
 
   /** This also completes what an earlier run has left undone. */
-  private static void listReaders(
+  private void listReaders(
       HaproxyReconciler proxy, FleetPlan plan, Fleet fleet, Plan.Builder steps) {
     Set<String> going =
         plan.removals().stream().map(FleetAction::instance).collect(Collectors.toSet());
     boolean isNew = fleet.master().isEmpty() || !plan.creations().isEmpty();
     if (isNew || !proxy.isCurrent(fleet, going)) {
-      steps.step(proxy.refresh(going));
+      List<String> coming =
+          plan.kept().stream()
+              .filter(id -> fleet.find(id).filter(DbInstance::isAvailable).isEmpty())
+              .toList();
+      steps.step(proxy.refresh(going, coming, waiter));
     }
   }
 
@@ -179,7 +183,7 @@ public record FleetSteps(
     String id = change.instance();
     List<Step> steps =
         pool.map(readers -> readers.whileOutOfPool(id, step)).orElseGet(() -> List.of(step));
-    return proxy.map(there -> there.whileUnlisted(id, steps)).orElse(steps);
+    return proxy.map(there -> there.whileUnlisted(id, steps, waiter)).orElse(steps);
   }
 
   /** The steps for one replica. Readers are led away before it is deleted. */
@@ -195,8 +199,9 @@ public record FleetSteps(
   private Step awaitReaders(List<String> kept, PoolSteps readers) {
     Step plain = await(REPLICAS, kept, WaitConditions.available());
     return Step.named(plain.name())
-        .description(plain.description() + "; each joins the reader pool then")
-        .action(step -> waiter.await(step, kept, WaitConditions.available(), readers.joining()));
+        .description(
+            plain.description() + "; each joins the reader pool then, once it has caught up")
+        .action(readers::awaitAndJoin);
   }
 
   private Step await(String name, List<String> ids, FleetWaiter.Goal goal) {

@@ -12,6 +12,7 @@ import io.ec2cluster.rds.internal.readers.PoolView;
 import io.ec2cluster.rds.internal.readers.ReaderPool;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -47,7 +48,8 @@ public record PoolSteps(PoolView view, Fleet fleet, PoolReconciler reconciler, P
 
   /** Notes about the pool for the user. */
   public List<String> notes() {
-    return view.notes(fleet);
+    return Stream.concat(view.notes(fleet).stream(), reconciler.notes(view, fleet).stream())
+        .toList();
   }
 
   /** Repairs the pool before anything else is done. */
@@ -59,9 +61,9 @@ public record PoolSteps(PoolView view, Fleet fleet, PoolReconciler reconciler, P
     return reconciler.repair(view, fleet, leaving).stream().toList();
   }
 
-  /** Adds replicas when they become available. */
-  FleetWaiter.PollListener joining() {
-    return reconciler.joining(fleet);
+  /** Waits for the wanted replicas, and adds each when it is available and has caught up. */
+  void awaitAndJoin(StepContext step) throws InterruptedException {
+    reconciler.awaitAndJoin(step, fleet, WaitConditions.available());
   }
 
   /** The steps before all removals. */

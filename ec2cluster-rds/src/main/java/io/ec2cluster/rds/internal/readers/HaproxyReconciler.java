@@ -9,6 +9,7 @@ import io.ec2cluster.rds.haproxy.Proxy;
 import io.ec2cluster.rds.haproxy.Proxy.Server;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
+import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
@@ -25,15 +26,17 @@ import java.util.function.UnaryOperator;
 
 /**
  * Keeps the HAProxy file of a cluster in line with its fleet. A replica is listed once it is
- * available, and stays listed while RDS works on it, because HAProxy itself finds out whether it
- * answers. The file also notes which replicas are being led out, so that nobody who writes it
- * meanwhile leads readers back to them.
+ * available and has caught up, and stays listed while RDS works on it, because HAProxy itself finds
+ * out whether it answers. The file also notes which replicas are being led out, so that nobody who
+ * writes it meanwhile leads readers back to them.
  *
  * @param ownership whose the cluster is
  * @param file the file
  * @param reader reads the fleet
+ * @param lags reads how far the replicas are behind
  */
-public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<Fleet> reader) {
+public record HaproxyReconciler(
+    Ownership ownership, HaproxyFile file, Supplier<Fleet> reader, LagReader lags) {
   /** The proxy of a cluster, if it has one. */
   public static Optional<HaproxyReconciler> find(
       OperationContext context, Ownership ownership, Supplier<Fleet> reader) {
@@ -49,7 +52,8 @@ public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<
                         context.commands(),
                         new OwnedFiles(Optional.empty(), context.random()),
                         Machine.current()),
-                    reader));
+                    reader,
+                    new LagReader(context, ownership.settings())));
   }
 
   /** Lists the replicas that serve. Those that are being led out stay out. */
@@ -59,9 +63,20 @@ public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<
 
   /**
    * Lists the replicas that serve. Of those that were being led out, only the given ones stay out.
+   *
+   * @param coming new replicas, which are waited for until they have caught up
    */
-  public Step refresh(Set<String> going) {
-    return step("write the HAProxy file", "", led -> both(led, going));
+  public Step refresh(Set<String> going, List<String> coming, FleetWaiter waiter) {
+    UnaryOperator<Set<String>> out = led -> both(led, going);
+    return step("write the HAProxy file", "", out)
+        .withAction(step -> putWhenCaughtUp(step, out, coming, waiter));
+  }
+
+  /** Notes about replicas that are too far behind, or whose lag is not known. */
+  public List<String> notes(Fleet fleet) {
+    List<String> available = available(fleet, file.leftOut());
+    ReplicaLags now = lags.read(fleet);
+    return now.notes(available, now.choose(available, file.servers(), List.of()), "HAProxy");
   }
 
   /** Leads new connections elsewhere. HAProxy's old processes keep the existing ones. */
@@ -81,19 +96,25 @@ public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<
     }
   }
 
-  /** Lists a replica again. */
-  Step including(String id) {
-    return step("put %s back into HAProxy".formatted(id), " with " + id, led -> minus(led, id));
+  /** Lists a replica again, once it has caught up. */
+  private Step including(String id, FleetWaiter waiter) {
+    UnaryOperator<Set<String>> out = led -> minus(led, id);
+    return step("put %s back into HAProxy".formatted(id), " with " + id, out)
+        .withAction(step -> putWhenCaughtUp(step, out, List.of(id), waiter));
   }
 
   /** The steps for a replica while new connections go elsewhere. */
-  public List<Step> whileUnlisted(String id, List<Step> steps) {
-    return ImmutableList.<Step>builder().add(without(id)).addAll(steps).add(including(id)).build();
+  public List<Step> whileUnlisted(String id, List<Step> steps, FleetWaiter waiter) {
+    return ImmutableList.<Step>builder()
+        .add(without(id))
+        .addAll(steps)
+        .add(including(id, waiter))
+        .build();
   }
 
   /** The step that lists a replica again, if an earlier run has left it out. */
-  public List<Step> relistSteps(String id) {
-    return file.leftOut().contains(id) ? List.of(including(id)) : List.of();
+  public List<Step> relistSteps(String id, FleetWaiter waiter) {
+    return file.leftOut().contains(id) ? List.of(including(id, waiter)) : List.of();
   }
 
   /** Whether {@link #refresh(Check)} has nothing to do. Also {@code false} if nobody serves. */
@@ -101,14 +122,17 @@ public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<
     return isCurrent(fleet, led -> led);
   }
 
-  /** Whether {@link #refresh(Set)} has nothing to do. Also {@code false} if nobody serves. */
+  /**
+   * Whether {@link #refresh(Set, List, FleetWaiter)} has nothing to do. Also {@code false} if
+   * nobody serves.
+   */
   public boolean isCurrent(Fleet fleet, Set<String> going) {
     return isCurrent(fleet, led -> both(led, going));
   }
 
   private boolean isCurrent(Fleet fleet, UnaryOperator<Set<String>> led) {
     Set<String> noted = both(file.leftOut(), fleet.others().keySet());
-    return proxy(fleet, led)
+    return proxy(fleet, led, List.of())
         .filter(wanted -> wanted.leftOut().equals(noted))
         .filter(file::isCurrent)
         .isPresent();
@@ -129,17 +153,50 @@ public record HaproxyReconciler(Ownership ownership, HaproxyFile file, Supplier<
 
   private boolean put(StepContext step, UnaryOperator<Set<String>> led)
       throws InterruptedException {
-    return file.put(step, proxy(reader.get(), led).orElseThrow(this::nobodyServes));
+    return file.put(step, proxy(reader.get(), led, List.of()).orElseThrow(this::nobodyServes));
   }
 
-  private Optional<Proxy> proxy(Fleet fleet, UnaryOperator<Set<String>> led) {
-    Set<String> leftOut = both(led.apply(file.leftOut()), fleet.others().keySet());
+  /**
+   * Writes the file, and again whenever one of the replicas that the command waits for is ready.
+   */
+  private void putWhenCaughtUp(
+      StepContext step, UnaryOperator<Set<String>> led, List<String> ownWork, FleetWaiter waiter)
+      throws InterruptedException {
+    while (true) {
+      Fleet fleet = reader.get();
+      Proxy proxy = proxy(fleet, led, ownWork).orElseThrow(this::nobodyServes);
+      file.put(step, proxy);
+      List<String> listed = proxy.readers().stream().map(Server::id).toList();
+      List<String> lagging =
+          available(fleet, proxy.leftOut()).stream()
+              .filter(id -> ownWork.contains(id) && !listed.contains(id))
+              .toList();
+      if (lagging.isEmpty()) {
+        lags.read(fleet)
+            .notes(listed.stream().filter(ownWork::contains).toList(), listed, "HAProxy")
+            .forEach(step::note);
+        return;
+      }
+      waiter.pauseFor(step, lags.read(fleet).describe(lagging));
+    }
+  }
+
+  /** The replicas that could be listed, whatever their lag. */
+  private List<String> available(Fleet fleet, Set<String> leftOut) {
     Set<String> listed = file.servers();
+    return fleet.others().values().stream()
+        .filter(replica -> fleet.master().filter(m -> ownership.isOurs(replica, m)).isPresent())
+        .filter(replica -> !leftOut.contains(replica.id()))
+        .filter(replica -> serves(replica, listed) && replica.endpoint().isPresent())
+        .map(DbInstance::id)
+        .toList();
+  }
+
+  private Optional<Proxy> proxy(Fleet fleet, UnaryOperator<Set<String>> led, List<String> ownWork) {
+    Set<String> leftOut = both(led.apply(file.leftOut()), fleet.others().keySet());
     List<DbInstance> replicas =
-        fleet.others().values().stream()
-            .filter(replica -> fleet.master().filter(m -> ownership.isOurs(replica, m)).isPresent())
-            .filter(replica -> !leftOut.contains(replica.id()))
-            .filter(replica -> serves(replica, listed))
+        lags.read(fleet).choose(available(fleet, leftOut), file.servers(), ownWork).stream()
+            .map(id -> fleet.find(id).orElseThrow())
             .toList();
     Map<DbInstance, Server> servers = new LinkedHashMap<>();
     replicas.forEach(replica -> server(replica).ifPresent(it -> servers.put(replica, it)));

@@ -11,15 +11,16 @@ import io.ec2cluster.role.Departure;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Brings the reader pool in line with RDS: wanted replicas that are available are added, and
- * members that are gone or in trouble are removed. This also repairs what a crash has left half
- * done.
+ * members that are gone, in trouble or too far behind are removed. This also repairs what a crash
+ * has left half done.
  *
  * @param pool the pool
  * @param ownership the cluster and what belongs to it
@@ -39,9 +40,10 @@ public record PoolReconciler(
    * @param leaving replicas that are taken out for a change of class anyway
    */
   public Optional<Step> repair(PoolView view, Fleet fleet, Set<String> leaving) {
-    List<String> joining = absent(view, fleet, candidates(fleet, leaving));
+    List<String> joining = absent(view, fleet, candidates(view, fleet, leaving));
     List<String> lost = view.lost(fleet);
-    if (joining.isEmpty() && lost.isEmpty()) {
+    List<String> behind = behind(view, fleet);
+    if (joining.isEmpty() && lost.isEmpty() && behind.isEmpty()) {
       return Optional.empty();
     }
     List<String> tokens = new ArrayList<>();
@@ -51,57 +53,146 @@ public record PoolReconciler(
     if (!lost.isEmpty()) {
       tokens.add("remove " + String.join(", ", lost) + ", gone or in trouble");
     }
+    if (!behind.isEmpty()) {
+      tokens.add("remove " + String.join(", ", behind) + ", too far behind");
+    }
     return Optional.of(
         Step.named("repair the reader pool")
             .description("Bring %s in line: %s".formatted(pool, String.join("; ", tokens)))
             .action(
                 step -> {
                   Fleet now = waiter.poll();
-                  join(step, now, candidates(now, leaving));
+                  PoolView members = pool.view().checked();
+                  join(step, members, now, candidates(members, now, leaving));
                   removeLost(step, now);
+                  removeBehind(step, now);
                 }));
+  }
+
+  /** Notes about replicas that are too far behind, or whose lag is not known. */
+  public List<String> notes(PoolView view, Fleet fleet) {
+    ReplicaLags lags = pool.lags(fleet);
+    return lags.notes(available(view, fleet), chosen(view, fleet), "the pool " + pool);
+  }
+
+  /** The wanted replicas and the present members, as far as they could serve. */
+  private List<String> available(PoolView view, Fleet fleet) {
+    return readable(Stream.concat(kept.stream(), view.ours(fleet).stream()).toList(), fleet);
+  }
+
+  private List<String> readable(List<String> ids, Fleet fleet) {
+    return ids.stream().distinct().filter(id -> isReadable(id, fleet)).toList();
+  }
+
+  /** The replicas that belong in the pool. */
+  private List<String> chosen(PoolView view, Fleet fleet) {
+    return pool.lags(fleet).choose(available(view, fleet), view.ours(fleet), List.of());
+  }
+
+  /** The members that have to leave because of their lag. */
+  private List<String> behind(PoolView view, Fleet fleet) {
+    List<String> chosen = chosen(view, fleet);
+    return readable(view.ours(fleet), fleet).stream().filter(id -> !chosen.contains(id)).toList();
   }
 
   /**
    * The replicas to add first. Those that leave again at once are included only if there are no
    * others.
    */
-  private List<String> candidates(Fleet fleet, Set<String> leaving) {
-    List<String> staying = kept.stream().filter(id -> !leaving.contains(id)).toList();
-    return staying.stream().anyMatch(id -> isReadable(id, fleet)) ? staying : kept;
+  private List<String> candidates(PoolView view, Fleet fleet, Set<String> leaving) {
+    List<String> wanted = chosen(view, fleet).stream().filter(kept::contains).toList();
+    List<String> staying = wanted.stream().filter(id -> !leaving.contains(id)).toList();
+    return staying.isEmpty() ? wanted : staying;
   }
 
   /**
-   * Adds replicas as soon as a poll shows that they are available. Those that were available before
-   * are left to the repair.
+   * Waits for the wanted replicas, and adds each as soon as it is available and has caught up.
+   * Those that were available before are left to the repair.
    */
-  public FleetWaiter.PollListener joining(Fleet before) {
-    Set<String> done =
-        kept.stream().filter(id -> isReadable(id, before)).collect(Collectors.toSet());
-    return (step, fleet) -> {
-      List<String> ready =
-          kept.stream().filter(id -> !done.contains(id) && isReadable(id, fleet)).toList();
-      if (!ready.isEmpty()) {
-        join(step, fleet, ready);
-        done.addAll(ready);
-      }
-    };
+  public void awaitAndJoin(StepContext step, Fleet before, FleetWaiter.Goal available)
+      throws InterruptedException {
+    Set<String> done = new HashSet<>(readable(kept, before));
+    List<String> lagging = new ArrayList<>();
+    waiter.await(
+        step,
+        kept,
+        available,
+        (context, fleet) -> {
+          List<String> ready =
+              readable(kept, fleet).stream().filter(id -> !done.contains(id)).toList();
+          lagging.clear();
+          if (!ready.isEmpty()) {
+            lagging.addAll(joinIfCaughtUp(context, fleet, ready));
+            ready.stream().filter(id -> !lagging.contains(id)).forEach(done::add);
+          }
+        });
+    if (!lagging.isEmpty()) {
+      joinWhenCaughtUp(step, lagging);
+    }
   }
 
-  /** Adds those of these replicas that are available and not in the pool. */
-  public void join(StepContext step, Fleet fleet, List<String> ids) throws InterruptedException {
+  /** Adds replicas that this command has created or changed, and waits for those that lag. */
+  void joinWhenCaughtUp(StepContext step, List<String> ids) throws InterruptedException {
+    List<String> left = ids;
+    while (true) {
+      Fleet fleet = waiter.poll();
+      left = joinIfCaughtUp(step, fleet, left);
+      if (left.isEmpty()) {
+        return;
+      }
+      waiter.pauseFor(step, pool.lags(fleet).describe(left));
+    }
+  }
+
+  /** Returns those that are available, but have to wait. */
+  private List<String> joinIfCaughtUp(StepContext step, Fleet fleet, List<String> ids)
+      throws InterruptedException {
     PoolView view = pool.view().checked();
+    List<String> all = Stream.concat(ids.stream(), available(view, fleet).stream()).toList();
+    List<String> chosen = pool.lags(fleet).choose(readable(all, fleet), view.ours(fleet), ids);
+    join(step, view, fleet, ids.stream().filter(chosen::contains).toList());
+    removeBehind(step, fleet);
+    return readable(ids, fleet).stream().filter(id -> !chosen.contains(id)).toList();
+  }
+
+  /** Adds the best of the wanted replicas, because the other members are about to leave. */
+  void joinKept(StepContext step, Fleet fleet) throws InterruptedException {
+    PoolView view = pool.view().checked();
+    List<String> best = pool.lags(fleet).choose(readable(kept, fleet), view.ours(fleet), List.of());
+    join(step, view, fleet, best);
+  }
+
+  private void join(StepContext step, PoolView view, Fleet fleet, List<String> ids)
+      throws InterruptedException {
+    ReplicaLags lags = pool.lags(fleet);
     for (String id : absent(view, fleet, ids)) {
       DbInstance replica = fleet.find(id).orElseThrow();
       Endpoint at = replica.endpoint().orElseThrow();
       pool.join(replica, at);
-      step.note("%s is in the reader pool %s".formatted(id, pool));
+      step.note(
+          "%s is in the reader pool %s%s"
+              .formatted(id, pool, lags.isDoubtful(id) ? ", although " + lags.describe(id) : ""));
     }
   }
 
   /** Whether a replica is in the pool with its present endpoint. */
   public boolean holds(PoolView view, DbInstance replica) {
     return pool.holds(view, replica);
+  }
+
+  private void removeBehind(StepContext step, Fleet fleet) throws InterruptedException {
+    if (fleet.others().keySet().stream().noneMatch(pool.lags(fleet)::isBehind)) {
+      return;
+    }
+    PoolView view = pool.view();
+    List<String> behind = behind(view, fleet);
+    if (!behind.isEmpty()
+        && pool.leave(view, ImmutableSet.copyOf(behind), chosen(view, fleet)::contains, false)
+            == Departure.Kind.LEAVES) {
+      step.note(
+          "%s is out of the reader pool %s: too far behind"
+              .formatted(String.join(", ", behind), pool));
+    }
   }
 
   private void removeLost(StepContext step, Fleet fleet) throws InterruptedException {

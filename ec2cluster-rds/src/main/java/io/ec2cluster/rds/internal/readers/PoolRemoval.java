@@ -63,7 +63,7 @@ public final class PoolRemoval {
       if (kind != Departure.Kind.LAST) {
         return;
       }
-      reconciler.join(step, fleet, kept);
+      reconciler.joinKept(step, fleet);
       if (kept.stream().noneMatch(id -> ownership.isReadable(id, fleet))) {
         waiter.pauseFor(
             step,
@@ -101,7 +101,7 @@ public final class PoolRemoval {
         .action(
             step -> {
               Fleet fleet = waiter.poll();
-              reconciler.join(step, fleet, kept);
+              reconciler.joinKept(step, fleet);
               if (take(List.of(id), other -> true, true, fleet) == Departure.Kind.LEAVES) {
                 step.note("%s is out of the reader pool %s".formatted(id, pool));
               }
@@ -157,7 +157,8 @@ public final class PoolRemoval {
   /** Adds a replica again after its class has changed. */
   public Step rejoinStep(String id) {
     return Step.named("bring %s back to the reader pool".formatted(id))
-        .description("Add %s to %s again, once it is available".formatted(id, pool))
-        .action(step -> reconciler.join(step, waiter.poll(), List.of(id)));
+        .description(
+            "Add %s to %s again, once it is available and has caught up".formatted(id, pool))
+        .action(step -> reconciler.joinWhenCaughtUp(step, List.of(id)));
   }
 }

@@ -8,6 +8,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
+import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.settings.PoolSettings;
 import io.ec2cluster.role.Departure;
@@ -28,13 +29,19 @@ public final class ReaderPool {
   private final PoolSettings settings;
   private final ReplicaPool records;
   private final Duration settle;
+  private final LagReader lags;
 
   private ReaderPool(
-      Ownership ownership, PoolSettings settings, ReplicaPool records, Duration settle) {
+      Ownership ownership,
+      PoolSettings settings,
+      ReplicaPool records,
+      Duration settle,
+      LagReader lags) {
     this.ownership = ownership;
     this.settings = settings;
     this.records = records;
     this.settle = settle;
+    this.lags = lags;
   }
 
   /**
@@ -57,7 +64,12 @@ public final class ReaderPool {
             settings.weight(),
             context.time(),
             context.random());
-    return new ReaderPool(ownership, settings, records, context.settings().dns().settle());
+    return new ReaderPool(
+        ownership,
+        settings,
+        records,
+        context.settings().dns().settle(),
+        new LagReader(context, ownership.settings()));
   }
 
   private static HostedZone zone(
@@ -95,6 +107,11 @@ public final class ReaderPool {
   /** The present members of the pool. Takes one request. */
   public PoolView view() {
     return new PoolView(ownership, settings.name(), records.members());
+  }
+
+  /** How far the replicas are behind. */
+  ReplicaLags lags(Fleet fleet) {
+    return lags.read(fleet);
   }
 
   /** Whether a replica is in the pool with its present endpoint. */

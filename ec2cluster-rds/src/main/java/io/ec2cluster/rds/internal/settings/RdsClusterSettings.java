@@ -3,6 +3,7 @@ package io.ec2cluster.rds.internal.settings;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.haproxy.HaproxySettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param master the master
  * @param replicas the replicas; if N are wanted, the first N of them exist
  * @param keepAtLeast how many replicas every operation must leave
+ * @param maxLag the lag above which a replica gets no readers; zero for no limit
  * @param pool the readers' name
  * @param drain how replicas are drained before they are removed; without it they are not
  * @param haproxy the HAProxy of its readers
@@ -35,6 +37,10 @@ public record RdsClusterSettings(
             value = "how few replicas may be left; without it 1 where replicas are listed",
             alias = "keep_at_least")
         Optional<Integer> keepAtLeast,
+    @Setting(
+            value = "a replica that is further behind gets no readers; 0s for no limit",
+            defaultValue = "10m")
+        Duration maxLag,
     @Setting("the name by which readers reach the replicas; needs dns") Optional<PoolSettings> pool,
     @Setting("what is waited for before a replica is deleted") Optional<DrainSettings> drain,
     @Setting("the file of a HAProxy that balances the readers") Optional<HaproxySettings> haproxy,
@@ -42,6 +48,12 @@ public record RdsClusterSettings(
         List<ScheduleEntry> schedule) {
   /** The most that any engine allows (User Guide, "Working with DB instance read replicas"). */
   public static final int MOST_REPLICAS = 15;
+
+  /**
+   * The default of {@code max-lag}. A replica of an idle PostgreSQL reports up to five minutes
+   * (User Guide, "Monitoring read replication").
+   */
+  public static final Duration USUAL_MAX_LAG = Duration.ofMinutes(10);
 
   /**
    * Refuses ids that occur twice, more replicas than any engine allows, and impossible minimums.
@@ -68,6 +80,10 @@ public record RdsClusterSettings(
       found.add(
           new InvalidSettingException(
               "keep-at-least", "found " + keepAtLeast.get() + ", expected 0 or more"));
+    }
+    if (maxLag.isNegative()) {
+      found.add(
+          new InvalidSettingException("max-lag", "found " + maxLag + ", expected 0s or more"));
     }
     int listed = replicas.size();
     if (keepAtLeast.isPresent() && keepAtLeast.get() > listed) {

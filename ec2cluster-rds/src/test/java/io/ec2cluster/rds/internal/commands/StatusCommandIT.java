@@ -82,7 +82,7 @@ class StatusCommandIT {
 
       Query.Answer answer = fixture.status(Map.of());
 
-      assertThat(answer.exitCode()).isZero();
+      assertThat(answer.exitCode()).isEqualTo(10);
       assertThat(answer.text().lines().map(String::strip).toList())
           .anyMatch(line -> line.matches("s1 +replica .* 12s +in +s1.abc.* listed"))
           .anyMatch(line -> line.matches("s2 +replica .* stopped +outdated +s2.abc.* listed"))

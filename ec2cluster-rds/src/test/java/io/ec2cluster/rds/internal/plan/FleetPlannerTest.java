@@ -172,6 +172,7 @@ class FleetPlannerTest {
                         .mapToObj(i -> replica("s" + i, replicaClasses.get(i)))
                         .toList(),
                     floor.filter(given -> given <= count),
+                    RdsClusterSettings.USUAL_MAX_LAG,
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

@@ -1,0 +1,108 @@
+package io.ec2cluster.rds.internal.readers;
+
+import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * How far the replicas of a cluster are behind, and which of them get readers.
+ *
+ * @param limit the setting {@code max-lag}; zero for none
+ * @param newest the lag in seconds, of the replicas that have one
+ * @param failure why CloudWatch could not be asked
+ */
+public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optional<String> failure) {
+  public ReplicaLags {
+    newest = ImmutableMap.copyOf(newest);
+  }
+
+  /**
+   * Whether a replica is known to be too far behind. RDS reports -1 if replication is not active
+   * (User Guide, "Monitoring read replication").
+   */
+  public boolean isBehind(String id) {
+    Datapoint lag = newest.get(id);
+    return !limit.isZero() && lag != null && (lag.value() < 0 || lag.value() > limit.toSeconds());
+  }
+
+  /**
+   * The replicas that get readers; never none, unless none is available. An unknown lag is neither
+   * a reason to give a replica readers, nor to take them away.
+   *
+   * @param available the replicas that could serve
+   * @param serving those that have readers now
+   * @param ownWork those that the running command has created or changed. They do not depend on a
+   *     CloudWatch that cannot be asked, because the permission for it is optional
+   */
+  List<String> choose(
+      List<String> available, Collection<String> serving, Collection<String> ownWork) {
+    Predicate<String> fit =
+        id ->
+            limit.isZero()
+                || (newest.containsKey(id)
+                    ? !isBehind(id)
+                    : serving.contains(id)
+                        || (failure.isPresent() ? ownWork.contains(id) : newest.isEmpty()));
+    List<Predicate<String>> bestFirst =
+        List.of(fit, serving::contains, id -> !isBehind(id), id -> !isStopped(id));
+    return bestFirst.stream()
+        .map(rule -> available.stream().filter(rule).toList())
+        .filter(chosen -> !chosen.isEmpty())
+        .findFirst()
+        .orElse(available);
+  }
+
+  private boolean isStopped(String id) {
+    Datapoint lag = newest.get(id);
+    return lag != null && lag.value() < 0;
+  }
+
+  /** Whether a replica's lag is a reason for a warning: too large, or not to be found out. */
+  boolean isDoubtful(String id) {
+    return isBehind(id) || failure.isPresent();
+  }
+
+  /**
+   * Notes for the user about replicas that get no readers, or get them without being up to date.
+   *
+   * @param place the pool or the proxy
+   */
+  List<String> notes(List<String> available, List<String> chosen, String place) {
+    return available.stream()
+        .filter(id -> isDoubtful(id) || !chosen.contains(id))
+        .map(
+            id ->
+                "%s: it gets %s from %s"
+                    .formatted(
+                        describe(id),
+                        chosen.contains(id) ? "readers all the same" : "no readers",
+                        place))
+        .toList();
+  }
+
+  String describe(List<String> ids) {
+    return String.join("; ", ids.stream().map(this::describe).toList());
+  }
+
+  /** Describes the lag of a replica that is not known to be up to date. */
+  public String describe(String id) {
+    Datapoint lag = newest.get(id);
+    if (lag == null) {
+      return "the lag of %s is not known (%s)"
+          .formatted(id, failure.orElse("CloudWatch has no recent ReplicaLag of it"));
+    }
+    return isStopped(id)
+        ? id + " does not replicate (ReplicaLag is -1)"
+        : "%s is %s behind (max-lag: %s)"
+            .formatted(
+                id,
+                TimeLimit.rounded(Duration.ofSeconds(Math.round(lag.value()))),
+                TimeLimit.rounded(limit));
+  }
+}
