@@ -37,11 +37,13 @@ import java.util.stream.Stream;
  */
 public final class PgBouncer implements Pooler {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /** For a routine look at a primary that may be dead, while its successor needs this thread. */
+  private static final Duration ROUTINE_TIMEOUT = Duration.ofSeconds(1);
+
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
   private static final String SHOW = "SHOW DATABASES;\n";
   private static final String SERVERS = "SHOW SERVERS;\n";
-  private static final String BACKENDS =
-      "SELECT pg_is_in_recovery(), string_agg(pid::text, ',') FROM pg_stat_activity";
   private static final String NO_ADMIN = "admin access needed";
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_:][A-Za-z0-9_.:-]*");
 
@@ -213,7 +215,7 @@ public final class PgBouncer implements Pooler {
   private boolean reload(Member primary) throws InterruptedException {
     Set<String> stale = Set.of();
     try {
-      stale = withStaleConnections(primary, inUse());
+      stale = withStaleConnections(primary, inUse(), TIMEOUT);
     } catch (EnvironmentException later) {
       // New transactions come first. The next call tries again, and reports it.
     }
@@ -243,10 +245,23 @@ public final class PgBouncer implements Pooler {
     return reloaded.succeeded();
   }
 
-  /** For connections that have outlasted a RELOAD, ours or anybody's. Returns whether any had. */
+  /**
+   * For connections that have outlasted a RELOAD, ours or anybody's, or a reboot of the primary.
+   * Returns whether any had.
+   */
   private boolean killStale(Member primary) throws InterruptedException {
-    Set<String> stale =
-        withStaleConnections(primary, inUse().stream().filter(PooledConnection::outdated).toList());
+    List<PooledConnection> connections =
+        inUse().stream().filter(one -> one.outdated() || one.goesTo(primary)).toList();
+    boolean routine = connections.stream().allMatch(one -> one.goesTo(primary));
+    Set<String> stale;
+    try {
+      stale = withStaleConnections(primary, connections, routine ? ROUTINE_TIMEOUT : TIMEOUT);
+    } catch (EnvironmentException unknown) {
+      if (routine) {
+        return false;
+      }
+      throw unknown;
+    }
     if (stale.isEmpty()) {
       return false;
     }
@@ -256,20 +271,22 @@ public final class PgBouncer implements Pooler {
   }
 
   /**
-   * The databases of those connections that are proven to go to another server than the primary.
-   * Another address is no proof: it may be a socket or a load balancer. So the primary is asked for
-   * its backends, and afterwards PgBouncer whether it still has the connection.
+   * The databases of those connections that are stale. PgBouncer is asked again after the primary,
+   * because a connection may have ended in between.
    */
-  private Set<String> withStaleConnections(Member primary, List<PooledConnection> connections)
+  private Set<String> withStaleConnections(
+      Member primary, List<PooledConnection> connections, Duration timeout)
       throws InterruptedException {
-    List<PooledConnection> suspects =
-        connections.stream().filter(connection -> !connection.goesTo(primary)).toList();
-    if (suspects.isEmpty()) {
+    if (connections.isEmpty()) {
       return Set.of();
     }
-    Set<String> backends = backends(primary);
+    List<PooledConnection> stale =
+        connections.stream().filter(backends(primary, timeout)::isStale).toList();
+    if (stale.isEmpty()) {
+      return Set.of();
+    }
     return inUse().stream()
-        .filter(connection -> suspects.contains(connection) && !backends.contains(connection.pid()))
+        .filter(stale::contains)
         .map(PooledConnection::database)
         .collect(ImmutableSortedSet.toImmutableSortedSet(String::compareTo));
   }
@@ -282,19 +299,15 @@ public final class PgBouncer implements Pooler {
         .toList();
   }
 
-  /** Every user sees the pids (PostgreSQL's documentation, "Viewing Statistics"). */
-  private Set<String> backends(Member primary) {
-    String unknown = "%s may still have connections to a former primary, but %s %s";
+  private Backends backends(Member primary, Duration timeout) {
     try (ServerConnection connection =
-        ServerConnection.tryOpen(server.address(primary.host(), primary.port()), TIMEOUT)) {
-      List<String> row = connection.tryRow(BACKENDS);
-      if (row.get(0).equals("t")) {
-        throw new EnvironmentException(unknown.formatted(name(), primary, "runs as a replica"));
-      }
-      return Set.copyOf(Splitter.on(',').splitToList(row.get(1)));
+        ServerConnection.tryOpen(server.address(primary.host(), primary.port()), timeout)) {
+      return Backends.read(primary, connection);
     } catch (SQLException failure) {
       throw new EnvironmentException(
-          unknown.formatted(name(), primary, "cannot be asked: " + failure.getMessage()), failure);
+          "%s may still have connections to a former primary, and %s cannot tell: %s"
+              .formatted(name(), primary, failure.getMessage()),
+          failure);
     }
   }
 

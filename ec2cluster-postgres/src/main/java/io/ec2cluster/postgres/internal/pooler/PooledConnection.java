@@ -2,8 +2,12 @@ package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.spi.Member;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -11,17 +15,22 @@ import java.util.Set;
  * connection only when it is released, which never happens if the server is silent (PgBouncer's
  * documentation, "Usage", RELOAD and SHOW SERVERS).
  *
+ * @param opened when it was opened, in PgBouncer's time zone
  * @param outdated whether the database's entry has changed since it was opened
  * @param pid the process id of the server's backend
  */
 record PooledConnection(
-    String database, String address, String port, boolean outdated, String pid) {
+    String database, String address, String port, String opened, boolean outdated, String pid) {
   private static final Set<String> IN_USE =
       Set.of("active", "tested", "active_cancel", "being_canceled");
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss [X][z]", Locale.ENGLISH);
 
   // The columns of SHOW SERVERS, counted from "state".
   private static final int ADDRESS = 1;
   private static final int PORT = 2;
+  private static final int CONNECT_TIME = 5;
   private static final int CLOSE_NEEDED = 9;
   private static final int REMOTE_PID = 12;
 
@@ -38,12 +47,22 @@ record PooledConnection(
                   row.get(2),
                   row.get(state + ADDRESS),
                   row.get(state + PORT),
+                  row.get(state + CONNECT_TIME),
                   row.get(state + CLOSE_NEEDED).equals("1"),
                   row.get(state + REMOTE_PID)));
         }
       }
     }
     return all;
+  }
+
+  /** False if the time cannot be read. */
+  boolean wasOpenedBefore(Instant moment) {
+    try {
+      return TIME.parse(opened, Instant::from).isBefore(moment);
+    } catch (DateTimeParseException unknownZone) {
+      return false;
+    }
   }
 
   boolean goesTo(Member server) {
