@@ -1,6 +1,9 @@
 package io.ec2cluster.internal.failover;
 
+import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,16 +19,55 @@ public enum TakeoverPriority {
    */
   NEVER;
 
+  /** Why this node must not take over, whatever the others answer; empty if it may. */
+  public static Optional<String> whyNot(Heartbeat lease, Standing own) {
+    boolean isFitReplica = own.role().equals(Optional.of(Role.REPLICA)) && own.unfit().isEmpty();
+    if (!isFitReplica && own.answer() != Standing.Answer.UNTOLD) {
+      return Optional.of(own.unfit().orElse(own.description()));
+    }
+    if (lease.isBelowFloor(own.position())) {
+      return Optional.of(
+          "it lacks data that the primary's last heartbeat demands: %s. Bring the primary back, or accept the loss with 'ec2cluster promote'"
+              .formatted(own.description()));
+    }
+    return Optional.empty();
+  }
+
   /**
    * Compares this node with the other candidates. Of those with equal data, the one with the
    * smallest instance id goes first.
    *
-   * @param own how far this node's data goes
-   * @param others how far the data of those goes that have answered
+   * @param own what this node's engine says about itself
+   * @param oldPrimary the owner of the role record
+   * @param answers of the other candidates and the old primary, by instance id
    */
   public static TakeoverPriority of(
-      Heartbeat lease, String self, Optional<Position> own, Map<String, Position> others) {
+      Heartbeat lease,
+      String self,
+      Standing own,
+      String oldPrimary,
+      Map<String, Standing> answers) {
+    Standing old = answers.get(oldPrimary);
+    if (whyNot(lease, own).isPresent() || (old != null && old.isPrimary())) {
+      return NEVER;
+    }
+    Map<String, Position> positions = new HashMap<>();
+    answers.forEach(
+        (id, answer) -> {
+          if (lease.candidates().contains(id)) {
+            answer.position().ifPresent(position -> positions.put(id, position));
+          }
+        });
+    return byPosition(lease, self, own.position(), positions);
+  }
 
+  /** The priority of a node that could not ask the others. */
+  public static TakeoverPriority withoutAnswers(Heartbeat lease) {
+    return lease.answers() == 0 ? LATER : NEVER;
+  }
+
+  private static TakeoverPriority byPosition(
+      Heartbeat lease, String self, Optional<Position> own, Map<String, Position> others) {
     boolean isLast =
         others.entrySet().stream()
             .anyMatch(other -> isAhead(other.getValue(), other.getKey(), own, self));

@@ -15,6 +15,7 @@ import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
@@ -594,20 +595,37 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         || instanceIds.stream().allMatch(other -> has - find(other).has <= SimulatedCluster.LAG);
   }
 
+  /** Only candidates answer: safety must not depend on reaching the old primary. */
   @Override
   public CompletableFuture<TakeoverPriority> turn(Heartbeat lease, RoleRecord record) {
-    Map<String, Position> others = new HashMap<>();
+    Map<String, Standing> answers = new HashMap<>();
     for (SimulatedNode other : world.nodes) {
       if (lease.candidates().contains(other.id) && isConnected(other)) {
-        others.put(
+        answers.put(
             other.id,
-            world.rules.lack(SafetyRule.NONE_HAS_MORE) ? new Position(0, 0, "") : other.position());
+            other.standing(
+                world.rules.lack(SafetyRule.NONE_HAS_MORE)
+                    ? new Position(0, 0, "")
+                    : other.position()));
       }
     }
     return CompletableFuture.completedFuture(
-        isFailed() || state().isDown()
-            ? TakeoverPriority.NEVER
-            : TakeoverPriority.of(world.rules.judged(lease), id, Optional.of(position()), others));
+        TakeoverPriority.of(
+            world.rules.judged(lease),
+            id,
+            standing(position()),
+            record.owner().instanceId(),
+            answers));
+  }
+
+  private Standing standing(Position position) {
+    if (state().isDown()) {
+      return Standing.silent("it does not run");
+    }
+    return Standings.of(
+        runs ? Role.PRIMARY : Role.REPLICA,
+        position,
+        isFailed() ? Optional.of("it has failed") : Optional.empty());
   }
 
   private Position position() {

@@ -20,7 +20,6 @@ import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Peers;
 import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -28,7 +27,6 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
-import io.ec2cluster.spi.Standing.Answer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -290,39 +288,18 @@ final class PeerAgents implements Peers {
 
   private TakeoverPriority compare(Heartbeat free, RoleRecord record, EngineNode node) {
     Standing own = node.standing();
-    boolean mayBe =
-        own.answer() == Answer.UNTOLD
-            || (own.role().equals(Optional.of(Role.REPLICA)) && own.unfit().isEmpty());
-    if (!mayBe) {
-      log.warn(STAYS_OUT, own.unfit().orElse(own.description()));
-      return TakeoverPriority.NEVER;
-    }
-    if (free.isBelowFloor(own.position())) {
-      log.warn(
-          STAYS_OUT,
-          "it lacks data that the primary's last heartbeat demands: %s. Bring the primary back, or accept the loss with 'ec2cluster promote'"
-              .formatted(own.description()));
+    Optional<String> whyNot = TakeoverPriority.whyNot(free, own);
+    if (whyNot.isPresent()) {
+      log.warn(STAYS_OUT, whyNot.get());
       return TakeoverPriority.NEVER;
     }
     position = own.position();
     try {
       Member old = PoolMembers.of(record.owner());
       Map<String, Standing> answers = ask(node, others(free, old.instanceId()), old);
-      if (Optional.ofNullable(answers.get(old.instanceId()))
-          .filter(Standing::isPrimary)
-          .isPresent()) {
-        return TakeoverPriority.NEVER;
-      }
-      Map<String, Position> positions = new HashMap<>();
-      answers.forEach(
-          (id, standing) ->
-              standing
-                  .position()
-                  .filter(any -> free.candidates().contains(id))
-                  .ifPresent(position -> positions.put(id, position)));
-      return TakeoverPriority.of(free, self, own.position(), positions);
+      return TakeoverPriority.of(free, self, own, old.instanceId(), answers);
     } catch (Ec2ClusterException unknown) {
-      return free.answers() == 0 ? TakeoverPriority.LATER : TakeoverPriority.NEVER;
+      return TakeoverPriority.withoutAnswers(free);
     }
   }
 

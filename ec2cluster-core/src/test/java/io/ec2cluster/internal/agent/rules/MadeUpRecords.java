@@ -41,7 +41,8 @@ public final class MadeUpRecords {
     return record(owner, 1, RoleState.PUBLISHED, Optional.empty(), Optional.of(open));
   }
 
-  static RoleRecord offered(String owner, String candidate) {
+  /** The owner has stopped, and offers its role. */
+  public static RoleRecord offered(String owner, String candidate) {
     return new RoleRecord(
         "maindb",
         Optional.empty(),

@@ -1,0 +1,28 @@
+package io.ec2cluster.internal.failover;
+
+import static java.time.Duration.ofSeconds;
+
+import com.google.common.collect.Maps;
+import java.time.Instant;
+import java.util.Set;
+
+/** Heartbeats with a {@code failover-after} of 10 s, whose candidates are on loopback. */
+public final class MadeUpHeartbeats {
+  private MadeUpHeartbeats() {}
+
+  /** The first heartbeat of the first grant. */
+  public static Heartbeat of(String holder, int answers, String... candidates) {
+    Set<String> named = Set.of(candidates);
+    return Heartbeat.none()
+        .granted(holder, ofSeconds(10), Instant.EPOCH, "granted")
+        .renewed(named, answers, Maps.toMap(named, id -> "127.0.0.1:5432"), "renewed");
+  }
+
+  public static Heartbeat withFloor(Heartbeat lease, long offset) {
+    return lease.withFloor(Standings.at(offset));
+  }
+
+  public static Heartbeat givenBack(Heartbeat lease) {
+    return lease.givenBack(TakeoverCause.CRASHED, "given-back");
+  }
+}

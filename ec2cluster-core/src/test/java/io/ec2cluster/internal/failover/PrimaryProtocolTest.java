@@ -1,0 +1,476 @@
+package io.ec2cluster.internal.failover;
+
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
+import io.ec2cluster.internal.failover.ScriptedNode.Fault;
+import io.ec2cluster.role.RoleRecord;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The primary accepts writes only while no other node can have taken over. */
+class PrimaryProtocolTest {
+  private static final RoleRecord SUCCESSOR =
+      claimedBy("i-2", 2).rewritten("taken", OptionalLong.of(2));
+
+  private final ScriptedNode node = ScriptedNode.primary("i-2", "i-3");
+
+  @Test
+  void writesEndBeforeTheHeartbeatLeaseOfAPrimaryThatIsCutOff() {
+    node.cutOff();
+
+    node.runFor(8);
+    assertThat(node.protocol().role()).isPresent();
+    assertThat(node.protocol().candidates()).containsOnly("i-2", "i-3");
+
+    node.runFor(1);
+    assertThat(node.acceptsWrites()).isFalse();
+    assertThat(node.protocol().role()).isEmpty();
+    assertThat(node.protocol().candidates()).isEmpty();
+  }
+
+  @Test
+  void aHeartbeatExtendsTheLeaseFromWhenItWasSent() {
+    node.beforeLeaseWrite = () -> node.pass(2);
+
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(7));
+    assertThat(node.record.token()).hasValue(1);
+  }
+
+  @Test
+  void aPrimaryThatWakesAfterItsLeaseSendsNoHeartbeat() {
+    Heartbeat last = node.lease;
+    node.recordFault = Fault.UNREACHABLE;
+    node.pass(9);
+
+    node.round();
+
+    assertThat(node.lease).isEqualTo(last);
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void aHeartbeatThatMayHaveNamedACandidateLimitsTheLease() {
+    ScriptedNode alone = ScriptedNode.primary();
+    alone.leaseFault = Fault.WRITE_LOST;
+    alone.runFor(1);
+    assertThat(alone.hasEndlessLease()).isTrue();
+
+    alone.fit = Set.of("i-2");
+    alone.runFor(1);
+
+    assertThat(alone.left()).contains(ofSeconds(9));
+  }
+
+  @Test
+  void onlyAConfirmedHeartbeatWithoutCandidatesLiftsTheLimit() {
+    node.fit = Set.of();
+    node.leaseFault = Fault.WRITE_LOST;
+    node.runFor(1);
+    assertThat(node.left()).contains(ofSeconds(8));
+
+    node.leaseFault = Fault.NONE;
+    node.runFor(1);
+
+    assertThat(node.hasEndlessLease()).isTrue();
+    assertThat(node.protocol().candidates()).isEmpty();
+  }
+
+  @Test
+  void promisesExtendTheLeaseOnlyIfEveryCandidateGivesOne() {
+    node.cutOff();
+    node.promising = Set.of("i-2");
+    node.runFor(1);
+    assertThat(node.left()).contains(ofSeconds(8));
+
+    node.promising = Set.of("i-2", "i-3");
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(9));
+  }
+
+  @Test
+  void aCandidateOfAnUnansweredHeartbeatHasToPromiseToo() {
+    node.leaseFault = Fault.ANSWER_LOST;
+    node.fit = Set.of("i-4");
+    node.promising = Set.of("i-2", "i-3");
+    node.runFor(1);
+    assertThat(node.left()).contains(ofSeconds(8));
+
+    node.promising = Set.of("i-4");
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(7));
+  }
+
+  @Test
+  void promisesOfCandidatesThatHaveFallenBehindExtendNothing() {
+    node.cutOff();
+    node.promising = Set.of("i-2", "i-3");
+    node.caughtUp = false;
+
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(8));
+  }
+
+  @Test
+  void withoutHeartbeatsFailoverIsDisarmedAfterHalfOfTheLease() {
+    node.leaseFault = Fault.UNREACHABLE;
+    node.runFor(4);
+    assertThat(node.record.token()).isPresent();
+
+    node.runFor(1);
+
+    assertThat(node.record.token()).isEmpty();
+    assertThat(node.hasEndlessLease()).isTrue();
+  }
+
+  @Test
+  void aDisarmingThatIsNotConfirmedLiftsNothingAndIsRepeated() {
+    node.leaseFault = Fault.UNREACHABLE;
+    node.recordFault = Fault.ANSWER_LOST;
+    node.runFor(5);
+    assertThat(node.left()).contains(ofSeconds(4));
+
+    node.leaseFault = Fault.NONE;
+    node.recordFault = Fault.NONE;
+    node.runFor(1);
+    assertThat(node.left()).as("the earlier write was found").contains(ofSeconds(9));
+
+    node.runFor(1);
+    assertThat(node.hasEndlessLease()).isTrue();
+  }
+
+  @Test
+  void writesEndAtOnceWhenAnotherNodeHasTheLeaseAndTheRecord() {
+    Heartbeat taken = node.lease.takenOver("i-2", Instant.EPOCH, "taken");
+    node.lease = taken;
+    node.record = SUCCESSOR;
+
+    node.runFor(1);
+
+    assertThat(node.acceptsWrites()).isFalse();
+    assertThat(node.lease).isEqualTo(taken);
+    assertThat(node.record).isEqualTo(SUCCESSOR);
+  }
+
+  @Test
+  void promisesDoNotOutweighALeaseThatAnotherNodeHolds() {
+    node.lease = node.lease.takenOver("i-2", Instant.EPOCH, "taken");
+    node.recordFault = Fault.UNREACHABLE;
+    node.promising = Set.of("i-2", "i-3");
+
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(8));
+  }
+
+  @Test
+  void aHeartbeatWhoseAnswerWasLostIsFollowedByTheNext() {
+    node.leaseFault = Fault.ANSWER_LOST;
+    node.runFor(1);
+    node.leaseFault = Fault.NONE;
+
+    node.runFor(1);
+
+    assertThat(node.left()).contains(ofSeconds(9));
+    assertThat(node.lease.candidates()).containsOnly("i-2", "i-3");
+  }
+
+  @Test
+  void noHeartbeatIsRepeatedOnceTheWriteLeaseIsOver() {
+    Heartbeat paused = node.lease.paused(Optional.of(Instant.MAX), "paused");
+    node.lease = paused;
+    node.recordFault = Fault.UNREACHABLE;
+    node.beforeLeaseWrite = () -> node.pass(9);
+
+    node.round();
+
+    assertThat(node.lease).isEqualTo(paused);
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void nobodyIsNamedWhileAPersonHasPausedFailover() {
+    node.lease = node.lease.paused(Optional.of(Instant.EPOCH.plusSeconds(3)), "paused");
+
+    for (int second = 1; second < 3; second++) {
+      node.runFor(1);
+      assertThat(node.lease.candidates()).isEmpty();
+    }
+
+    node.runFor(1);
+    assertThat(node.lease.candidates()).isNotEmpty();
+  }
+
+  @Test
+  void heartbeatsCarryTheFloorAndKeepItWhileNoneIsKnown() {
+    node.floor = Optional.of(Standings.at(100));
+    node.runFor(1);
+    node.floor = Optional.empty();
+
+    node.runFor(1);
+
+    assertThat(node.lease.floor()).contains(Standings.at(100));
+  }
+
+  @Test
+  void neitherANodeWithoutAnAgentNorThePrimaryAloneIsNamed() {
+    node.withoutAgent = Set.of("i-3");
+    node.runFor(1);
+    assertThat(node.lease.candidates()).containsOnly("i-2");
+
+    node.fit = Set.of("i-1");
+    node.runFor(1);
+    assertThat(node.lease.candidates()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void nobodyIsNamedUntilBothStoresHaveConfirmedTheGrant(Fault fault) {
+    ScriptedNode fresh = new ScriptedNode();
+    fresh.fit = Set.of("i-2");
+    fresh.round();
+
+    fresh.leaseFault = fault;
+    fresh.runFor(1);
+    assertThat(fresh.record.token()).isEmpty();
+
+    fresh.leaseFault = Fault.NONE;
+    fresh.recordFault = fault;
+    fresh.runFor(1);
+    assertThat(fresh.lease.candidates()).isEmpty();
+  }
+
+  @Test
+  void aGrantThatAnotherNodeHasWonArmsNothing() {
+    ScriptedNode fresh = new ScriptedNode();
+    fresh.round();
+    fresh.beforeLeaseWrite = () -> fresh.lease = MadeUpHeartbeats.of("i-2", 0);
+
+    fresh.round();
+
+    assertThat(fresh.record.token()).isEmpty();
+  }
+
+  @Test
+  void writesEndIfArmingFindsTheRecordOfAnotherNode() {
+    ScriptedNode fresh = new ScriptedNode();
+    fresh.round();
+    fresh.record = SUCCESSOR;
+
+    fresh.round();
+
+    assertThat(fresh.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void theLeaseOfAFailedEngineIsGivenBackAfterItHasStopped() {
+    node.illness = Optional.of(TakeoverCause.HUNG);
+    node.stops = () -> !node.acceptsWrites() && node.lease.isHeldBy("i-1");
+
+    node.runFor(1);
+
+    assertThat(node.lease.holder()).isEmpty();
+    assertThat(node.lease.cause()).contains(TakeoverCause.HUNG);
+  }
+
+  @Test
+  void theLeaseIsKeptUnlessTheEngineIsProvenStopped() {
+    node.illness = Optional.of(TakeoverCause.HUNG);
+    node.stops = () -> false;
+
+    node.runFor(1);
+
+    assertThat(node.lease.holder()).contains("i-1");
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void aNodeThatGaveUpLeavesTheOthersTimeBeforeItTakesTheRoleAgain() {
+    node.illness = Optional.of(TakeoverCause.HUNG);
+    node.round();
+
+    node.runFor(19);
+    assertThat(node.record.token()).isPresent();
+
+    node.runFor(1);
+    assertThat(node.acceptsWrites()).isTrue();
+  }
+
+  @Test
+  void anEngineThatNobodyCanReplaceIsNotStopped() {
+    ScriptedNode alone = ScriptedNode.primary();
+    node.leaseFault = Fault.UNREACHABLE;
+    node.runFor(5);
+
+    for (ScriptedNode irreplaceable : List.of(alone, node)) {
+      irreplaceable.illness = Optional.of(TakeoverCause.HUNG);
+      irreplaceable.runFor(1);
+      assertThat(irreplaceable.protocol().resign().join()).isFalse();
+      assertThat(irreplaceable.protocol().pause().join()).isTrue();
+      assertThat(irreplaceable.hasEndlessLease()).isTrue();
+    }
+  }
+
+  @Test
+  void aPrimaryResignsOnlyWhileItHasTheRole() {
+    ScriptedNode late = ScriptedNode.primary("i-2");
+    late.pass(9);
+
+    boolean unused = node.protocol().resign().join() | late.protocol().resign().join();
+
+    assertThat(node.lease.cause()).contains(TakeoverCause.SHUTDOWN);
+    assertThat(late.lease.holder()).contains("i-1");
+  }
+
+  @Test
+  void anAgentThatEndsWithdrawsItsCandidates() {
+    assertThat(node.protocol().pause().join()).isTrue();
+
+    assertThat(node.lease.candidates()).isEmpty();
+    assertThat(node.record.token()).isPresent();
+    assertThat(node.hasEndlessLease()).isTrue();
+  }
+
+  @Test
+  void anAgentThatEndsDisarmsFailoverIfItCannotWithdrawThem() {
+    node.cutOff();
+    assertThat(node.protocol().pause().join()).isFalse();
+    assertThat(node.hasEndlessLease()).isFalse();
+
+    node.recordFault = Fault.NONE;
+    assertThat(node.protocol().pause().join()).isTrue();
+    assertThat(node.record.token()).isEmpty();
+  }
+
+  @Test
+  void anAgentThatEndsAfterItsWriteLeaseDoesNotReviveIt() {
+    node.pass(9);
+
+    assertThat(node.protocol().pause().join()).isTrue();
+
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void aRecordThatLostItsTokenByHandIsArmedAgain() {
+    node.record = node.record.rewritten("by-hand", OptionalLong.empty());
+
+    node.protocol().onRecord(node.record);
+    node.runFor(2);
+
+    assertThat(node.record.token()).hasValue(2);
+  }
+
+  @Test
+  void aReadingIsAdoptedOnlyIfItNamesThisNode() {
+    RoleRecord own = node.record.rewritten("by-hand", node.record.token());
+
+    node.protocol().onRecord(own);
+    node.protocol().onRecord(SUCCESSOR);
+    node.record = own;
+    node.runFor(2);
+
+    assertThat(node.protocol().role()).contains(own);
+  }
+
+  @Test
+  void commitsWaitForANewReplicaOnlyAfterAConfirmedHeartbeatNamesIt() {
+    ScriptedNode waiting = synchronous("i-2");
+    waiting.fit = Set.of("i-2", "i-3");
+    waiting.leaseFault = Fault.WRITE_LOST;
+    waiting.runFor(1);
+    assertThat(waiting.awaited).containsExactly(Set.of("i-2"));
+
+    waiting.leaseFault = Fault.NONE;
+    waiting.runFor(1);
+
+    assertThat(waiting.awaited).containsExactly(Set.of("i-2"), Set.of("i-2", "i-3"));
+    assertThat(waiting.lease.answers()).isEqualTo(2);
+  }
+
+  @Test
+  void theHeartbeatOfAnotherNodeChangesNoSynchronousReplicas() {
+    ScriptedNode waiting = synchronous("i-2");
+    waiting.fit = Set.of("i-3");
+    waiting.lease = waiting.lease.granted("i-2", ScriptedNode.AFTER, Instant.EPOCH, "taken");
+    waiting.recordFault = Fault.UNREACHABLE;
+
+    waiting.runFor(1);
+
+    assertThat(waiting.awaited).containsExactly(Set.of("i-2"));
+  }
+
+  @Test
+  void commitsFollowTheReplicasWhileFailoverIsDisarmed() {
+    ScriptedNode waiting = synchronous("i-2");
+    waiting.leaseFault = Fault.UNREACHABLE;
+    waiting.runFor(5);
+    waiting.fit = Set.of("i-3");
+
+    waiting.runFor(1);
+
+    assertThat(waiting.awaited).endsWith(Set.of("i-3"));
+  }
+
+  @Test
+  void aReadingWithoutATokenIsNoProofThatFailoverIsDisarmed() {
+    ScriptedNode waiting = synchronous("i-2");
+    waiting.cutOff();
+    waiting.fit = Set.of("i-3");
+
+    waiting.protocol().onRecord(waiting.record.rewritten("outdated", OptionalLong.empty()));
+    waiting.runFor(1);
+
+    assertThat(waiting.awaited).containsExactly(Set.of("i-2"));
+  }
+
+  @Test
+  void whileCommitsWaitAllCandidatesAreNamedOrNone() {
+    ScriptedNode waiting = synchronous("i-2", "i-3");
+
+    waiting.withoutAgent = Set.of("i-3");
+    waiting.runFor(1);
+    assertThat(CandidateSet.by(waiting.lease)).isEqualTo(new CandidateSet(Set.of("i-2", "i-3"), 2));
+
+    waiting.withoutAgent = Set.of("i-2", "i-3");
+    waiting.runFor(1);
+    assertThat(waiting.lease.candidates()).isEmpty();
+  }
+
+  @Test
+  void afterAPromotionByHandNobodyIsNamedUntilTheReplicasHaveAllCommits() {
+    ScriptedNode waiting = synchronous("i-2");
+    waiting.synchronised = new CompletableFuture<>();
+    waiting.record = publishedBy("i-1", 3).rewritten("by-hand", waiting.record.token());
+
+    waiting.protocol().onRecord(waiting.record);
+    waiting.runFor(2);
+
+    assertThat(waiting.lease.candidates()).isEmpty();
+  }
+
+  /** A primary whose commits wait for one of these replicas. */
+  private static ScriptedNode synchronous(String... replicas) {
+    ScriptedNode waiting = new ScriptedNode();
+    waiting.replicas = 1;
+    waiting.fit = Set.of(replicas);
+    waiting.runFor(3);
+    assertThat(waiting.lease.candidates()).containsOnly(replicas);
+    return waiting;
+  }
+}

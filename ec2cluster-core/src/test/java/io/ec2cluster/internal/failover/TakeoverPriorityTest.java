@@ -1,0 +1,100 @@
+package io.ec2cluster.internal.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Standing;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Whether i-2 may take over from i-0, and whether it goes before i-1 and i-3. */
+class TakeoverPriorityTest {
+  private static final Heartbeat ASYNCHRONOUS = MadeUpHeartbeats.of("i-0", 0, "i-1", "i-2", "i-3");
+  private static final Heartbeat TWO_ANSWERS = MadeUpHeartbeats.of("i-0", 2, "i-1", "i-2", "i-3");
+  private static final Standing OWN = Standings.replicaAt(100);
+  private static final Standing UNTOLD = Standing.untold("it has no positions");
+
+  @Test
+  void onlyAFitReplicaTakesOver() {
+    Standing unfit = Standings.of(Role.REPLICA, Standings.at(100), Optional.of("it is delayed"));
+
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of())).isEqualTo(TakeoverPriority.FIRST);
+    for (Standing own :
+        List.of(unfit, Standings.primaryAt(100), Standing.silent("down"), Standing.denied("no"))) {
+      assertThat(of(ASYNCHRONOUS, own, Map.of())).isEqualTo(TakeoverPriority.NEVER);
+    }
+    assertThat(TakeoverPriority.whyNot(ASYNCHRONOUS, unfit)).contains("it is delayed");
+  }
+
+  @Test
+  void anEngineWithoutPositionsTakesOverUnlessDataHasToBeCompared() {
+    Map<String, Standing> other = Map.of("i-3", Standings.replicaAt(1));
+
+    assertThat(of(ASYNCHRONOUS, UNTOLD, Map.of())).isEqualTo(TakeoverPriority.FIRST);
+    assertThat(of(ASYNCHRONOUS, UNTOLD, other)).isEqualTo(TakeoverPriority.LATER);
+    assertThat(of(TWO_ANSWERS, UNTOLD, other)).isEqualTo(TakeoverPriority.NEVER);
+  }
+
+  @Test
+  void aReplicaBelowTheFloorStaysOut() {
+    assertThat(of(MadeUpHeartbeats.withFloor(ASYNCHRONOUS, 100), OWN, Map.of()))
+        .isEqualTo(TakeoverPriority.FIRST);
+    assertThat(of(MadeUpHeartbeats.withFloor(ASYNCHRONOUS, 101), OWN, Map.of()))
+        .isEqualTo(TakeoverPriority.NEVER);
+  }
+
+  @Test
+  void answersDecideInsteadOfTheFloorWhileCommitsWait() {
+    assertThat(of(MadeUpHeartbeats.withFloor(TWO_ANSWERS, 101), OWN, Map.of("i-3", OWN)))
+        .isEqualTo(TakeoverPriority.FIRST);
+  }
+
+  @Test
+  void nobodyTakesOverFromAPrimaryThatStillAnswersAsOne() {
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-0", Standings.primaryAt(1))))
+        .isEqualTo(TakeoverPriority.NEVER);
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-0", Standing.silent("down"))))
+        .isEqualTo(TakeoverPriority.FIRST);
+  }
+
+  @Test
+  void moreDataGoesFirstAndThenTheSmallerId() {
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-3", Standings.replicaAt(101))))
+        .isEqualTo(TakeoverPriority.LATER);
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-1", Standings.replicaAt(99))))
+        .isEqualTo(TakeoverPriority.FIRST);
+    for (Heartbeat lease : List.of(ASYNCHRONOUS, TWO_ANSWERS)) {
+      assertThat(of(lease, OWN, Map.of("i-1", OWN))).isEqualTo(TakeoverPriority.LATER);
+      assertThat(of(lease, OWN, Map.of("i-3", OWN))).isEqualTo(TakeoverPriority.FIRST);
+    }
+  }
+
+  @Test
+  void aReplicaThatMayLackAConfirmedCommitStaysOut() {
+    assertThat(of(TWO_ANSWERS, OWN, Map.of("i-3", Standings.replicaAt(101))))
+        .isEqualTo(TakeoverPriority.NEVER);
+    assertThat(of(TWO_ANSWERS, OWN, Map.of())).isEqualTo(TakeoverPriority.NEVER);
+    assertThat(of(TWO_ANSWERS, OWN, Map.of("i-3", Standing.silent("down"))))
+        .isEqualTo(TakeoverPriority.NEVER);
+  }
+
+  @Test
+  void onlyTheAnswersOfCandidatesCount() {
+    assertThat(of(TWO_ANSWERS, OWN, Map.of("i-0", Standings.replicaAt(1))))
+        .isEqualTo(TakeoverPriority.NEVER);
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-0", Standings.replicaAt(101))))
+        .isEqualTo(TakeoverPriority.FIRST);
+  }
+
+  @Test
+  void aNodeThatCouldNotAskTakesOverOnlyIfCommitsDidNotWait() {
+    assertThat(TakeoverPriority.withoutAnswers(ASYNCHRONOUS)).isEqualTo(TakeoverPriority.LATER);
+    assertThat(TakeoverPriority.withoutAnswers(TWO_ANSWERS)).isEqualTo(TakeoverPriority.NEVER);
+  }
+
+  private static TakeoverPriority of(Heartbeat lease, Standing own, Map<String, Standing> answers) {
+    return TakeoverPriority.of(lease, "i-2", own, "i-0", answers);
+  }
+}
