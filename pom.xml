@@ -78,6 +78,8 @@
     <maven-antrun.version>3.1.0</maven-antrun.version>
     <spotless.version>2.46.1</spotless.version>
     <jacoco.version>0.8.13</jacoco.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <jdeb.version>1.14</jdeb.version>
     <rpm-builder.version>1.13.0</rpm-builder.version>
     <cyclonedx.version>2.9.1</cyclonedx.version>

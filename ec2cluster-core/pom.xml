@@ -275,5 +275,101 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- Whether the tests notice a missing guard: mvn -Pmutation -pl ec2cluster-core test-compile. -->
+      <id>mutation</id>
+      <properties>
+        <!-- The simple name of the classes to mutate; may contain *. -->
+        <mutation.class>*</mutation.class>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <!-- Each package with its own tests, because a surviving mutant runs every test that reaches it. -->
+            <executions>
+              <execution>
+                <id>protocol</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>io.ec2cluster.internal.failover.${mutation.class}</targetClasses>
+                  <targetTests>io.ec2cluster.internal.failover.*Test</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/protocol</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>agent</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>io.ec2cluster.internal.agent.failover.${mutation.class}</targetClasses>
+                  <targetTests>io.ec2cluster.internal.agent.failover.*Test</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/agent</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>rules</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>io.ec2cluster.internal.agent.rules.${mutation.class}</targetClasses>
+                  <targetTests>io.ec2cluster.internal.agent.rules.*Test</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/rules</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+            <configuration>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <excludedClasses>
+                <!-- Its mutants would kill other people's processes. -->
+                <param>io.ec2cluster.internal.failover.Watchdog</param>
+              </excludedClasses>
+              <excludedTestClasses>
+                <!-- These take long, or wait in real time. -->
+                <param>*SimulationTest</param>
+                <param>*.WatchdogTest</param>
+              </excludedTestClasses>
+              <excludedGroups>
+                <param>ci</param>
+              </excludedGroups>
+              <mutators>
+                <mutator>DEFAULTS</mutator>
+                <!-- Makes each single condition always true, and always false. -->
+                <mutator>REMOVE_CONDITIONALS</mutator>
+              </mutators>
+              <!-- A timeout counts as noticed, so a slow machine must not cause one. -->
+              <timeoutConstant>15000</timeoutConstant>
+              <jvmArgs>
+                <jvmArg>-Xmx512m</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+              </jvmArgs>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <outputFormats>
+                <format>HTML</format>
+                <format>XML</format>
+              </outputFormats>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -79,6 +79,7 @@ class HeartbeatTest {
       strings = {
         "",
         "lease holder=i-1 grant=0123456789abcdef token=1 length=PT10S",
+        "lease holder=i-1 token=1 after=PT10S since=2026-01-01T00:00:00Z",
         "failover holder=i-1 after=PT10S since=2026-01-01T00:00:00Z",
         "failover holder=i-1 token=x after=PT10S since=2026-01-01T00:00:00Z",
         "failover holder=i-1 token=1 after=10 since=2026-01-01T00:00:00Z",
@@ -98,5 +99,42 @@ class HeartbeatTest {
         .isEqualTo(Duration.ofSeconds(54));
     assertThat(GRANTED.granted("i-1", Duration.ofSeconds(5), Instant.EPOCH, "b").pause())
         .isEqualTo(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void aShortLeaseKeepsAMarginOfOneSecond() {
+    assertThat(GRANTED.granted("i-1", Duration.ofSeconds(5), Instant.EPOCH, "b").writeLease())
+        .isEqualTo(Duration.ofSeconds(4));
+  }
+
+  @Test
+  void aNewGrantKeepsTheFloorOnlyForTheSameHolder() {
+    Heartbeat held = GRANTED.withFloor(new Position(2, 500, ""));
+
+    assertThat(held.granted("i-1", held.after(), Instant.EPOCH, "b").floor()).isPresent();
+    assertThat(held.granted("i-2", held.after(), Instant.EPOCH, "b").floor()).isEmpty();
+  }
+
+  @Test
+  void aGrantIsKnownByItsTokenAndItsHolder() {
+    assertThat(GRANTED.isSameGrant(GRANTED.renewed(Set.of(), "b"))).isTrue();
+    assertThat(GRANTED.isSameGrant(GRANTED.takenOver("i-1", Instant.EPOCH, "b"))).isFalse();
+    assertThat(GRANTED.isSameGrant(GRANTED.givenBack(TakeoverCause.HUNG, "b"))).isFalse();
+  }
+
+  @Test
+  void aWriteIsKnownByItsVersionAndItsNonce() {
+    Heartbeat next = GRANTED.renewed(Set.of(), "b");
+
+    assertThat(next.isSameWrite(GRANTED.givenBack(TakeoverCause.HUNG, "b"))).isTrue();
+    assertThat(next.isSameWrite(GRANTED.renewed(Set.of(), "c"))).isFalse();
+    assertThat(next.isSameWrite(next.renewed(Set.of(), "b"))).isFalse();
+  }
+
+  @Test
+  void aPauseIsStored() {
+    Heartbeat paused = GRANTED.paused(Optional.of(Instant.EPOCH.plusSeconds(60)), "b");
+
+    assertThat(Heartbeat.of(paused.stored(KEY)).isPaused(Instant.EPOCH)).isTrue();
   }
 }

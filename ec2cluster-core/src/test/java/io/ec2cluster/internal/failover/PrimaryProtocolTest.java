@@ -253,6 +253,10 @@ class PrimaryProtocolTest {
     fresh.recordFault = fault;
     fresh.runFor(1);
     assertThat(fresh.lease.candidates()).isEmpty();
+
+    fresh.recordFault = Fault.NONE;
+    fresh.runFor(2);
+    assertThat(fresh.record.token()).hasValue(fresh.lease.token());
   }
 
   @Test

@@ -306,6 +306,35 @@ class ReplicaProtocolTest {
     assertThat(primary.left()).contains(ofSeconds(8));
   }
 
+  @Test
+  void aTakeoverIsPreparedOnceAndComparesAgainWhenTheLeaseIsOver() {
+    node.runFor(9);
+    assertThat(node.recordReads).isEqualTo(2);
+    node.priority = TakeoverPriority.NEVER;
+
+    node.runFor(1);
+
+    assertThat(node.recordReads).isEqualTo(2);
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void aRecordThatCannotBeReadIsNotTakenOver() {
+    node.recordFault = Fault.UNREACHABLE;
+
+    assertStaysOut(node);
+  }
+
+  @Test
+  void aNewAgentTakesUpTheRoleThatItHasInherited() {
+    ScriptedNode primary = restartedPrimary();
+    primary.recordFault = Fault.NONE;
+
+    primary.round();
+
+    assertThat(primary.protocol().role()).isPresent();
+  }
+
   /** Its new agent cannot reach the role record. */
   private static ScriptedNode restartedPrimary() {
     ScriptedNode primary = ScriptedNode.primary("i-2");

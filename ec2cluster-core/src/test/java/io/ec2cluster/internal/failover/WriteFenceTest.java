@@ -177,6 +177,6 @@ class WriteFenceTest {
   private void fence() {
     file.revoke();
     watchdog.start();
-    Eventually.holds(() -> new Watchdog(file, List.of()).runs());
+    WriteLeases.awaitWatchdog(file);
   }
 }

@@ -63,7 +63,7 @@ public final class FailoverLoop {
   private final Duration after;
   private final Time time;
   private final AgentLog log;
-  private final MachineClock clock = new BootClock();
+  private final MachineClock clock;
   private final WriteLeaseFile lease;
   private final WriteLease writes;
   private final WatchdogSupervisor guard;
@@ -103,7 +103,18 @@ public final class FailoverLoop {
       ServerSampler sampler,
       MemberSampler members,
       AgentLog log) {
+    this(engine, samples, sampler, members, new BootClock(), log);
+  }
+
+  FailoverLoop(
+      ManagedEngine engine,
+      Samples samples,
+      ServerSampler sampler,
+      MemberSampler members,
+      MachineClock clock,
+      AgentLog log) {
     OperationContext context = engine.context();
+    this.clock = clock;
     this.engine = engine;
     this.samples = samples;
     this.sampler = sampler;

@@ -32,11 +32,37 @@ public final class MadeUpRecords {
     return record(owner, epoch, RoleState.CLAIMED, Optional.of(before), Optional.empty());
   }
 
+  /** The owner starts as the primary again. */
+  static RoleRecord reclaimedBy(String owner) {
+    return record(owner, 1, RoleState.CLAIMED, Optional.empty(), Optional.empty());
+  }
+
+  /** The owner is published, and remembers who was before it. */
+  static RoleRecord succeeded(String former, String owner) {
+    return new RoleRecord(
+        "maindb",
+        Optional.empty(),
+        Optional.empty(),
+        owner(owner),
+        1,
+        "0",
+        RoleState.PUBLISHED,
+        true,
+        Optional.empty(),
+        Instant.EPOCH,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.of(owner(former)));
+  }
+
   static RoleRecord releasedBy(String owner) {
     return record(owner, 1, RoleState.FREE, Optional.empty(), Optional.empty());
   }
 
-  static RoleRecord invitedBy(String owner) {
+  /** The owner has invited any replica to take its role. */
+  public static RoleRecord invitedBy(String owner) {
     Invitation open = new Invitation(Optional.empty(), Optional.empty());
     return record(owner, 1, RoleState.PUBLISHED, Optional.empty(), Optional.of(open));
   }

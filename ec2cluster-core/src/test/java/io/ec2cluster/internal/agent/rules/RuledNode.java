@@ -26,6 +26,7 @@ final class RuledNode {
   boolean unfit;
   boolean fenced;
   boolean sampled = true;
+  boolean rereads = true;
   Notes notes = new Notes(OptionalLong.of(1), false, false);
   final Set<Request> requests = EnumSet.noneOf(Request.class);
 
@@ -94,7 +95,7 @@ final class RuledNode {
   NextAction decide(boolean afterFailedReading) {
     now += Duration.ofSeconds(1).toNanos();
     probed = sampled ? now : probed;
-    reading = Optional.of(new Reading(record, now, afterFailedReading));
+    reading = rereads ? Optional.of(new Reading(record, now, afterFailedReading)) : reading;
     NodeSnapshot snapshot =
         new NodeSnapshot(
             now,

@@ -1,0 +1,527 @@
+package io.ec2cluster.internal.agent.failover;
+
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.invitedBy;
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
+import io.ec2cluster.internal.failover.Eventually;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.MadeUpHeartbeats;
+import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.internal.failover.TakeoverCause;
+import io.ec2cluster.internal.failover.WriteLeases;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guards between the protocol and this node's server, watchdog and samples. */
+class FailoverLoopTest {
+  private static final Heartbeat LEASE = MadeUpHeartbeats.of("i-2", 0, "i-1", "i-3");
+
+  private final NodeInMemory node;
+  private FailoverLoop loop;
+
+  FailoverLoopTest(@TempDir Path folder) throws IOException {
+    node = new NodeInMemory(folder);
+    loop = newAgent();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void aCandidateTakesOverAndPromotesItsServerUnderAWatchdog() {
+    takeOver(LEASE);
+    node.endWatchdog();
+    node.server.whilePromoting = () -> WriteLeases.awaitWatchdog(node.lease);
+
+    assertThat(loop.promote()).isTrue();
+    round();
+
+    assertThat(node.server.steps).containsExactly("promote");
+    assertThat(node.samples.counters().takeovers).hasValue(1);
+    assertThat(loop.requests()).containsOnly(Request.HISTORY);
+    loop.recordTakeover();
+    assertThat(loop.requests()).isEmpty();
+  }
+
+  @Test
+  void aNodeWhoseServerIsDownTakesNothing() {
+    node.server.reportsPositions = false;
+    follow(MadeUpHeartbeats.givenBack(LEASE));
+    node.server.crash();
+    node.sampler.sample();
+
+    round();
+
+    assertThat(node.record().isOwnedBy("i-2")).isTrue();
+  }
+
+  @Test
+  void aServerThatCannotBeKilledIsNotPromotedWhileAnotherNodeMayTakeOver() {
+    node.server.kill = List.of();
+    follow(MadeUpHeartbeats.givenBack(LEASE));
+    round();
+    node.beforeTable = NodeInMemory::unreachable;
+    round();
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+
+    assertThat(loop.promote()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void theOnlyCandidateNeedsNoWatchdog() {
+    node.server.kill = List.of();
+    takeOver(MadeUpHeartbeats.of("i-2", 0, "i-1"));
+
+    assertThat(loop.promote()).isTrue();
+
+    assertThat(node.server.running).contains(Role.PRIMARY);
+  }
+
+  @Test
+  void noServerIsPromotedAfterTheWriteLeaseThoughTheLoopHasNotNoticed() {
+    takeOver(LEASE);
+    node.pass(9);
+
+    assertThat(loop.promote()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void aPromotionIsCancelledBeforeAnyRequestOnceTheWriteLeaseIsOver() {
+    takeOver(LEASE);
+    node.pass(9);
+    List<Set<Request>> meanwhile = new CopyOnWriteArrayList<>();
+    node.beforeTable = () -> meanwhile.add(loop.requests());
+
+    round();
+
+    assertThat(meanwhile).startsWith(Set.of());
+  }
+
+  @Test
+  void aServerThatHasLostDataSinceTheComparisonIsNotPromoted() {
+    takeOver(LEASE);
+    node.server.offset = 99;
+
+    assertThat(loop.promote()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void theOnlyCandidateIsPromotedAlthoughItHasLostSomeData() {
+    takeOver(MadeUpHeartbeats.withFloor(MadeUpHeartbeats.of("i-2", 0, "i-1"), 90));
+    node.server.offset = 90;
+    assertThat(loop.promote()).isTrue();
+    assertThat(node.server.steps).containsExactly("promote");
+  }
+
+  @Test
+  void aServerThatHasFallenBelowTheFloorIsNotPromoted() {
+    takeOver(MadeUpHeartbeats.withFloor(MadeUpHeartbeats.of("i-2", 0, "i-1"), 90));
+    node.server.offset = 89;
+
+    assertThat(loop.promote()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void theFirstCommitOfASuccessorWaitsForTheOtherCandidates() {
+    node.replicas = 1;
+    loop = newAgent();
+    node.server.others.put("i-3", Standings.replicaAt(100));
+    takeOver(MadeUpHeartbeats.withFloor(MadeUpHeartbeats.of("i-2", 2, "i-1", "i-3"), 101));
+
+    assertThat(loop.promote()).isTrue();
+
+    assertThat(node.server.steps).containsExactly("await [i-3]", "promote");
+  }
+
+  @Test
+  void commitsOfASuccessorGoOnAloneOnlyAfterTheReplicasHadTimeToFollow() {
+    node.replicas = 1;
+    loop = newAgent();
+    takeOver(MadeUpHeartbeats.of("i-2", 1, "i-1"));
+    assertThat(loop.promote()).isTrue();
+    node.server.steps.clear();
+    node.sampler.round();
+    node.sampler.round();
+
+    runFor(9);
+    assertThat(loop.requests()).doesNotContain(Request.SYNCHRONISATION);
+
+    runFor(1);
+    assertThat(loop.requests()).contains(Request.SYNCHRONISATION);
+    loop.synchronise();
+    assertThat(node.server.steps).containsExactly("await []");
+  }
+
+  @Test
+  void aNewAgentResumesOnlyATakeoverWithoutARunningServer() {
+    takeOver(LEASE);
+    node.server.crash();
+    node.sampler.sample();
+    loop = newAgent();
+    assertThat(loop.resumes(claimedBy("i-1", 2))).isFalse();
+    round();
+    assertThat(node.record().token()).isPresent();
+
+    assertThat(loop.resumes(node.record())).isTrue();
+    round();
+    round();
+
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  @Test
+  void aPrimaryThatIsBeingKilledDoesNotTakeItsRoleUpAgain() {
+    leadWithCandidate();
+    node.pass(9);
+
+    round();
+    assertThat(node.record().token()).isPresent();
+    assertThat(node.samples.term()).isEmpty();
+
+    node.endWatchdog();
+    round();
+    assertThat(node.samples.term()).isPresent();
+  }
+
+  @Test
+  void aNewAgentTakesUpTheRoleOfAPrimaryWhoseWriteLeaseLasts() {
+    leadWithCandidate();
+    loop = newAgent();
+
+    round();
+
+    assertThat(node.samples.term()).isPresent();
+  }
+
+  @Test
+  void aReplicaWithAnExpiredWriteLeaseStillTakesOver() {
+    follow(MadeUpHeartbeats.givenBack(LEASE));
+    loop.fence();
+    WriteLeases.awaitWatchdog(node.lease);
+    assertThat(node.lease.hasEnded(node.clock.nanos())).isTrue();
+
+    round();
+
+    assertThat(node.record().isOwnedBy("i-1")).isTrue();
+  }
+
+  @Test
+  void aPrimaryGivesUpItsLeaseAfterItsServerHasCrashed() {
+    leadWithCandidate();
+    node.server.crash();
+    node.sampler.sample();
+
+    runFor(3);
+
+    assertThat(node.heartbeat().cause()).contains(TakeoverCause.CRASHED);
+    assertThat(node.samples.term()).isEmpty();
+  }
+
+  @Test
+  void aWriteLeaseIsRetiredOnlyForAServerThatIsSeenAsAReplicaAfterTheRoleWasLost() {
+    takeOver(LEASE);
+    node.endWatchdog();
+    node.beforeZone = NodeInMemory::unreachable;
+    node.pass(9);
+    node.sampler.sample();
+    round();
+    runFor(1);
+    assertThat(node.lease.isRetired()).as("the sample is no later than the loss").isFalse();
+
+    node.server.running = Optional.of(Role.PRIMARY);
+    node.sampler.sample();
+    runFor(1);
+    assertThat(node.lease.isRetired()).isFalse();
+
+    node.server.running = Optional.of(Role.REPLICA);
+    node.sampler.sample();
+    runFor(1);
+    assertThat(node.lease.isRetired()).isTrue();
+  }
+
+  @Test
+  void aWriteLeaseIsNotRetiredWhileItLastsOrItsWatchdogRuns() {
+    follow(LEASE);
+    WriteLeases.begin(node.lease, node.clock.nanos(), ofSeconds(5));
+    node.pass(1);
+    node.sampler.sample();
+    round();
+    assertThat(node.lease.isRetired()).isFalse();
+
+    loop.fence();
+    WriteLeases.awaitWatchdog(node.lease);
+    round();
+
+    assertThat(node.lease.isRetired()).isFalse();
+  }
+
+  @Test
+  void aReadingCountsOnlyIfItBeganWellAfterThisNodesLastWrite() {
+    node.pass(60);
+    lead();
+    RoleRecord outdated = node.record().rewritten("outdated", node.record().token());
+    node.pass(5);
+    read(outdated);
+    assertThat(role()).isNotEqualTo(outdated);
+
+    node.pass(1);
+    read(outdated);
+
+    assertThat(role()).isEqualTo(outdated);
+  }
+
+  @Test
+  void aReadingDuringAnOperationByHandDoesNotCount() {
+    lead();
+    RoleRecord before = role();
+    node.pass(6);
+
+    read(invitedBy("i-1"));
+
+    assertThat(role()).isEqualTo(before);
+  }
+
+  @Test
+  void aNodeThatWasPromotedByHandTakesTheRoleUpWithTheNextReading() {
+    follow(LEASE);
+    round();
+    node.write(publishedBy("i-1", 2));
+    runFor(6);
+    assertThat(node.samples.term()).isEmpty();
+
+    read(node.record());
+
+    assertThat(node.samples.term()).isPresent();
+  }
+
+  @Test
+  void theLeasesVouchForAPrimaryUntilItsWriteLeaseEnds() {
+    node.pass(60);
+    leadWithCandidate();
+    long end = node.time.nanos() + ofSeconds(9).toNanos();
+    assertThat(node.samples.lease().writesUntil()).contains(end);
+    assertThat(node.samples.lease().heldUntil()).contains(end);
+
+    node.pass(9);
+    round();
+
+    assertThat(node.samples.lease().heldUntil()).isEmpty();
+  }
+
+  @Test
+  void withoutCandidatesTheyVouchOnlyWhileTheHeartbeatLeaseShowsThisNode() {
+    lead();
+    long end = node.time.nanos() + NodeInMemory.AFTER.toNanos();
+    node.beforeTable = NodeInMemory::unreachable;
+    runFor(1);
+    assertThat(node.samples.lease().heldUntil()).contains(end);
+
+    node.beforeTable = () -> {};
+    node.write(node.heartbeat().granted("i-2", NodeInMemory.AFTER, Instant.EPOCH, "by-hand"));
+    round();
+
+    assertThat(node.samples.lease().heldUntil()).isEmpty();
+  }
+
+  @Test
+  void aPauseIsPassedOnToTheRules() {
+    follow(LEASE);
+    round();
+    assertThat(node.samples.lease().state().paused()).isFalse();
+
+    node.write(LEASE.paused(Optional.of(node.time.now().plusSeconds(60)), "paused"));
+    round();
+
+    assertThat(node.samples.lease().state().paused()).isTrue();
+  }
+
+  @Test
+  void aPromiseGoesOnlyToWhoKnowsTheLeaseAndIsKept() {
+    follow(LEASE);
+    round();
+    runFor(5);
+
+    assertThat(loop.promise(List.of("guessed"))).isFalse();
+    assertThat(loop.promise(List.of(LEASE.nonce()))).isTrue();
+
+    runFor(9);
+    assertThat(node.samples.term()).isEmpty();
+    runFor(1);
+    assertThat(loop.promise(List.of(LEASE.nonce()))).as("after the takeover").isFalse();
+  }
+
+  @Test
+  void anAgentAttendsOnlyWhileItReadsTheLeaseAndSeesHeartbeats() {
+    node.pass(60);
+    node.initAsReplica();
+    round();
+    assertThat(loop.reachability().yes()).as("no heartbeat yet").isFalse();
+
+    node.write(MadeUpHeartbeats.of("i-2", 0, "i-3"));
+    round();
+    node.beforeTable = NodeInMemory::unreachable;
+    runFor(9);
+    assertThat(loop.reachability().yes()).isTrue();
+    runFor(1);
+    assertThat(loop.reachability().yes()).isFalse();
+
+    node.beforeTable = () -> {};
+    runFor(9);
+    assertThat(loop.reachability().yes()).isTrue();
+    runFor(1);
+    assertThat(loop.reachability().yes()).isFalse();
+  }
+
+  @Test
+  void anAgentThatEndsTakesItsWatchdogAlongOnceNobodyCanTakeOver() {
+    leadWithCandidate();
+
+    loop.end();
+
+    assertThat(node.heartbeat().candidates()).isEmpty();
+    assertThat(node.server.steps).isEmpty();
+    Eventually.holds(() -> !node.isWatched());
+  }
+
+  @Test
+  void theWatchdogOutlivesAnAgentThatCouldNotWithdrawItsCandidates() {
+    leadWithCandidate();
+    node.beforeTable = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory::unreachable;
+
+    loop.end();
+
+    assertThat(node.isWatched()).isTrue();
+  }
+
+  @Test
+  void theWatchdogOutlivesAnAgentWhoseWriteLeaseIsOver() {
+    leadWithCandidate();
+    node.pass(9);
+
+    loop.end();
+
+    assertThat(node.isWatched()).isTrue();
+  }
+
+  @Test
+  void aShutdownStopsThePrimaryInOrderAndGivesTheLeaseBack() {
+    leadWithCandidate();
+    node.shutsDown = true;
+
+    loop.end();
+
+    assertThat(node.server.steps).containsExactly("stop");
+    assertThat(node.heartbeat().cause()).contains(TakeoverCause.SHUTDOWN);
+  }
+
+  @Test
+  void aPrimaryThatDoesNotStopInOrderIsNotKilledForTheShutdown() {
+    leadWithCandidate();
+    node.shutsDown = true;
+    node.server.failing.add("stop");
+
+    loop.end();
+
+    assertThat(node.heartbeat().holder()).contains("i-1");
+    assertThat(node.lease.lasts(node.clock.nanos())).isTrue();
+  }
+
+  @Test
+  void aShutdownLeavesAReplicaToTheInitSystem() {
+    follow(LEASE);
+    node.shutsDown = true;
+
+    loop.end();
+
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  private FailoverLoop newAgent() {
+    node.endTerm();
+    return new FailoverLoop(
+        node.engine, node.samples, node.sampler, node.members, node.clock, node.log);
+  }
+
+  private void follow(Heartbeat lease) {
+    node.initAsReplica();
+    node.write(lease);
+  }
+
+  /** Takes the role, and orders the promotion. */
+  private void takeOver(Heartbeat lease) {
+    follow(MadeUpHeartbeats.givenBack(lease));
+    round();
+    round();
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  /** Arms failover, without candidates. */
+  private void lead() {
+    node.initAsPrimary();
+    round();
+    round();
+    assertThat(node.record().token()).isPresent();
+  }
+
+  private void leadWithCandidate() {
+    lead();
+    node.sample();
+    Eventually.holds(
+        () -> {
+          round();
+          return !node.heartbeat().candidates().isEmpty();
+        });
+    WriteLeases.awaitWatchdog(node.lease);
+  }
+
+  private void read(RoleRecord record) {
+    node.samples.recordReading(Optional.of(record), node.time.nanos());
+    round();
+  }
+
+  private RoleRecord role() {
+    return node.samples.lease().state().role().orElseThrow();
+  }
+
+  private void runFor(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      node.pass(1);
+      round();
+    }
+  }
+
+  private void round() {
+    boolean unused =
+        Interruptible.ask(
+            () -> {
+              loop.round();
+              return true;
+            });
+  }
+}

@@ -1,0 +1,349 @@
+package io.ec2cluster.internal.agent.failover;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.ec2cluster.Ec2Cluster;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Outcome;
+import io.ec2cluster.ProgressListener;
+import io.ec2cluster.Report;
+import io.ec2cluster.config.AgentSettings;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.RecordTable;
+import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.dns.ChangeBatch;
+import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.dns.HostedZone;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.MemberSampler;
+import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.agent.monitor.ServerSampler;
+import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.failover.Eventually;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.MachineClock;
+import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.failover.Watchdog;
+import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.failover.WriteLeases;
+import io.ec2cluster.internal.node.OperationInputs;
+import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.metadata.InstanceMetadata;
+import io.ec2cluster.role.InitOptions;
+import io.ec2cluster.role.RoleLease;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.EngineCatalog;
+import io.ec2cluster.testing.FakeCloud;
+import io.ec2cluster.testing.FakeCommands;
+import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.FakeRecordTable;
+import io.ec2cluster.testing.FakeTime;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+
+/**
+ * What the failover of node i-1 stands on, in a cluster with i-2 and i-3: real samplers and plans
+ * over an engine, a zone and a table in memory. The watchdog is real, and kills nothing. The other
+ * nodes are on loopback, where only the agent of i-2 answers.
+ */
+final class NodeInMemory {
+  static final Duration AFTER = ofSeconds(10);
+
+  final FakeTime time = new FakeTime();
+  final MachineClock clock = () -> time.nanos() + Duration.ofHours(1).toNanos();
+  final ScriptedEngine server = new ScriptedEngine();
+  final Samples samples = new Samples("scripted", "maindb", "i-1");
+  final AgentLog log = new AgentLog(new ProgressListener() {});
+  final ManagedEngine engine;
+  final ServerSampler sampler;
+  final MemberSampler members;
+  final WriteLeaseFile lease;
+  final TakeoverPromotion promotion;
+
+  /** The setting {@code synchronous.replicas}. */
+  int replicas;
+
+  boolean hasSuccessor = true;
+  boolean shutsDown;
+  volatile int agentStatus = 200;
+
+  /** Called before each request; may throw. */
+  volatile Runnable beforeTable = () -> {};
+
+  volatile Runnable beforeZone = () -> {};
+  volatile Runnable beforeZoneWrite = () -> {};
+
+  /** The nonces with which the promotion has asked for the role that was taken. */
+  final List<Optional<String>> attempts = new ArrayList<>();
+
+  private final Path folder;
+  private final FakeHostedZone zone = FakeHostedZone.of("example.com");
+  private final FakeRecordTable table = new FakeRecordTable();
+  private final HttpServer agent;
+
+  NodeInMemory(Path folder) throws IOException {
+    this.folder = folder;
+    agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    OperationInputs inputs =
+        new OperationInputs(
+            time,
+            new Random(7),
+            new FakeCommands(command -> FakeCommands.succeeded(shutsDown ? "stopping" : "running")),
+            log.steps(),
+            List.of());
+    FakeCloud cloud = cloud(1, new UnreliableZone(), new UnreliableTable());
+    engine =
+        new ManagedEngine(
+            server,
+            List.of(),
+            operation ->
+                new OperationRun(
+                    server,
+                    operation,
+                    settings(1).with(FailoverPolicy.AUTOMATIC),
+                    new NoSettings(),
+                    () -> cloud,
+                    inputs));
+    sampler = new ServerSampler(engine, samples, time, log);
+    members = new MemberSampler(engine, samples, MaxAges.of(AgentSettings.defaults()), time);
+    lease = WriteLeaseFile.of(engine.context());
+    promotion =
+        new TakeoverPromotion(engine, this::takenRole, () -> hasSuccessor, clock, lease, log);
+    agent.createContext("/", this::answer);
+    agent.start();
+  }
+
+  void close() throws IOException {
+    agent.stop(0);
+    WriteLeases.remove(lease);
+  }
+
+  /** Makes i-1 the primary, whose replicas have all its data. */
+  void initAsPrimary() {
+    init(1, 2, 3);
+    server.followers = List.of("i-2", "i-3");
+    server.followers.forEach(id -> server.others.put(id, Standings.replicaAt(100)));
+  }
+
+  /** Makes i-1 a replica of i-2, whose failover is armed and whose server does not answer. */
+  void initAsReplica() {
+    init(2, 1, 3);
+    write(record().rewritten("armed", OptionalLong.of(1)));
+  }
+
+  private void init(int... nodes) {
+    for (int node : nodes) {
+      try (Ec2Cluster cluster =
+          Ec2Cluster.builder()
+              .catalog(EngineCatalog.of(node == 1 ? server : new ScriptedEngine()))
+              .settings(settings(node))
+              .cloud(cloud(node, zone, table))
+              .environment(Map.of())
+              .time(time)
+              .random(new Random(node))
+              .build()) {
+        Report report = cluster.run("scripted", "init", InitOptions.defaults(), false);
+        assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
+      }
+    }
+    server.steps.clear();
+    sampler.sample();
+  }
+
+  /** Tells the samplers that this node has the role, as the lease loop does. */
+  void beginTerm() {
+    endTerm();
+    recordLease(new NodeSnapshot.Lease(Optional.of(record()), 1, Optional.empty(), 0, false));
+  }
+
+  void endTerm() {
+    recordLease(NodeSnapshot.Lease.NONE);
+  }
+
+  private void recordLease(NodeSnapshot.Lease state) {
+    samples.recordLease(
+        new Samples.LeaseSample(state, Optional.empty(), Optional.empty()), time.nanos());
+  }
+
+  /** One round of each sampler. */
+  void sample() {
+    samples.recordReading(Optional.of(record()), time.nanos());
+    sampler.round();
+    members.round();
+  }
+
+  /** Takes the role record from i-2, and begins a write lease. */
+  RoleRecord claim() {
+    RoleRecordClient client = recordClient(() -> {});
+    RoleRecord seen = client.read().join().orElseThrow();
+    write(client.promotion(seen).orElseThrow().rewritten("taken", OptionalLong.of(2)));
+    WriteLeases.begin(lease, clock.nanos(), Duration.ofMinutes(1));
+    return record();
+  }
+
+  RoleRecordClient recordClient(Runnable rewritten) {
+    return new RoleRecordClient(engine, Optional::empty, rewritten, log);
+  }
+
+  RoleRecord record() {
+    return RoleSteps.lease(engine.context()).view().record().orElseThrow();
+  }
+
+  void write(RoleRecord next) {
+    RoleLease role = RoleSteps.lease(engine.context());
+    assertThat(role.swap(role.view(), next).record()).contains(next);
+  }
+
+  Heartbeat heartbeat() {
+    return TableHeartbeatStore.of(engine.context()).read().join().orElseThrow();
+  }
+
+  void write(Heartbeat next) {
+    assertThat(TableHeartbeatStore.of(engine.context()).replace(heartbeat(), next).join())
+        .contains(next);
+  }
+
+  void pass(int seconds) {
+    time.advance(ofSeconds(seconds));
+  }
+
+  boolean isWatched() {
+    return new Watchdog(lease, List.of()).runs();
+  }
+
+  void endWatchdog() {
+    WriteLeases.awaitWatchdog(lease);
+    new Watchdog(lease, List.of()).end();
+    Eventually.holds(() -> !isWatched());
+  }
+
+  static void unreachable() {
+    throw new EnvironmentException("out of reach");
+  }
+
+  private TakenRole takenRole(Optional<String> nonce) {
+    attempts.add(nonce);
+    return new TakenRole(
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        promotion.isRequested(),
+        promotion::request,
+        () -> {},
+        () -> {},
+        () -> {});
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    byte[] body =
+        "{\"instance\": \"i-2\", \"cluster\": \"maindb\"}".getBytes(StandardCharsets.UTF_8);
+    try (exchange) {
+      exchange.sendResponseHeaders(agentStatus, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private ClusterSettings settings(int node) {
+    return ClusterSettings.builder("maindb")
+        .local(folder)
+        .stateDir(folder.resolve("state" + node))
+        .zoneId("Z1")
+        .primaryName("primary.example.com")
+        .replicaName("replica.example.com")
+        .synchronous(replicas, false)
+        .failoverAfter(AFTER)
+        .agentListen("127.0.0.1:" + agent.getAddress().getPort(), false)
+        .build();
+  }
+
+  /** Nobody calls i-1. Its address only has to differ from that of the others. */
+  private static FakeCloud cloud(int node, HostedZone zone, RecordTable table) {
+    String address = node == 1 ? "127.0.0.2" : "127.0.0.1";
+    return new FakeCloud(
+            InstanceMetadata.of(Map.of("instance-id", "i-" + node, "local-ipv4", address)), zone)
+        .records(table);
+  }
+
+  private final class UnreliableZone implements HostedZone {
+    @Override
+    public String id() {
+      return zone.id();
+    }
+
+    @Override
+    public Optional<DnsName> name() {
+      return zone.name();
+    }
+
+    @Override
+    public List<RecordSet> list(DnsName top) {
+      beforeZone.run();
+      return zone.list(top);
+    }
+
+    @Override
+    public void apply(ChangeBatch batch) {
+      beforeZone.run();
+      beforeZoneWrite.run();
+      zone.apply(batch);
+    }
+  }
+
+  private final class UnreliableTable implements RecordTable {
+    @Override
+    public String id() {
+      return table.id();
+    }
+
+    @Override
+    public int longestValue() {
+      return table.longestValue();
+    }
+
+    @Override
+    public boolean bearsHeartBeats() {
+      return true;
+    }
+
+    @Override
+    public Optional<StoredRecord> read(RecordKey key) {
+      beforeTable.run();
+      return table.read(key);
+    }
+
+    @Override
+    public void put(Optional<StoredRecord> seen, StoredRecord next) {
+      beforeTable.run();
+      table.put(seen, next);
+    }
+
+    @Override
+    public void delete(StoredRecord seen) {
+      table.delete(seen);
+    }
+  }
+}

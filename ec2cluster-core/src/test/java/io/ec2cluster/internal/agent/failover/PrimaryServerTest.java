@@ -1,0 +1,153 @@
+package io.ec2cluster.internal.agent.failover;
+
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.internal.failover.TakeoverCause;
+import io.ec2cluster.role.Role;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a primary's server counts as failed, and when as proven stopped. */
+class PrimaryServerTest {
+  private final NodeInMemory node;
+  private final PrimaryServer primary;
+
+  PrimaryServerTest(@TempDir Path folder) throws IOException {
+    node = new NodeInMemory(folder);
+    node.initAsPrimary();
+    node.pass(60);
+    node.beginTerm();
+    primary =
+        new PrimaryServer(node.engine, node.samples, node.promotion, NodeInMemory.AFTER, node.log);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void neitherAHealthyServerNorOneThatAPersonHasStoppedIsReplaced() {
+    assertThat(illnessAfter(30)).isEmpty();
+
+    node.server.running = Optional.empty();
+
+    assertThat(illnessAfter(30)).isEmpty();
+  }
+
+  @Test
+  void theInitSystemGetsTimeToRestartACrashedServer() {
+    node.pass(5);
+    node.server.crash();
+
+    assertThat(illnessAfter(2)).isEmpty();
+    assertThat(illnessAfter(1)).contains(TakeoverCause.CRASHED);
+  }
+
+  @Test
+  void aServerThatCrashedBeforeTheTermGetsTimeToStart() {
+    node.server.crash();
+    assertThat(illnessAfter(3)).isPresent();
+
+    node.beginTerm();
+
+    assertThat(illnessAfter(2)).isEmpty();
+  }
+
+  @Test
+  void aServerThatHangsIsGivenUpBeforeTheHeartbeatLeaseCouldEnd() {
+    node.server.hangs = true;
+
+    assertThat(illnessAfter(5)).isEmpty();
+    assertThat(illnessAfter(1)).contains(TakeoverCause.HUNG);
+  }
+
+  @Test
+  void aDiskErrorHasToLast() {
+    node.server.diskError = true;
+
+    assertThat(illnessAfter(9)).isEmpty();
+    assertThat(illnessAfter(1)).contains(TakeoverCause.DISK_ERROR);
+  }
+
+  @Test
+  void aStalledDiskIsAFailure() {
+    node.server.awaitsDisk = true;
+
+    assertThat(illnessAfter(30)).contains(TakeoverCause.DISK_STALLED);
+  }
+
+  @Test
+  void aServerThatIsBeingStoppedInOrderIsNotKilled() {
+    node.server.failing.add("stop");
+    assertThat(primary.leave()).isFalse();
+
+    node.server.hangs = true;
+
+    assertThat(illnessAfter(10)).isEmpty();
+  }
+
+  @Test
+  void theOnlyCandidateIsNotKilledDuringItsPromotion() {
+    primary.run(claimedBy("i-1", 2));
+    node.server.hangs = true;
+    assertThat(illnessAfter(10)).isPresent();
+
+    node.hasSuccessor = false;
+
+    assertThat(primary.illness()).isEmpty();
+  }
+
+  @Test
+  void onlyAProbeThatFindsNoServerProvesItStopped() {
+    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isFalse();
+    node.server.hangs = true;
+    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isFalse();
+
+    node.server.hangs = false;
+    node.time.after(ofSeconds(9), node.server::crash);
+
+    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatWasNeverAskedToPromoteItselfNeedNotStop() {
+    failToPromote(OptionalLong.of(2));
+
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isTrue();
+    assertThat(node.promotion.isPending()).isFalse();
+  }
+
+  @Test
+  void aReplicaThatMayStillPromoteItselfHasToStop() {
+    failToPromote(OptionalLong.empty());
+
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isFalse();
+  }
+
+  private void failToPromote(OptionalLong token) {
+    node.server.running = Optional.of(Role.REPLICA);
+    node.beforeZone = NodeInMemory::unreachable;
+    primary.run(claimedBy("i-1", 2).rewritten("taken", token));
+    assertThat(node.promotion.attempt()).isFalse();
+    node.pass(10);
+    assertThat(node.promotion.attempt()).isTrue();
+    assertThat(primary.illness()).contains(TakeoverCause.PROMOTION_FAILED);
+  }
+
+  private Optional<TakeoverCause> illnessAfter(int seconds) {
+    node.sampler.round();
+    for (int second = 0; second < seconds; second++) {
+      node.pass(1);
+      node.sampler.round();
+    }
+    return primary.illness();
+  }
+}

@@ -1,0 +1,210 @@
+package io.ec2cluster.internal.agent.failover;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.role.NodeData;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.Step;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/** An engine in memory, whose answers and faults a test sets. */
+final class ScriptedEngine implements RoleEngine, EngineNode {
+  volatile Optional<Role> running = Optional.empty();
+  volatile long offset = 100;
+  boolean crashed;
+  boolean hangs;
+  boolean reportsPositions = true;
+  boolean awaitsDisk;
+  boolean diskError;
+  boolean canSynchronise = true;
+  List<String> kill = List.of("true");
+  List<String> followers = List.of();
+  final Map<String, Standing> others = new ConcurrentHashMap<>();
+
+  /** The names of the steps that fail. */
+  final Set<String> failing = new HashSet<>();
+
+  /** The steps that have acted. */
+  final List<String> steps = new CopyOnWriteArrayList<>();
+
+  Runnable whilePromoting = () -> {};
+
+  NodeData data = NodeData.empty("nothing");
+
+  void crash() {
+    running = Optional.empty();
+    crashed = true;
+  }
+
+  @Override
+  public String id() {
+    return "scripted";
+  }
+
+  @Override
+  public String summary() {
+    return "an engine in memory";
+  }
+
+  @Override
+  public EngineNode node(OperationContext context) {
+    return this;
+  }
+
+  @Override
+  public int port() {
+    return 5432;
+  }
+
+  @Override
+  public NodeData data() {
+    return data;
+  }
+
+  @Override
+  public Probe probe() {
+    if (hangs) {
+      return Probe.of(Probe.Running.UNKNOWN, "it hangs");
+    }
+    return new Probe(
+        running.isPresent() ? Probe.Running.YES : Probe.Running.NO,
+        running,
+        data.identity(),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        "in memory");
+  }
+
+  @Override
+  public Standing standing() {
+    Optional<Role> role = running;
+    if (!reportsPositions) {
+      return Standing.untold("it has no positions");
+    }
+    if (hangs || role.isEmpty()) {
+      return Standing.silent("no answer");
+    }
+    return new Standing(
+        Standing.Answer.YES,
+        role,
+        data.identity(),
+        Optional.of(Standings.at(offset)),
+        Optional.empty(),
+        Optional.empty(),
+        "in memory",
+        diskError ? Optional.of("it cannot write") : Optional.empty());
+  }
+
+  @Override
+  public Standing standingOf(Member member) {
+    return others.getOrDefault(member.instanceId(), Standing.silent("no answer"));
+  }
+
+  @Override
+  public List<Follower> followers() {
+    return followers.stream()
+        .map(id -> new Follower(id, true, "streaming", false, OptionalLong.of(0), Optional.empty()))
+        .toList();
+  }
+
+  @Override
+  public boolean hasCrashed() {
+    return crashed;
+  }
+
+  @Override
+  public boolean awaitsDisk() {
+    return awaitsDisk;
+  }
+
+  @Override
+  public boolean hasDiskError() {
+    return diskError;
+  }
+
+  @Override
+  public boolean canSynchronise() {
+    return canSynchronise;
+  }
+
+  @Override
+  public List<String> killCommand() {
+    return kill;
+  }
+
+  @Override
+  public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
+    return step("prepare", () -> holds(role));
+  }
+
+  @Override
+  public List<Step> start(Role role, Supplier<Assignment> assignment) {
+    return step("start", () -> running = Optional.of(role));
+  }
+
+  @Override
+  public List<Step> verify(Role role, Supplier<Assignment> assignment) {
+    return List.of();
+  }
+
+  @Override
+  public List<Step> promote(Supplier<Assignment> assignment) {
+    return step(
+        "promote",
+        () -> {
+          whilePromoting.run();
+          running = Optional.of(Role.PRIMARY);
+          holds(Role.PRIMARY);
+        });
+  }
+
+  @Override
+  public List<Step> demote(Supplier<Assignment> assignment) {
+    return step("demote", () -> holds(Role.REPLICA));
+  }
+
+  @Override
+  public List<Step> synchronise(Supplier<Set<String>> instanceIds) {
+    return step("await " + instanceIds.get().stream().sorted().toList(), () -> {});
+  }
+
+  @Override
+  public List<Step> stop() {
+    return step("stop", () -> running = Optional.empty());
+  }
+
+  private void holds(Role role) {
+    data =
+        new NodeData(
+            NodeData.Kind.PRESENT, Optional.of("data-1"), Optional.of(role), "data in memory");
+  }
+
+  private List<Step> step(String name, Runnable act) {
+    return List.of(
+        Step.named(name)
+            .action(
+                context -> {
+                  if (failing.contains(name)) {
+                    throw new EnvironmentException(name + " fails");
+                  }
+                  act.run();
+                  steps.add(name);
+                }));
+  }
+}

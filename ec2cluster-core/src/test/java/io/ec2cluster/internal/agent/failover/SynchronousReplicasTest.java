@@ -1,0 +1,181 @@
+package io.ec2cluster.internal.agent.failover;
+
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.spi.Standing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a change of the replicas that commits wait for counts as done. */
+class SynchronousReplicasTest {
+  private final NodeInMemory node;
+  private final SynchronousReplicas replicas;
+
+  SynchronousReplicasTest(@TempDir Path folder) throws IOException {
+    node = new NodeInMemory(folder);
+    node.initAsPrimary();
+    node.beginTerm();
+    replicas = waitingFor(1);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void aChangeIsMadeOnce() {
+    node.sample();
+    assertThat(replicas.isDue()).isFalse();
+    CompletableFuture<Boolean> done = replicas.await(Set.of("i-2"));
+    assertThat(replicas.isDue()).isTrue();
+
+    replicas.change();
+    replicas.change();
+
+    assertThat(done).isCompletedWithValue(true);
+    assertThat(replicas.isDue()).isFalse();
+    assertThat(node.server.steps).containsExactly("await [i-2]");
+  }
+
+  @Test
+  void aChangeThatTheEngineHasNotMadeIsNotDone() {
+    node.sample();
+    node.server.failing.add("await [i-2]");
+
+    assertThat(change(replicas, "i-2")).isFalse();
+  }
+
+  @Test
+  void aChangeOfAnEarlierTermIsNotMade() {
+    node.sample();
+    CompletableFuture<Boolean> done = replicas.await(Set.of("i-2"));
+    node.beginTerm();
+
+    replicas.change();
+
+    assertThat(done).isCompletedWithValue(false);
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void aChangeIsDoneOnlyWhenAnAwaitedReplicaHasAllEarlierCommits() {
+    node.sample();
+    node.server.others.put("i-2", Standings.replicaAt(99));
+    assertThat(change(replicas, "i-2")).as("although i-3 has them").isFalse();
+
+    node.time.after(ofSeconds(9), () -> node.server.others.put("i-2", Standings.replicaAt(100)));
+
+    assertThat(change(replicas, "i-2")).isTrue();
+  }
+
+  @Test
+  void asManyReplicasMustHaveThemAsCommitsWaitFor() {
+    node.sample();
+    node.server.others.put("i-2", Standing.silent("no answer"));
+
+    assertThat(change(replicas, "i-2", "i-3")).isTrue();
+    assertThat(change(waitingFor(2), "i-2", "i-3")).isFalse();
+    assertThat(change(waitingFor(2), "i-3")).isTrue();
+  }
+
+  @Test
+  void aChangeIsNotDoneWhileTheReplicasOrThePrimaryCannotBeAsked() {
+    assertThat(change(replicas, "i-2")).as("no member is known").isFalse();
+
+    node.sample();
+    node.server.hangs = true;
+
+    assertThat(change(replicas, "i-2")).isFalse();
+  }
+
+  @Test
+  void commitsThatGoOnAloneAreCountedOnce() {
+    node.sample();
+    assertThat(change(replicas, "i-2")).isTrue();
+    assertThat(node.samples.counters().asynchronousFallbacks).hasValue(0);
+
+    assertThat(List.of(change(replicas), change(replicas))).containsOnly(true);
+    assertThat(change(replicas, "i-2")).isTrue();
+
+    assertThat(node.samples.counters().asynchronousFallbacks).hasValue(1);
+  }
+
+  @Test
+  void commitsWaitOnlyIfTheEngineCanMakeThem() {
+    assertThat(replicas.replicas()).isOne();
+
+    node.server.canSynchronise = false;
+
+    assertThat(waitingFor(1).replicas()).isZero();
+  }
+
+  @Test
+  void replicasThatWereNotAskedYetAreNotTakenForGone() {
+    assertThat(replicas.connected()).isEmpty();
+    node.sampler.round();
+    assertThat(replicas.connected()).isEmpty();
+
+    node.server.others.remove("i-3");
+    node.sample();
+
+    assertThat(replicas.connected()).contains(Set.of("i-2"));
+  }
+
+  @Test
+  void thePrimaryAloneCanTellThatNoReplicaIsConnected() {
+    node.server.followers = List.of();
+
+    node.sampler.round();
+    node.sampler.round();
+
+    assertThat(replicas.connected()).contains(Set.of());
+  }
+
+  @Test
+  void ifTheEngineCannotListItsReplicasAllThatAnswerAreConnected() {
+    node.server.reportsPositions = false;
+
+    node.sample();
+
+    assertThat(replicas.connected()).contains(Set.of("i-2", "i-3"));
+  }
+
+  @Test
+  void replicasThatStillTurnToANewPrimaryAreNotTakenForGone() {
+    node.sample();
+    node.promotion.order(claimedBy("i-1", 2));
+    assertThat(replicas.connected()).isEmpty();
+
+    node.promotion.cancel();
+    node.pass(1);
+    replicas.markPromoted();
+    node.pass(9);
+    assertThat(replicas.connected()).isEmpty();
+
+    node.pass(1);
+    assertThat(replicas.connected()).isPresent();
+  }
+
+  private SynchronousReplicas waitingFor(int count) {
+    node.replicas = count;
+    return new SynchronousReplicas(
+        node.engine, node.samples, node.members, node.promotion, node.log);
+  }
+
+  private static boolean change(SynchronousReplicas replicas, String... instanceIds) {
+    CompletableFuture<Boolean> done = replicas.await(Set.of(instanceIds));
+    replicas.change();
+    assertThat(done).isDone();
+    return done.join();
+  }
+}

@@ -1,0 +1,189 @@
+package io.ec2cluster.internal.agent.failover;
+
+import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the engine is promoted after a takeover, and when the role is given up instead. */
+class TakeoverPromotionTest {
+  private final NodeInMemory node;
+  private final TakeoverPromotion promotion;
+  private final RoleRecord taken;
+
+  TakeoverPromotionTest(@TempDir Path folder) throws IOException {
+    node = new NodeInMemory(folder);
+    node.initAsReplica();
+    promotion = node.promotion;
+    taken = node.claim();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void aClaimIsPromotedOnce() {
+    promotion.order(taken);
+    assertThat(promotion.isDue()).isTrue();
+    assertThat(promotion.isRequested()).isFalse();
+
+    assertThat(promotion.attempt()).isTrue();
+    promotion.order(taken);
+
+    assertThat(node.server.running).contains(Role.PRIMARY);
+    assertThat(promotion.isPending()).isFalse();
+  }
+
+  @Test
+  void nothingIsPromotedWithoutAClaim() {
+    promotion.order(publishedBy("i-1", 2));
+
+    assertThat(promotion.isDue()).isFalse();
+    assertThat(promotion.attempt()).isTrue();
+    assertThat(node.attempts).isEmpty();
+    assertThatThrownBy(promotion::request).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void nothingIsPromotedAfterTheWriteLease() {
+    promotion.order(taken);
+    node.pass(60);
+
+    assertThat(promotion.attempt()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+    assertThat(promotion.isRequested()).isFalse();
+    assertThat(new StoredRoleState(node.engine.context()).obstacle()).isPresent();
+  }
+
+  @Test
+  void anEarlierAgentMayHaveBegunThePromotionOfAClaimWithoutAToken() {
+    promotion.order(taken.rewritten("disarmed", OptionalLong.empty()));
+
+    assertThat(promotion.isRequested()).isTrue();
+  }
+
+  @Test
+  void aCancellationInterruptsTheAttempt() {
+    AtomicBoolean interrupted = new AtomicBoolean();
+    promotion.order(taken);
+    node.server.whilePromoting =
+        () -> {
+          promotion.cancel();
+          interrupted.set(Thread.currentThread().isInterrupted());
+        };
+
+    assertThat(promotion.attempt()).isTrue();
+
+    assertThat(interrupted).isTrue();
+  }
+
+  @Test
+  void aSecondAttemptReadsTheRecordAgain() {
+    node.server.failing.add("promote");
+
+    failFor(1);
+
+    assertThat(node.attempts).containsExactly(Optional.of("taken"), Optional.empty());
+  }
+
+  @Test
+  void anUntouchedReplicaGivesUpAfterTenSecondsAndKeepsRunning() {
+    node.hasSuccessor = false;
+    node.beforeZone = NodeInMemory::unreachable;
+    failFor(9);
+    assertThat(promotion.hasFailed()).isFalse();
+
+    node.pass(1);
+
+    assertThat(promotion.attempt()).isTrue();
+    assertThat(promotion.hasFailed()).isTrue();
+    assertThat(node.lease.isRetired()).isTrue();
+  }
+
+  @Test
+  void anEngineThatWasAskedToPromoteItselfStaysUnderItsWriteLease() {
+    node.server.failing.add("promote");
+
+    failFor(10);
+
+    assertThat(promotion.hasFailed()).isTrue();
+    assertThat(promotion.isRequested()).isTrue();
+    assertThat(node.lease.isRetired()).isFalse();
+  }
+
+  @Test
+  void aPromotionThatWasGivenUpIsTriedAgainOnlyByANewOrder() {
+    node.server.failing.add("promote");
+    failFor(10);
+    node.server.failing.clear();
+
+    assertThat(promotion.attempt()).isTrue();
+    assertThat(promotion.isDue()).isFalse();
+    assertThat(node.server.steps).isEmpty();
+
+    promotion.order(taken);
+    assertThat(promotion.isDue()).isTrue();
+  }
+
+  @Test
+  void theOnlyCandidateNeverGivesUpAPromotionThatHasBegun() {
+    node.hasSuccessor = false;
+    node.server.failing.add("promote");
+    assertThat(promotion.isLastResort()).isFalse();
+
+    failFor(10);
+
+    assertThat(promotion.isDue()).isTrue();
+    assertThat(promotion.isLastResort()).isTrue();
+  }
+
+  @Test
+  void anEngineThatIsNotKnownToBeAReplicaKeepsTheRoleAndItsWriteLease() {
+    node.beforeZone = NodeInMemory::unreachable;
+    node.server.running = Optional.of(Role.PRIMARY);
+
+    failFor(10);
+
+    assertThat(promotion.isDue()).isTrue();
+    assertThat(node.lease.isRetired()).isFalse();
+  }
+
+  @Test
+  void theFailureOfAnEarlierOrderDoesNotEndALaterOne() {
+    node.beforeZone = NodeInMemory::unreachable;
+    failFor(9);
+    node.pass(1);
+    node.beforeZone =
+        () -> {
+          promotion.order(taken.rewritten("later", OptionalLong.of(3)));
+          NodeInMemory.unreachable();
+        };
+
+    assertThat(promotion.attempt()).isFalse();
+
+    assertThat(node.lease.isRetired()).isFalse();
+  }
+
+  /** Makes two attempts, so many seconds apart. */
+  private void failFor(int seconds) {
+    promotion.order(taken);
+    assertThat(promotion.attempt()).isFalse();
+    node.pass(seconds);
+    assertThat(promotion.attempt()).isEqualTo(promotion.hasFailed());
+  }
+}
