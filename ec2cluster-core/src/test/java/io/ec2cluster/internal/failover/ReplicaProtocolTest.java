@@ -335,6 +335,13 @@ class ReplicaProtocolTest {
     assertThat(primary.protocol().role()).isPresent();
   }
 
+  @Test
+  void aReadingOfAnotherThreadGivesAReplicaNoRole() {
+    node.protocol().onRecord(publishedBy("i-1", 2));
+
+    assertThat(node.protocol().role()).isEmpty();
+  }
+
   /** Its new agent cannot reach the role record. */
   private static ScriptedNode restartedPrimary() {
     ScriptedNode primary = ScriptedNode.primary("i-2");

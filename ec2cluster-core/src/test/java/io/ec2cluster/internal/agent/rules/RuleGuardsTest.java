@@ -262,6 +262,60 @@ class RuleGuardsTest {
     assertNever(primary.is(ServerState.UNRESPONSIVE).reads(publishedBy("i-2", 2)));
   }
 
+  @Test
+  void withoutAutomaticFailoverARefusedRejoinLeadsToNoCopy() {
+    fence(primary).reads(publishedBy("i-2", 2)).automatic = false;
+    primary.rejoins = true;
+    assertThat(primary.next()).startsWith("REJOIN");
+
+    primary.ends(Result.REFUSED);
+
+    assertThat(primary.next()).startsWith("REJOIN");
+  }
+
+  @Test
+  void aRefusalThatArrivesAfterThePrimaryHasChangedLeadsToNoCopy() {
+    assertThat(fence(primary).reads(publishedBy("i-2", 2)).next()).startsWith("REJOIN");
+    primary.reads(publishedBy("i-3", 3)).decide();
+
+    primary.ends(Result.REFUSED);
+
+    assertThat(primary.next()).startsWith("REJOIN");
+  }
+
+  @Test
+  void aRefusalIsForgottenOnceTheServerWasHealthy() {
+    assertThat(fence(primary).reads(publishedBy("i-2", 2)).next()).startsWith("REJOIN");
+    primary.ends(Result.REFUSED);
+    assertThat(primary.is(ServerState.REPLICA).next()).startsWith("FOLLOW");
+    primary.ends(Result.DONE);
+
+    assertThat(fence(primary).next()).startsWith("REJOIN");
+  }
+
+  @Test
+  void aServerWhosePromotionIsUnfinishedIsNotSimplyStarted() {
+    assertThat(replica.reads(claimedBy("i-1", 2)).is(ServerState.CRASHED).next())
+        .startsWith("RESUME");
+
+    replica.ends(Result.FAILED);
+
+    assertThat(replica.next()).startsWith("RESUME");
+  }
+
+  @Test
+  void aServerThatAPersonHasStoppedDoesNotRejoinANewPrimary() {
+    assertNever(replica.is(ServerState.STOPPED).reads(publishedBy("i-3", 2)));
+  }
+
+  @Test
+  void aPrimaryIsDemotedWhateverEpochItsLastReadingAsAReplicaShowed() {
+    replica.reads(claimedBy("i-1", 2)).decide();
+
+    assertThat(replica.is(ServerState.PRIMARY).reads(publishedBy("i-3", 2)).next())
+        .startsWith("DEMOTE");
+  }
+
   private static RuledNode fence(RuledNode node) {
     node.leads = false;
     node.fenced = true;

@@ -19,6 +19,7 @@ final class RuledNode {
   private static final Duration AFTER = Duration.ofSeconds(10);
 
   boolean automatic = true;
+  boolean rejoins;
   Optional<RoleRecord> record = Optional.of(MadeUpRecords.publishedBy("i-1", 1));
   boolean leads = true;
   int candidates = 1;
@@ -104,7 +105,8 @@ final class RuledNode {
             new NodeSnapshot.Lease(
                 record.filter(any -> leads), candidates, heartbeat, heard, paused),
             requests);
-    NodePolicy policy = new NodePolicy("i-1", automatic, automatic, AFTER, Duration.ofSeconds(15));
+    NodePolicy policy =
+        new NodePolicy("i-1", automatic, automatic || rejoins, AFTER, Duration.ofSeconds(15));
     NextAction decision = new NodeRules(policy).decide(snapshot, memory);
     memory = decision.memory();
     return decision;
