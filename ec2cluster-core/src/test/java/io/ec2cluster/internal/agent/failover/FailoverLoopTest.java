@@ -17,6 +17,7 @@ import io.ec2cluster.internal.failover.WriteLeases;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -32,10 +33,12 @@ class FailoverLoopTest {
   private static final Heartbeat LEASE = MadeUpHeartbeats.of("i-2", 0, "i-1", "i-3");
 
   private final NodeInMemory node;
+  private final Path killed;
   private FailoverLoop loop;
 
   FailoverLoopTest(@TempDir Path folder) throws IOException {
     node = new NodeInMemory(folder);
+    killed = folder.resolve("killed");
     loop = newAgent();
   }
 
@@ -162,7 +165,7 @@ class FailoverLoopTest {
   void commitsOfASuccessorGoOnAloneOnlyAfterTheReplicasHadTimeToFollow() {
     node.replicas = 1;
     loop = newAgent();
-    takeOver(MadeUpHeartbeats.of("i-2", 1, "i-1"));
+    takeOver(MadeUpHeartbeats.withFloor(MadeUpHeartbeats.of("i-2", 1, "i-1"), 101));
     assertThat(loop.promote()).isTrue();
     node.server.steps.clear();
     node.sampler.round();
@@ -409,24 +412,26 @@ class FailoverLoopTest {
   }
 
   @Test
-  void theWatchdogOutlivesAnAgentThatCouldNotWithdrawItsCandidates() {
+  void theWatchdogOutlivesAnAgentThatCouldNotWithdrawItsCandidates() throws IOException {
+    node.server.kill = List.of("touch", killed.toString());
     leadWithCandidate();
     node.beforeTable = NodeInMemory::unreachable;
     node.beforeZone = NodeInMemory::unreachable;
 
     loop.end();
 
-    assertThat(node.isWatched()).isTrue();
+    assertWatchdogStillKills();
   }
 
   @Test
-  void theWatchdogOutlivesAnAgentWhoseWriteLeaseIsOver() {
+  void theWatchdogOutlivesAnAgentWhoseWriteLeaseIsOver() throws IOException {
+    node.server.kill = List.of("touch", killed.toString());
     leadWithCandidate();
     node.pass(9);
 
     loop.end();
 
-    assertThat(node.isWatched()).isTrue();
+    assertWatchdogStillKills();
   }
 
   @Test
@@ -460,6 +465,59 @@ class FailoverLoopTest {
     loop.end();
 
     assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void heartbeatsGoOnWhileAShutdownStopsThePrimary() {
+    leadWithCandidate();
+    long before = node.heartbeat().version();
+    node.shutsDown = true;
+    node.server.whileStopping = () -> Eventually.holds(() -> node.heartbeat().version() > before);
+
+    loop.end();
+
+    assertThat(node.server.steps).containsExactly("stop");
+  }
+
+  @Test
+  void aPromotionThatKeepsFailingIsLeftToAnotherCandidate() {
+    takeOver(LEASE);
+
+    failToPromote();
+
+    assertThat(loop.requests()).doesNotContain(Request.PROMOTION);
+    round();
+    assertThat(node.samples.term()).isEmpty();
+    assertThat(node.heartbeat().holder()).as("while the server runs").contains("i-1");
+  }
+
+  @Test
+  void theOnlyCandidateGoesOnTrying() {
+    takeOver(MadeUpHeartbeats.of("i-2", 0, "i-1"));
+
+    failToPromote();
+
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  @Test
+  void aTakeoverIsResumedThoughTheLoopHasReadAnEarlierRecord() {
+    follow(LEASE);
+    round();
+
+    assertThat(loop.resumes(node.claim())).isTrue();
+    round();
+    round();
+
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  /** Two attempts, ten seconds apart. */
+  private void failToPromote() {
+    node.server.failing.add("promote");
+    assertThat(loop.promote()).isFalse();
+    runFor(10);
+    boolean unused = loop.promote();
   }
 
   private FailoverLoop newAgent() {
@@ -498,6 +556,12 @@ class FailoverLoopTest {
           return !node.heartbeat().candidates().isEmpty();
         });
     WriteLeases.awaitWatchdog(node.lease);
+  }
+
+  private void assertWatchdogStillKills() throws IOException {
+    Files.deleteIfExists(killed);
+    node.lease.revoke();
+    Eventually.holds(() -> Files.exists(killed));
   }
 
   private void read(RoleRecord record) {

@@ -44,6 +44,7 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   final List<String> steps = new CopyOnWriteArrayList<>();
 
   Runnable whilePromoting = () -> {};
+  Runnable whileStopping = () -> {};
 
   NodeData data = NodeData.empty("nothing");
 
@@ -186,7 +187,12 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
 
   @Override
   public List<Step> stop() {
-    return step("stop", () -> running = Optional.empty());
+    return step(
+        "stop",
+        () -> {
+          whileStopping.run();
+          running = Optional.empty();
+        });
   }
 
   private void holds(Role role) {
