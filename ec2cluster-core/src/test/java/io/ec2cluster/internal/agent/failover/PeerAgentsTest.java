@@ -183,6 +183,17 @@ class PeerAgentsTest {
     assertThat(peers.promise("i-2", LEASE).join()).isFalse();
   }
 
+  @Test
+  void theAnswerOfTheOldPrimaryIsWaitedFor() {
+    Thread asking = Thread.currentThread();
+    node.initAsReplica();
+    node.server.others.put("i-2", Standings.primaryAt(100));
+    node.server.beforeAnotherAnswers =
+        () -> Eventually.holds(() -> asking.getState() == Thread.State.TIMED_WAITING);
+
+    assertThat(turn(MadeUpHeartbeats.of("i-2", 0, "i-1"))).isEqualTo(TakeoverPriority.NEVER);
+  }
+
   private void lead() {
     node.initAsPrimary();
     node.beginTerm();

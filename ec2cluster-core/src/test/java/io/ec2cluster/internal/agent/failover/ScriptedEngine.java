@@ -43,6 +43,7 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   /** The steps that have acted. */
   final List<String> steps = new CopyOnWriteArrayList<>();
 
+  volatile Runnable beforeAnotherAnswers = () -> {};
   Runnable whilePromoting = () -> {};
   Runnable whileStopping = () -> {};
 
@@ -114,6 +115,7 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
 
   @Override
   public Standing standingOf(Member member) {
+    beforeAnotherAnswers.run();
     return others.getOrDefault(member.instanceId(), Standing.silent("no answer"));
   }
 
