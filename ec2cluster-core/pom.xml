@@ -353,6 +353,10 @@
                 <!-- Makes each single condition always true, and always false. -->
                 <mutator>REMOVE_CONDITIONALS</mutator>
               </mutators>
+              <features>
+                <!-- PIT would skip the rules, because only a static initializer names their methods. -->
+                <feature>-FSTATI</feature>
+              </features>
               <!-- A timeout counts as noticed, so a slow machine must not cause one. -->
               <timeoutConstant>15000</timeoutConstant>
               <jvmArgs>

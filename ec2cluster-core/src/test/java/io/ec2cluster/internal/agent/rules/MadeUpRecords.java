@@ -57,6 +57,11 @@ public final class MadeUpRecords {
         Optional.of(owner(former)));
   }
 
+  /** The owner has given up a role that it had taken from i-0. */
+  static RoleRecord abandonedBy(String owner) {
+    return record(owner, 2, RoleState.FREE, claimedBy(owner, 2).previous(), Optional.empty());
+  }
+
   static RoleRecord releasedBy(String owner) {
     return record(owner, 1, RoleState.FREE, Optional.empty(), Optional.empty());
   }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Notes;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -314,6 +315,40 @@ class RuleGuardsTest {
 
     assertThat(replica.is(ServerState.PRIMARY).reads(publishedBy("i-3", 2)).next())
         .startsWith("DEMOTE");
+  }
+
+  @Test
+  void aProofCountsUntilTheNextReading() {
+    primary.reads(publishedBy("i-2", 2)).decide();
+    primary.rereads = false;
+    primary.decide();
+
+    primary.rereads = true;
+
+    assertThat(primary.next()).startsWith("DEMOTE after 1 s");
+  }
+
+  @Test
+  void aStateLastsSinceTheFirstSampleInARowThatHasShownIt() {
+    NodeSnapshot.Server primaryNow =
+        new NodeSnapshot.Server(
+            ServerState.PRIMARY, 5, 5, false, false, Optional.empty(), Notes.NONE);
+
+    assertThat(NodeSnapshot.Server.unknown(5).after(NodeSnapshot.Server.unknown(1)).since())
+        .isOne();
+    assertThat(primaryNow.after(NodeSnapshot.Server.unknown(1)).since()).isEqualTo(5);
+  }
+
+  @Test
+  void aReplicaIsNotKilled() {
+    replica.hears();
+
+    assertNever(replica);
+  }
+
+  @Test
+  void aPromotionWhoseRoleWasReleasedIsNotResumed() {
+    assertNever(replica.reads(MadeUpRecords.abandonedBy("i-1")).is(ServerState.CRASHED));
   }
 
   private static RuledNode fence(RuledNode node) {
