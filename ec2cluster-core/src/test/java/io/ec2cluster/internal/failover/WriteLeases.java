@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public final class WriteLeases {
     file.reinstate();
     Files.deleteIfExists(file.path());
     if (!file.path().startsWith(file.stateDirectory())) {
-      Files.deleteIfExists(file.path().resolveSibling(""));
+      OwnedFiles.deleteTree(file.path().resolveSibling(""));
     }
   }
 

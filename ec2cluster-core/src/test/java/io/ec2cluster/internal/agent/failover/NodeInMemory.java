@@ -28,6 +28,7 @@ import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.Eventually;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.MachineClock;
@@ -72,7 +73,11 @@ final class NodeInMemory {
   static final Duration AFTER = ofSeconds(10);
 
   final FakeTime time = new FakeTime();
-  final MachineClock clock = () -> time.nanos() + Duration.ofHours(1).toNanos();
+
+  /** Ahead of the machine's clock, by which the plans judge the write lease. */
+  private final long boot = new BootClock().nanos() + Duration.ofHours(1).toNanos();
+
+  final MachineClock clock = () -> boot + time.nanos();
   final ScriptedEngine server = new ScriptedEngine();
   final Samples samples = new Samples("scripted", "maindb", "i-1");
   final AgentLog log = new AgentLog(new ProgressListener() {});
