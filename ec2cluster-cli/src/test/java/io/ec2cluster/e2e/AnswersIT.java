@@ -156,13 +156,15 @@ class AnswersIT {
       nodes.configure(
           node,
           "engine: script",
-          "engine: script\nagent: {listen: \"%s:%d\", every: 300ms}"
+          "engine: script\nagent: {listen: \"%s:%d\", every: 300ms, tasks: {pool check: 1s}}"
               .formatted(agent.address(), agent.port()));
       ToolRun run = nodes.start(node, "agent");
       agent.await(node == 1 ? "/primary" : "/replica", 200);
       for (String path : PATHS) {
         answers.add("agent %d: %s %d".formatted(node, path, agent.status(path)));
       }
+      // One metric appears only when a task has been done.
+      agent.awaitMetric("ec2cluster_task_runs_total", "outcome=\"done\"", 2);
       METRIC.matcher(agent.get("/metrics").body()).results().forEach(this::noteMetric);
       run.process().destroy();
       answers.add("agent, ended: exit code " + run.await().exitCode());

@@ -29,6 +29,7 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
+  @Tag("full")
   void aHandoverKeepsTheSettingsThatCameAfterTheAgentsStart() {
     Host first = cluster.awaitAll();
     for (Host node : cluster.nodes()) {

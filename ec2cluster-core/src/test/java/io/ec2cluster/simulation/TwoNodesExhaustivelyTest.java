@@ -60,7 +60,10 @@ class TwoNodesExhaustivelyTest {
             new Case(InitialState.FRESH, 0, false, 300),
             new Case(InitialState.FOREIGN_NAME, 1, false, 200));
 
-    assertThat(new AllProcessors().map(Sample.of(cases, 10), one -> one.explore(reporter)))
+    // The larger cases take minutes.
+    List<Case> due = cases.stream().filter(one -> Sample.FULL || one.states() <= 2000).toList();
+
+    assertThat(new AllProcessors().map(due, one -> one.explore(reporter)))
         .allSatisfy(failure -> assertThat(failure).isEmpty());
   }
 }

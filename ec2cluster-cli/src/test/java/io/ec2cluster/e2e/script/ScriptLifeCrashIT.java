@@ -9,7 +9,6 @@ import io.ec2cluster.e2e.support.NodeLocks;
 import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lists, finalizers included, so that a new step cannot be forgotten. Each is in one of six shares.
  */
 @Tag("ci")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class ScriptLifeCrashIT {
@@ -260,7 +260,7 @@ class ScriptLifeCrashIT {
     for (int number = 0; number < undisturbed.steps().size(); number++) {
       tests.add(death("after '", scene, Moment.AFTER, number, undisturbed.steps(), expected));
     }
-    return Sample.of(tests, 12).stream();
+    return tests.stream();
   }
 
   private DynamicTest death(

@@ -80,7 +80,7 @@ class FailoverLoopTest {
     node.server.kill = List.of();
     follow(MadeUpHeartbeats.givenBack(LEASE));
     round();
-    node.beforeTable = NodeInMemory::unreachable;
+    node.beforeTable = NodeInMemory.outage();
     round();
     assertThat(loop.requests()).contains(Request.PROMOTION);
 
@@ -249,7 +249,7 @@ class FailoverLoopTest {
   void aWriteLeaseIsRetiredOnlyForAServerThatIsSeenAsAReplicaAfterTheRoleWasLost() {
     takeOver(LEASE);
     node.endWatchdog();
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
     node.pass(9);
     node.sampler.sample();
     round();
@@ -340,7 +340,7 @@ class FailoverLoopTest {
   void withoutCandidatesTheyVouchOnlyWhileTheHeartbeatLeaseShowsThisNode() {
     lead();
     long end = node.time.nanos() + NodeInMemory.AFTER.toNanos();
-    node.beforeTable = NodeInMemory::unreachable;
+    node.beforeTable = NodeInMemory.outage();
     runFor(1);
     assertThat(node.samples.lease().heldUntil()).contains(end);
 
@@ -387,7 +387,7 @@ class FailoverLoopTest {
 
     node.write(MadeUpHeartbeats.of("i-2", 0, "i-3"));
     round();
-    node.beforeTable = NodeInMemory::unreachable;
+    node.beforeTable = NodeInMemory.outage();
     runFor(9);
     assertThat(loop.reachability().yes()).isTrue();
     runFor(1);
@@ -415,8 +415,8 @@ class FailoverLoopTest {
   void theWatchdogOutlivesAnAgentThatCouldNotWithdrawItsCandidates() throws IOException {
     node.server.kill = List.of("touch", killed.toString());
     leadWithCandidate();
-    node.beforeTable = NodeInMemory::unreachable;
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeTable = NodeInMemory.outage();
+    node.beforeZone = NodeInMemory.outage();
 
     loop.end();
 

@@ -244,8 +244,11 @@ final class NodeInMemory {
     Eventually.holds(() -> !isWatched());
   }
 
-  static void unreachable() {
-    throw new EnvironmentException("out of reach");
+  /** What a request meets while its service is down. */
+  static Runnable outage() {
+    return () -> {
+      throw new EnvironmentException("out of reach");
+    };
   }
 
   private TakenRole takenRole(Optional<String> nonce) {

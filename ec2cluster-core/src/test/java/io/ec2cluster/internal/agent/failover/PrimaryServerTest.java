@@ -134,7 +134,7 @@ class PrimaryServerTest {
 
   private void failToPromote(OptionalLong token) {
     node.server.running = Optional.of(Role.REPLICA);
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
     primary.run(claimedBy("i-1", 2).rewritten("taken", token));
     assertThat(node.promotion.attempt()).isFalse();
     node.pass(10);

@@ -63,7 +63,7 @@ class RoleRecordClientTest {
   void aFailedCallIsNoAnswer() {
     RoleRecord seen = client.read().join().orElseThrow();
 
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
 
     assertThat(client.read().join()).isEmpty();
     assertThat(client.replace(seen, claimedBy("i-1", 2)).join()).isEmpty();

@@ -104,7 +104,7 @@ class TakeoverPromotionTest {
   @Test
   void anUntouchedReplicaGivesUpAfterTenSecondsAndKeepsRunning() {
     node.hasSuccessor = false;
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
     failFor(9);
     assertThat(promotion.hasFailed()).isFalse();
 
@@ -154,7 +154,7 @@ class TakeoverPromotionTest {
 
   @Test
   void anEngineThatIsNotKnownToBeAReplicaKeepsTheRoleAndItsWriteLease() {
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
     node.server.running = Optional.of(Role.PRIMARY);
 
     failFor(10);
@@ -165,13 +165,13 @@ class TakeoverPromotionTest {
 
   @Test
   void theFailureOfAnEarlierOrderDoesNotEndALaterOne() {
-    node.beforeZone = NodeInMemory::unreachable;
+    node.beforeZone = NodeInMemory.outage();
     failFor(9);
     node.pass(1);
     node.beforeZone =
         () -> {
           promotion.order(taken.rewritten("later", OptionalLong.of(3)));
-          NodeInMemory.unreachable();
+          NodeInMemory.outage().run();
         };
 
     assertThat(promotion.attempt()).isFalse();
