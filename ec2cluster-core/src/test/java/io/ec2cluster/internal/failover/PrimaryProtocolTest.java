@@ -335,7 +335,9 @@ class PrimaryProtocolTest {
     ScriptedNode late = ScriptedNode.primary("i-2");
     late.pass(9);
 
-    boolean unused = node.protocol().resign().join() | late.protocol().resign().join();
+    for (ScriptedNode resigning : List.of(node, late)) {
+      boolean unused = resigning.protocol().resign().join();
+    }
 
     assertThat(node.lease.cause()).contains(TakeoverCause.SHUTDOWN);
     assertThat(late.lease.holder()).contains("i-1");
