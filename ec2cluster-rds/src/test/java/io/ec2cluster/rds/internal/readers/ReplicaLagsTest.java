@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ReplicaLagsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(600);
+  private static final Duration LIMIT = Duration.ofMinutes(10);
   private static final List<String> ALL = List.of("a", "b", "c");
 
   private static List<String> chosen(Duration limit, Map<String, Integer> lags, String... serving) {
