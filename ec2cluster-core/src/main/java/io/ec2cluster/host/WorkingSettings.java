@@ -2,6 +2,7 @@ package io.ec2cluster.host;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
  */
 public final class WorkingSettings {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
   private static final String BOOT = "boot";
   private static final String VALUE = "value";
   private static final String PENDING = "pending";
@@ -148,7 +147,9 @@ public final class WorkingSettings {
   }
 
   private static Path path(OperationContext context) {
-    String node = context.cluster() + "-" + context.cloud().metadata().instanceId();
-    return context.stateDirectory().resolve(AWKWARD.matcher(node).replaceAll("_") + ".settings");
+    String instance = context.cloud().metadata().instanceId();
+    return context
+        .stateDirectory()
+        .resolve(FileNames.ofNode(context.cluster(), instance, "settings"));
   }
 }

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.process.ConfiguredProgram;
 import io.ec2cluster.internal.process.ProgramEnvironment;
 import io.ec2cluster.role.NodeData;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * The script engine on one node.
@@ -37,7 +37,6 @@ import java.util.regex.Pattern;
  */
 final class ScriptNode implements EngineNode {
   private static final int PROVEN_STOPPED = 3;
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
 
   private final OperationContext context;
   private final ScriptSettings settings;
@@ -264,10 +263,7 @@ final class ScriptNode implements EngineNode {
   private RoleMarker marker() {
     String name = context.cluster() + "-" + context.cloud().metadata().instanceId();
     return new RoleMarker(
-        context
-            .stateDirectory()
-            .resolve("script")
-            .resolve(AWKWARD.matcher(name).replaceAll("_") + ".role"));
+        context.stateDirectory().resolve("script").resolve(FileNames.plain(name) + ".role"));
   }
 
   private ConfiguredProgram program(String key, List<String> arguments) {

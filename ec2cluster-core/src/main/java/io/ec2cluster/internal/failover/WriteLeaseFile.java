@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.file.SparedFile;
 import io.ec2cluster.internal.file.TrialWrite;
 import io.ec2cluster.spi.OperationContext;
@@ -17,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The write lease as a file, by which the {@link Watchdog} and other processes of this node know
@@ -38,7 +38,6 @@ public final class WriteLeaseFile {
   /** In memory, so that a full or slow disk does not end the lease. */
   private static final Path OWN = Path.of("/run/ec2cluster");
 
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   /** Empty until it is read. No process outlives its boot. */
@@ -57,8 +56,8 @@ public final class WriteLeaseFile {
   /** The write lease of this node. */
   public static WriteLeaseFile of(OperationContext context) {
     Path stateDirectory = context.stateDirectory();
-    String node = context.cluster() + "-" + context.cloud().metadata().instanceId();
-    String name = AWKWARD.matcher(node).replaceAll("_") + ".write-lease";
+    String instance = context.cloud().metadata().instanceId();
+    String name = FileNames.ofNode(context.cluster(), instance, "write-lease");
     String place =
         Hashing.sha256()
             .hashString(stateDirectory.toAbsolutePath().toString(), StandardCharsets.UTF_8)

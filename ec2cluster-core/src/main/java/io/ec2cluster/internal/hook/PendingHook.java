@@ -2,11 +2,11 @@ package io.ec2cluster.internal.hook;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.regex.Pattern;
 
 /**
  * Remembers that a hook still has to run, because its phase has begun to act. The mark is a file in
@@ -15,18 +15,13 @@ import java.util.regex.Pattern;
  * @param file the file, which exists while the hook is pending
  */
 record PendingHook(AtomicFile file) {
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
 
   /** The mark for a hook of this node in this cluster. */
   static PendingHook of(OperationContext context, String hook) {
     String name =
         context.cluster() + "-" + context.cloud().metadata().instanceId() + "-" + hook + ".pending";
     return new PendingHook(
-        new AtomicFile(
-            context
-                .stateDirectory()
-                .resolve("hooks")
-                .resolve(AWKWARD.matcher(name).replaceAll("_"))));
+        new AtomicFile(context.stateDirectory().resolve("hooks").resolve(FileNames.plain(name))));
   }
 
   boolean isSet() {

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.plan;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.file.LockFile;
 import io.ec2cluster.internal.file.TrustedPath;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,6 @@ public final class NodeLock implements AutoCloseable {
    */
   private static final Map<Path, String> HELD = new ConcurrentHashMap<>();
 
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
   private static final int LONGEST_HOLDER = 1024;
 
   private final Path file;
@@ -118,8 +117,7 @@ public final class NodeLock implements AutoCloseable {
     try {
       Path real = TrustedPath.resolve(folder);
       LockFile.createFolder(real);
-      String name = cluster + "-" + instance;
-      return real.toRealPath().resolve(AWKWARD.matcher(name).replaceAll("_") + ".lock");
+      return real.toRealPath().resolve(FileNames.ofNode(cluster, instance, "lock"));
     } catch (IOException failure) {
       throw unusable(folder, failure);
     }

@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.node.ClusterDnsNames;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.NodeData;
@@ -139,7 +140,7 @@ public final class ServerClaim {
 
   /** A node's locks are called CLUSTER-INSTANCE.lock, and are never deleted. */
   private List<String> lockedNames(String instanceId) {
-    String end = StateFile.plain("-" + instanceId) + ".lock";
+    String end = FileNames.ofNode("", instanceId, "lock");
     try (Stream<Path> files = Files.list(context.stateDirectory().resolve("locks"))) {
       return files
           .map(file -> String.valueOf(file.getFileName()))

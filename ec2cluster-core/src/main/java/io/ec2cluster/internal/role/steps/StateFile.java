@@ -3,6 +3,7 @@ package io.ec2cluster.internal.role.steps;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,14 +13,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * A short text about this node in this cluster that survives the process, in a file of the state
  * directory.
  */
 public final class StateFile {
-  private static final Pattern AWKWARD = Pattern.compile("[^A-Za-z0-9._-]");
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   private final OperationContext context;
@@ -84,12 +83,7 @@ public final class StateFile {
   }
 
   private static Path path(OperationContext context, String cluster, String kind) {
-    String name = cluster + "-" + context.cloud().metadata().instanceId();
-    return context.stateDirectory().resolve(plain(name) + "." + kind);
-  }
-
-  /** A text as it stands in the name of a file. */
-  static String plain(String text) {
-    return AWKWARD.matcher(text).replaceAll("_");
+    String instance = context.cloud().metadata().instanceId();
+    return context.stateDirectory().resolve(FileNames.ofNode(cluster, instance, kind));
   }
 }
