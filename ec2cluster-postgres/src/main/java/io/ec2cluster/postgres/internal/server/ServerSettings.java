@@ -43,9 +43,8 @@ public final class ServerSettings {
    * The settings of both roles.
    *
    * @param own what the user's own files set; no limit is lowered below it
-   * @param least the minimum values of {@link StandbyLimits} in this cluster
    */
-  public Map<String, String> of(Map<String, String> own, Map<String, Integer> least) {
+  public Map<String, String> of(Map<String, String> own) {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("listen_addresses", String.join(",", listenAddresses()));
     values.put("port", String.valueOf(layout.port()));
@@ -71,7 +70,6 @@ public final class ServerSettings {
       values.put("wal_keep_segments", own.getOrDefault("wal_keep_segments", "64"));
     }
     values.putAll(settings.settings());
-    StandbyLimits.raise(values, own, least);
     return values;
   }
 

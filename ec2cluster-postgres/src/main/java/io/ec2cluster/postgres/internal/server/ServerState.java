@@ -56,7 +56,12 @@ public record ServerState(
 
   /** Asks the server; empty if it does not answer or refuses. */
   public static Optional<ServerState> ask(Server server) throws InterruptedException {
-    return server.sql().ask(QUESTION).map(rows -> of(rows.get(0))).answer();
+    return replyInNewSession(server).answer();
+  }
+
+  /** The same, but the reply distinguishes a refusal from silence. */
+  public static Reply<ServerState> replyInNewSession(Server server) throws InterruptedException {
+    return server.sql().ask(QUESTION).map(rows -> of(rows.get(0)));
   }
 
   /**

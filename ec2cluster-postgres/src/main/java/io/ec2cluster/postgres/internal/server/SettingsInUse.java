@@ -97,7 +97,7 @@ public final class SettingsInUse {
 
   /** The settings of both roles that the configuration asks for. */
   public Map<String, String> configured() {
-    Map<String, String> values = server.serverSettings().of(server.config().userValues(), Map.of());
+    Map<String, String> values = server.serverSettings().of(server.config().userValues());
     values.putAll(new PgBackRest(server).serverSettings());
     return values;
   }

@@ -16,7 +16,9 @@ import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
+import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -50,9 +52,6 @@ public final class Reload implements Maintenance {
       UNION ALL SELECT 'server_version', false, split_part(current_setting('server_version'), ' ', 1);
       """;
 
-  private static final String LOADED =
-      "SELECT floor(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint;";
-
   private final Server server;
 
   public Reload(Server server) {
@@ -62,8 +61,10 @@ public final class Reload implements Maintenance {
   @Override
   public State state() throws InterruptedException {
     boolean replica = server.data().preparedRole() == Role.REPLICA;
-    Map<String, String> raised = wanted(server.data().control().limits());
-    Map<String, String> wanted = replica ? raised : wanted(Map.of());
+    Map<String, String> configured = server.inUse().configured();
+    Map<String, String> raised = new LinkedHashMap<>(configured);
+    StandbyLimits.raise(raised, server.config().userValues(), server.data().control().limits());
+    Map<String, String> wanted = replica ? raised : configured;
     Map<String, String> written =
         server.settings().manage() ? server.config().ownedValues() : wanted;
     Map<String, String> pending = new TreeMap<>();
@@ -80,12 +81,6 @@ public final class Reload implements Maintenance {
     }
     // A primary's control file has the limits that it runs with, and no standby may have less.
     return new State(version, server.settings().settings(), pending, !wanted.equals(raised));
-  }
-
-  private Map<String, String> wanted(Map<String, Integer> least) {
-    Map<String, String> values = server.serverSettings().of(server.config().userValues(), least);
-    values.putAll(new PgBackRest(server).serverSettings());
-    return values;
   }
 
   @Override
@@ -115,7 +110,7 @@ public final class Reload implements Maintenance {
     // The user's files without ours, whose old values may be the ones that are corrected now.
     StringBuilder text = new StringBuilder();
     Map<String, String> values = new LinkedHashMap<>(server.config().userValues());
-    values.putAll(wanted(Map.of()));
+    values.putAll(server.inUse().configured());
     values.forEach((name, value) -> text.append(ConfFile.line(name, value)));
     server.files().write(trial, text.toString());
     try {
@@ -202,7 +197,7 @@ public final class Reload implements Maintenance {
 
   /** Also if no setting has changed, because the server then reads renewed certificates. */
   private void signal(StepContext step) throws InterruptedException {
-    long before = loaded();
+    long before = loadedMillis(ServerState.replyInNewSession(server));
     server.control().reload();
     step.await(
         "the server to read its settings",
@@ -213,21 +208,17 @@ public final class Reload implements Maintenance {
 
   /** A setting such as a missing session_preload_libraries locks out every new session. */
   private boolean hasLoadedSince(long before) {
-    Reply<List<List<String>>> reply = Interruptible.ask(() -> server.sql().ask(LOADED));
-    if (reply instanceof Reply.Refusal<List<List<String>>> refusal) {
+    Reply<ServerState> reply = Interruptible.ask(() -> ServerState.replyInNewSession(server));
+    if (reply instanceof Reply.Refusal<ServerState> refusal) {
       throw new UsageException(
           "with the new settings the server lets no session in: %s. The old settings are back"
               .formatted(refusal.why()));
     }
-    return millis(reply) > before;
+    return loadedMillis(reply) > before;
   }
 
-  private long loaded() {
-    return millis(Interruptible.ask(() -> server.sql().ask(LOADED)));
-  }
-
-  private static long millis(Reply<List<List<String>>> reply) {
-    return reply.answer().map(rows -> Long.parseLong(rows.get(0).get(0))).orElse(0L);
+  private static long loadedMillis(Reply<ServerState> reply) {
+    return reply.answer().map(ServerState::settingsLoadedMillis).orElse(0L);
   }
 
   /** A server that cannot use its certificate only logs that, and declines TLS (08004). */
