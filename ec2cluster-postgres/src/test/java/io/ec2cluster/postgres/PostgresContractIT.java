@@ -16,7 +16,6 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.contract.RoleEngineContract;
-import io.ec2cluster.testing.standin.Sample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -123,11 +122,5 @@ class PostgresContractIT extends RoleEngineContract {
   protected Object reached() {
     Probe probe = module().node(context()).probe();
     return List.of(probe.running(), probe.role(), module().node(context()).data().madeFor());
-  }
-
-  /** A server takes seconds to be made, stopped and made again: all of them with {@code -Pfull}. */
-  @Override
-  protected int disturbances() {
-    return Sample.FULL ? Integer.MAX_VALUE : 2;
   }
 }

@@ -12,7 +12,6 @@ import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.contract.RoleEngineContract;
 import io.ec2cluster.testing.standin.PackagedServer;
-import io.ec2cluster.testing.standin.Sample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -81,12 +80,6 @@ class RedisEngineContractIT extends RoleEngineContract {
   @Override
   protected boolean isVolatile(String file) {
     return file.endsWith("data.log") || file.endsWith(".pid") || file.endsWith(".rdb");
-  }
-
-  /** A server takes seconds to be started, stopped and started again: all with {@code -Pfull}. */
-  @Override
-  protected int disturbances() {
-    return Sample.FULL ? Integer.MAX_VALUE : 4;
   }
 
   @Override
