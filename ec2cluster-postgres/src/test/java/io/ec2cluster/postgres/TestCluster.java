@@ -68,6 +68,7 @@ public final class TestCluster implements AutoCloseable {
   private final int port;
 
   private final TemplateSyntax syntax;
+  private ClusterSettings.Synchronous synchronous = ClusterSettings.Synchronous.off();
 
   public TestCluster() {
     this(TemplateSyntax.MUSTACHE);
@@ -167,6 +168,11 @@ public final class TestCluster implements AutoCloseable {
 
   public OperationContext context(Node node, Commands commands) {
     return context(node, commands, Map.of());
+  }
+
+  /** Changes the setting {@code synchronous} for the operations that follow. */
+  public void configure(ClusterSettings.Synchronous synchronous) {
+    this.synchronous = synchronous;
   }
 
   /** A context with user data, which anybody who may start instances writes. */
@@ -521,7 +527,7 @@ public final class TestCluster implements AutoCloseable {
         List.of(),
         List.of("ec2cluster"),
         ClusterSettings.RejoinPolicy.BY_HAND,
-        ClusterSettings.Synchronous.off());
+        synchronous);
   }
 
   /** Servers of another user must be able to enter it, unlike JUnit's temporary directories. */

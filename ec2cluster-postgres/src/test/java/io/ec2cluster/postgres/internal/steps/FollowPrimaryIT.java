@@ -136,6 +136,7 @@ class FollowPrimaryIT {
 
   @Test
   void commitsWaitForTheReplicasThatAreNamedUntilNoneIs() {
+    cluster.configure(new Synchronous(1));
     Server server =
         new Server(
             cluster.context(first, new ProcessCommands(System.getenv())),
