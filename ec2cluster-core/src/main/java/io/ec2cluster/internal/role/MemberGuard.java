@@ -86,7 +86,9 @@ public final class MemberGuard {
     if (namesOtherNode(options)) {
       return;
     }
-    claim.requireNotForeign();
+    if (!(id.equals("init") && claim.mayServeSeveral())) {
+      claim.requireNotForeign();
+    }
     if (FOR_MEMBERS.contains(id) && !claim.isNoted()) {
       Membership.require(context, engine);
     }

@@ -165,6 +165,19 @@ class MemberGuardTest {
   }
 
   @Test
+  void anEngineWithoutAPortServesEachClusterThatInitHasNamed() {
+    nodes.engine(5).port = 0;
+    done(5, "first", "init");
+    done(5, "second", "init");
+    nodes.engine(5).acts.clear();
+
+    assertThat(run(5, "maindb", "leave").message()).contains("belongs to cluster 'first'");
+    assertThat(nodes.engine(5).acts).isEmpty();
+    done(5, "first", "pool check");
+    done(5, "second", "pool check");
+  }
+
+  @Test
   void notesThatCameFromAnotherInstanceDoNotCount() {
     nodes.engine(5).holds("copied", Role.PRIMARY);
 

@@ -44,6 +44,8 @@ import java.util.stream.Stream;
  * <p>An object serves one operation. Not thread-safe.
  */
 public final class ServerClaim {
+  private static final String BY_SETTINGS = "settings ";
+
   private final OperationContext context;
   private final RoleEngine engine;
   private final Supplier<EngineNode> node;
@@ -98,6 +100,14 @@ public final class ServerClaim {
     if (other.isPresent()) {
       throw new RefusedException(explained(other.get()));
     }
+  }
+
+  /**
+   * Whether the engine has neither a port nor a data directory. Its scripts are told the cluster's
+   * name, so the same ones may run a server for each cluster.
+   */
+  public boolean mayServeSeveral() {
+    return server.get().filter(text -> text.startsWith(BY_SETTINGS)).isPresent();
   }
 
   /** Says that the server belongs to another cluster, and what to do. */
@@ -215,7 +225,7 @@ public final class ServerClaim {
       return Optional.of(
           port > 0
               ? "port " + port
-              : "settings " + Hashing.sha256().hashString(settings, StandardCharsets.UTF_8));
+              : BY_SETTINGS + Hashing.sha256().hashString(settings, StandardCharsets.UTF_8));
     } catch (UsageException | EnvironmentException | RefusedException noEngineHere) {
       return Optional.empty();
     }
