@@ -149,6 +149,30 @@ class ChangedSettingsIT {
 
   @Test
   @Tag("full")
+  void aReadOnlyDefaultWithAnExemptRoleOutlastsACrashAndAPromotion() {
+    String setting = "default_transaction_read_only";
+    init(first, 0);
+    init(second, 0);
+    cluster.sql(first, "CREATE ROLE app; ALTER ROLE app SET " + setting + " = off");
+    Node primary = with(first, setting, "on");
+    Node replica = with(second, setting, "on");
+    reload(primary, 0);
+    reload(replica, 0);
+
+    cluster.stop(first, "immediate");
+    init(primary, 0);
+    assertThat(cluster.sql(first, "SHOW " + setting)).isEqualTo("on");
+    cluster.stop(first, "fast");
+    assertThat(
+            cluster
+                .run(cluster.engine(replica).promote(TestCluster.promoted(replica, List.of())))
+                .outcome())
+        .isEqualTo(Outcome.DONE);
+    assertThat(cluster.sql(second, "SHOW " + setting)).isEqualTo("on");
+  }
+
+  @Test
+  @Tag("full")
   void aHandoverThatIsTakenBackHasTriedNothing() {
     init(first, 0);
     Node edited = with(first, LOCKS_OUT, "missing");

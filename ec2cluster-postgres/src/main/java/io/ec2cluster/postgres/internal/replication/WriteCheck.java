@@ -17,7 +17,7 @@ public final class WriteCheck {
    * Whether the whole server is read-only, as opposed to the role or database that asks. Where a
    * role or database is exempt, the default is a precaution, and the application can write.
    */
-  static final String READ_ONLY =
+  public static final String READ_ONLY =
       """
       EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only'
               AND setting = 'on' AND source NOT IN ('user', 'database', 'database user')

@@ -161,12 +161,7 @@ final class SettingsSteps {
 
   /** The settings in use, fitted to this node and its role. */
   static Map<String, String> ofBothRoles(Server server, Role role) throws InterruptedException {
-    Map<String, String> values = fitted(server, role, server.inUse().values());
-    if (role == Role.PRIMARY && server.inUse().keepsWorking()) {
-      // This can have worked only on a standby.
-      values.remove("default_transaction_read_only");
-    }
-    return values;
+    return fitted(server, role, server.inUse().values());
   }
 
   static Map<String, String> fitted(Server server, Role role, Map<String, String> settings)

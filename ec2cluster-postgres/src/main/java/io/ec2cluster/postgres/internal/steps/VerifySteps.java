@@ -8,6 +8,7 @@ import io.ec2cluster.postgres.internal.replication.LeftoverSlots;
 import io.ec2cluster.postgres.internal.replication.ReplicationUser;
 import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
+import io.ec2cluster.postgres.internal.replication.WriteCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
@@ -29,8 +30,9 @@ public final class VerifySteps {
       SET LOCAL synchronous_commit = local;
       SELECT pg_logical_emit_message(true, 'ec2cluster', 'writable');
       COMMIT;
-      SHOW default_transaction_read_only;
-      """;
+      SELECT %s;
+      """
+          .formatted(WriteCheck.READ_ONLY);
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -89,7 +91,7 @@ public final class VerifySteps {
   }
 
   private void requireWrites(StepContext step) throws InterruptedException {
-    if (write(step).contains(List.of("on"))) {
+    if (write(step).contains(List.of("t"))) {
       throw new EnvironmentException(
           "the server of "
               + server.data().path()
