@@ -12,9 +12,10 @@ final class SecretNames {
   private static final Pattern SOUNDS_SECRET =
       Pattern.compile(
           "(?i)passw|passphrase|(?<![a-z])pass(?![a-z])|secret|token|credential|private.?key|access.?key");
-  private static final Pattern ASSIGNS_SECRET =
-      Pattern.compile(
-          "(?i)(?:passw|passphrase|secret|token|credential)[a-z_.-]{0,200}+[\"']?\\s*[=:]");
+  private static final Pattern ASSIGNED_NAME =
+      Pattern.compile("(?i)(?<![a-z_.-])[a-z_.-]++(?=[\"']?\\s*+[=:])");
+  private static final Pattern NAMES_SECRET =
+      Pattern.compile("(?i)passw|passphrase|secret|token|credential");
 
   private SecretNames() {}
 
@@ -23,6 +24,9 @@ final class SecretNames {
     String key = path.substring(path.lastIndexOf('.') + 1);
     return SOUNDS_SECRET.matcher(key).find()
         || (EnvironmentReferences.in(written) && SOUNDS_SECRET.matcher(written).find())
-        || ASSIGNS_SECRET.matcher(written).find();
+        || ASSIGNED_NAME
+            .matcher(written)
+            .results()
+            .anyMatch(name -> NAMES_SECRET.matcher(name.group()).find());
   }
 }

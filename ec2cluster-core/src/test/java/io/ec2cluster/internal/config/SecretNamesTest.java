@@ -25,4 +25,13 @@ class SecretNamesTest {
   void anotherIsShown(String key) {
     assertThat(SecretNames.hides(key, "abc")).isFalse();
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 500})
+  void aTextThatAssignsASecretIsHiddenHoweverLongItsName(int length) {
+    String name = "db_password" + "x".repeat(length);
+
+    assertThat(SecretNames.hides("x.options", "a=b '" + name + "' : abc")).isTrue();
+    assertThat(SecretNames.hides("x.options", name + " a=b")).isFalse();
+  }
 }

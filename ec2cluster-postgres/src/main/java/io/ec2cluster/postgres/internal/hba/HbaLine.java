@@ -1,11 +1,13 @@
 package io.ec2cluster.postgres.internal.hba;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.ec2cluster.config.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,9 +26,7 @@ public final class HbaLine {
       List.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
   private static final CharMatcher CONTROL =
       CharMatcher.javaIsoControl().and(CharMatcher.isNot('\t'));
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "(?is)((?:ldap\\w{0,63}pass|radius\\w{0,63}secret|(?:passw|secret)(?=\\w{0,63}+=))\\w{0,63}+\\W).+");
+  private static final Pattern WORD_BEFORE_TEXT = Pattern.compile("(?s)(?<!\\w)\\w++\\W(?=.)");
 
   /** The buffers of older servers: {@code MAX_TOKEN} and {@code MAX_LINE} in hba.c. */
   private static final int LONGEST_VALUE = 254;
@@ -80,7 +80,21 @@ public final class HbaLine {
 
   /** A line as messages may show it: on one line, and only up to its first secret. */
   public static String shown(String text) {
-    return CONTROL.replaceFrom(SECRET.matcher(text.strip()).replaceFirst("$1(hidden)"), '?');
+    String line = text.strip();
+    Matcher word = WORD_BEFORE_TEXT.matcher(line);
+    while (word.find()) {
+      if (precedesSecret(Ascii.toLowerCase(word.group()))) {
+        return CONTROL.replaceFrom(line.substring(0, word.end()) + "(hidden)", '?');
+      }
+    }
+    return CONTROL.replaceFrom(line, '?');
+  }
+
+  /** The options that take a secret, also mistyped. The word ends with its delimiter. */
+  private static boolean precedesSecret(String word) {
+    return (word.contains("ldap") && word.contains("pass"))
+        || (word.contains("radius") && word.contains("secret"))
+        || (word.endsWith("=") && (word.contains("passw") || word.contains("secret")));
   }
 
   /** Names one of several lines in a message. */

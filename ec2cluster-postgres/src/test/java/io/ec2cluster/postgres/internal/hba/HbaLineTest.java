@@ -136,7 +136,11 @@ class HbaLineTest {
   @Test
   void messagesHoldNoSecretOfALine() {
     for (String options :
-        List.of("ldapbindpasswd=a geheim", "ldapbindpassword=geheim", "ldapbindpasswd geheim")) {
+        List.of(
+            "ldapbindpasswd=a geheim",
+            "ldapbindpassword=geheim",
+            "ldapbindpasswd geheim",
+            "ldapbindpasswd" + "x".repeat(100) + "=geheim")) {
       String line = "host a a all ldap " + options;
 
       assertThatExceptionOfType(InvalidHbaLineException.class)
