@@ -339,14 +339,12 @@ final class PeerAgents implements Peers {
   private static Optional<Standing> await(Future<Standing> answer, long end) {
     try {
       return Optional.of(answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException silent) {
+    } catch (TimeoutException | ExecutionException unanswered) {
       return Optional.empty();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedOperationException(
           "interrupted while the other candidates were asked", interrupted);
-    } catch (ExecutionException failed) {
-      throw new IllegalStateException("a candidate could not be asked", failed);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.failover.Eventually;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.MadeUpHeartbeats;
@@ -76,6 +77,20 @@ class PeerAgentsTest {
     assertThat(turn(TWO_ANSWERS)).isEqualTo(TakeoverPriority.FIRST);
 
     node.server.others.put("i-3", Standings.replicaAt(101));
+    assertThat(turn(TWO_ANSWERS)).isEqualTo(TakeoverPriority.NEVER);
+  }
+
+  @Test
+  void aQuestionThatFailsCountsAsUnanswered() {
+    node.initAsReplica();
+    node.server.others.put("i-1", Standings.replicaAt(100));
+    node.server.others.put("i-3", Standings.replicaAt(100));
+    node.server.beforeAnotherAnswers =
+        () -> {
+          throw new EnvironmentException("the password file cannot be read");
+        };
+
+    assertThat(turn(LEASE)).isEqualTo(TakeoverPriority.FIRST);
     assertThat(turn(TWO_ANSWERS)).isEqualTo(TakeoverPriority.NEVER);
   }
 
