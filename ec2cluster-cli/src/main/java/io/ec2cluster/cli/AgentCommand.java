@@ -48,7 +48,7 @@ record AgentCommand(Core core) implements Action {
                     SelectedEngines.of(core, configured, call),
                     new AgentListener(call.progress(), started)),
             message -> AgentListener.LOG.warn("{}", message))
-        .run();
+        .run(core.configureUnattended(call.options(), false));
     return call.printer().served(call.subject());
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * What the command line needs from the core module. Production uses the facade, tests use a
@@ -30,6 +31,16 @@ interface Core {
   Record options(Class<? extends Record> type, Map<String, List<String>> given);
 
   Configured configure(GlobalOptions options);
+
+  /**
+   * The same for a command that nobody watches: in place of an invalid file it takes the last valid
+   * one that was {@link Configured#keep kept}.
+   *
+   * @param byHandToo whether it does so even if none of ec2cluster's units has started the command
+   */
+  default Configured configureUnattended(GlobalOptions options, boolean byHandToo) {
+    return configure(options);
+  }
 
   /** All problems in the text of a configuration; empty if there are none. */
   List<ConfigurationProblem> problems(String name, String text);
@@ -52,6 +63,24 @@ interface Core {
     default Optional<Path> stateDirectory() {
       return Optional.empty();
     }
+
+    /** What is wrong with the file, if this is its last valid copy. */
+    default Optional<String> fault() {
+      return Optional.empty();
+    }
+
+    /** Says so if this is a copy. */
+    default void warnOfCopy(Consumer<String> warn) {
+      fault()
+          .map(
+              why ->
+                  "using the last valid copy of %s. Correct the file: %s"
+                      .formatted(file().orElse(""), why))
+          .ifPresent(warn);
+    }
+
+    /** Keeps a copy of the file, if one of ec2cluster's units has started this process. */
+    default void keep() {}
 
     /** Throws if the configured engine lacks a setting that its commands need. */
     default void requireComplete() {}

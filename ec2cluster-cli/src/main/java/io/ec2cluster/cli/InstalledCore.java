@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.api.Node;
 import io.ec2cluster.cli.internal.output.GlobalOptions;
 import io.ec2cluster.config.Configuration;
@@ -15,6 +16,7 @@ import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.EffectiveSetting;
 import io.ec2cluster.config.OptionBinder;
+import io.ec2cluster.config.PathText;
 import io.ec2cluster.doctor.DoctorReport;
 import io.ec2cluster.host.StateDirectory;
 import io.ec2cluster.metadata.MetadataFile;
@@ -65,12 +67,56 @@ final class InstalledCore implements Core {
 
   @Override
   public Configured configure(GlobalOptions options) {
-    ConfigurationScope scope = scope().withGiven(options.overrides());
+    return load(options);
+  }
+
+  private Installed load(GlobalOptions options) {
+    ConfigurationCopy copy = new ConfigurationCopy(named(options), environment);
+    Optional<String> text = copy.isInUnit() ? copy.original() : Optional.empty();
     try {
-      return new Installed(Configuration.load(options.config(), scope), options);
+      Configuration read =
+          Configuration.load(options.config(), scope().withGiven(options.overrides()));
+      // The file may have changed while it was loaded.
+      return new Installed(
+          read, options, read.file(), text.filter(any -> text.equals(copy.original())), "");
     } catch (ConfigurationException invalid) {
       throw engines.explained(invalid);
     }
+  }
+
+  @Override
+  public Configured configureUnattended(GlobalOptions options, boolean byHandToo) {
+    if (!byHandToo && !new ConfigurationCopy(named(options), environment).isInUnit()) {
+      return load(options);
+    }
+    Installed loaded;
+    try {
+      loaded = load(options);
+    } catch (UsageException invalid) {
+      return lastValid(options, String.valueOf(invalid.getMessage())).orElseThrow(() -> invalid);
+    }
+    return loaded.lack().flatMap(lack -> lastValid(options, lack)).orElse(loaded);
+  }
+
+  private Optional<Installed> lastValid(GlobalOptions options, String fault) {
+    Path file = named(options);
+    ConfigurationScope scope = scope().withGiven(options.overrides());
+    try {
+      return new ConfigurationCopy(file, environment)
+          .find()
+          .map(text -> Configuration.parse(file.toString(), text, scope))
+          .map(copy -> new Installed(copy, options, Optional.of(file), Optional.empty(), fault));
+    } catch (ConfigurationException invalidToo) {
+      return Optional.empty();
+    }
+  }
+
+  /** The file that {@link Configuration#load} reads. */
+  private Path named(GlobalOptions options) {
+    return options
+        .config()
+        .or(() -> PathText.find(ConfigurationScope.FILE_VARIABLE, environment))
+        .orElseGet(() -> scope().standardFile());
   }
 
   @Override
@@ -94,10 +140,46 @@ final class InstalledCore implements Core {
   private final class Installed implements Configured {
     private final Configuration configuration;
     private final GlobalOptions options;
+    private final Optional<Path> file;
+    private final Optional<String> textToKeep;
+    private final String fault;
 
-    Installed(Configuration configuration, GlobalOptions options) {
+    Installed(
+        Configuration configuration,
+        GlobalOptions options,
+        Optional<Path> file,
+        Optional<String> textToKeep,
+        String fault) {
       this.configuration = configuration;
       this.options = options;
+      this.file = file;
+      this.textToKeep = textToKeep;
+      this.fault = fault;
+    }
+
+    @Override
+    public Optional<String> fault() {
+      return fault.isEmpty() ? Optional.empty() : Optional.of(fault);
+    }
+
+    @Override
+    public void keep() {
+      if (textToKeep.isPresent() && lack().isEmpty()) {
+        new ConfigurationCopy(named(options), environment).save(textToKeep.get());
+      }
+    }
+
+    /** What the file lacks, for example because it was cut short. */
+    Optional<String> lack() {
+      if (engine().isEmpty() && sections().isEmpty()) {
+        return Optional.of("it names no engine");
+      }
+      try {
+        requireComplete();
+        return Optional.empty();
+      } catch (UsageException incomplete) {
+        return Optional.of(String.valueOf(incomplete.getMessage()));
+      }
     }
 
     @Override
@@ -112,7 +194,7 @@ final class InstalledCore implements Core {
 
     @Override
     public Optional<String> file() {
-      return configuration.file().map(Path::toString);
+      return file.map(Path::toString);
     }
 
     @Override
@@ -197,7 +279,7 @@ final class InstalledCore implements Core {
       return ImmutableList.<String>builder()
           .addAll(program)
           .addAll(engines.again())
-          .addAll(options.again(configuration.file().map(Path::toAbsolutePath)))
+          .addAll(options.again(file.map(Path::toAbsolutePath)))
           .build();
     }
   }

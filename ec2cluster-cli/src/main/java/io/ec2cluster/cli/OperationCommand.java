@@ -28,6 +28,8 @@ import java.util.stream.Collectors;
  */
 record OperationCommand(Core core, Optional<String> engine, Operation<?> operation)
     implements Action {
+  /** What the shipped units start, and a typo in the configuration must not stop. */
+  private static final Set<String> OF_UNITS = Set.of("init", "pool check", "run", "repair");
 
   /**
    * Passes on progress messages but not the steps. A dry run prints its whole plan at the end, and
@@ -49,7 +51,7 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
 
   @Override
   public int run(CommandCall call) {
-    Configured configured = core.configure(call.options());
+    Configured configured = configure(call);
     String chosen = engine.orElseGet(() -> configuredEngine(configured));
     Operation<?> meant = engine.isPresent() ? operation : operationOf(chosen);
     Record options =
@@ -65,6 +67,20 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
     } catch (Ec2ClusterException failed) {
       return call.printer().failure(subject, CommandFailure.of(failed));
     }
+  }
+
+  private Configured configure(CommandCall call) {
+    // The server's unit and cron start 'lease check'.
+    boolean guards = operation.id().equals("lease check");
+    if (call.options().dryRun() || !(guards || OF_UNITS.contains(operation.id()))) {
+      return core.configure(call.options());
+    }
+    Configured configured = core.configureUnattended(call.options(), guards);
+    configured.warnOfCopy(message -> call.progress().progress("configuration", message));
+    if (!guards) {
+      configured.keep();
+    }
+    return configured;
   }
 
   /** What the server would refuse is left to the operation, which says so at once. */

@@ -60,8 +60,9 @@ final class ReloadingAgent {
   }
 
   /** Runs until the thread is interrupted, or an agent ends by itself. */
-  void run() {
-    Configured working = load.get();
+  void run(Configured first) {
+    Configured working = first;
+    first.warnOfCopy(print);
     loaded = working.file().flatMap(ReloadingAgent::read);
     Optional<Configured> next = runUntilChanged(working, adopting(working));
     while (next.isPresent()) {
@@ -80,7 +81,10 @@ final class ReloadingAgent {
 
   private Runnable adopting(Configured configured) {
     Optional<String> text = loaded;
-    return () -> new AgentVerdict(configured).write(text, "");
+    return () -> {
+      configured.keep();
+      new AgentVerdict(configured).write(text, configured.fault().orElse(""));
+    };
   }
 
   /** Returns the next configuration; empty if the agent has ended by itself. */

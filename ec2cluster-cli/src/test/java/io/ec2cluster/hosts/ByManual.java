@@ -200,16 +200,41 @@ abstract class ByManual {
     application.assertNeverTwoWriters();
   }
 
+  @Test
+  @Tag("full")
+  void aBrokenConfigurationStopsNeitherAnAgentNorATakeoverNorABoot() {
+    Host first = cluster.awaitAll();
+    cluster.configure("broken: [\n");
+    try {
+      Await.each(cluster.nodes(), node -> node.run("systemctl restart ec2cluster-agent.service"));
+      Await.until(
+          () ->
+              first.run(
+                  "curl -s localhost:8008/metrics | grep '^ec2cluster_failover_candidates.* 2$'"));
+
+      first.cutPower();
+      application.awaitWriteTo(cluster.awaitSuccessorOf(first));
+      first.boot();
+
+      Await.until(() -> first.run("curl -sf localhost:8008/replica"));
+      assertThat(first.log()).contains("using the last valid copy of " + Manual.CONFIGURATION);
+    } finally {
+      Await.each(cluster.nodes(), node -> node.run("sed -i '$d' " + Manual.CONFIGURATION));
+    }
+    cluster.awaitAll();
+  }
+
   /** The start of a unit that is skipped would succeed, and nobody would look. */
   @Test
   @Tag("full")
-  void aBrokenConfigurationFailsTheStartOfTheServersUnit() {
+  void aBrokenConfigurationWithoutACopyFailsTheStartOfTheServersUnit() {
     Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
     replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);
+    replica.run("mkdir -p /root/copy; mv /var/lib/ec2cluster/configuration-* /root/copy");
 
     Shell.Result start = replica.attempt("systemctl restart " + engine.unit);
 
-    replica.run("sed -i '$d' " + Manual.CONFIGURATION);
+    replica.run("mv /root/copy/* /var/lib/ec2cluster; sed -i '$d' " + Manual.CONFIGURATION);
     Await.until(
         () ->
             replica.run(

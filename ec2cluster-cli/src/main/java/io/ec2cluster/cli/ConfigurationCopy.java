@@ -1,0 +1,94 @@
+package io.ec2cluster.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.TextFile;
+import io.ec2cluster.host.OwnedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * The last valid text of a configuration file, for the commands that systemd starts. An invalid
+ * file cannot name {@code state-dir}, so the copy is in the units' own directory, which systemd
+ * passes in {@code $STATE_DIRECTORY} (systemd.exec(5)).
+ */
+final class ConfigurationCopy {
+  private static final Path UNITS_DIRECTORY = Path.of("/var/lib/ec2cluster");
+  private static final int LARGEST = 1 << 20;
+  private static final int NAME_LENGTH = 12;
+
+  private final Path file;
+  private final Path folder;
+  private final Path copy;
+  private final boolean inUnit;
+
+  ConfigurationCopy(Path file, Map<String, String> environment) {
+    Optional<Path> named =
+        Splitter.on(':')
+            .splitToStream(environment.getOrDefault("STATE_DIRECTORY", ""))
+            .filter(path -> path.endsWith("/ec2cluster"))
+            .map(Path::of)
+            .findFirst();
+    String hash =
+        Hashing.sha256().hashString(file.toAbsolutePath().normalize().toString(), UTF_8).toString();
+    this.file = file;
+    this.folder = named.orElse(UNITS_DIRECTORY);
+    this.copy = folder.resolve("configuration-" + hash.substring(0, NAME_LENGTH));
+    this.inUnit = named.isPresent();
+  }
+
+  /** Whether one of ec2cluster's units has started this process. */
+  boolean isInUnit() {
+    return inUnit;
+  }
+
+  /** The file's present text; empty for a pipe, which can be read only once. */
+  Optional<String> original() {
+    try {
+      return Files.isRegularFile(file)
+          ? Optional.of(TextFile.typed(TextFile.read(file, LARGEST)))
+          : Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The copy. There is none for a file that was deleted, which is a way to retire a node, nor if
+   * another user could have written it, because a configuration names programs.
+   */
+  Optional<String> find() {
+    try {
+      for (Path path : List.of(folder, copy)) {
+        String owner = Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName();
+        if (!ProcessHandle.current().info().user().equals(Optional.of(owner))) {
+          return Optional.empty();
+        }
+      }
+      return Files.exists(file) ? Optional.of(OwnedFiles.read(copy)) : Optional.empty();
+    } catch (IOException | EnvironmentException none) {
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces the copy. If that fails, as on a full disk, the outdated one is removed. */
+  void save(String text) {
+    if (!inUnit || find().equals(Optional.of(text))) {
+      return;
+    }
+    try {
+      new OwnedFiles(Optional.empty(), new Random()).write(copy, text);
+    } catch (EnvironmentException unwritable) {
+      boolean unused = copy.toFile().delete();
+    }
+  }
+}
