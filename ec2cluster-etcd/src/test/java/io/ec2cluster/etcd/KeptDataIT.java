@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.api.EtcdId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,38 @@ class KeptDataIT {
                   .findByPeerUrl(fixture.peerUrl(address(8)))
                   .isPresent());
       assertThat(fixture.api(address(8)).status().memberId()).isEqualTo(member);
+    }
+  }
+
+  @Test
+  void aCopyInAnotherGroupDoesNotStartWhileItsOriginalAnswers(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture original = new NodeFixture(directory.resolve("original"), "size: 1");
+        NodeFixture other = new NodeFixture(directory.resolve("other"), "size: 1")) {
+      original.run("i-1", address(11));
+      original.awaitMembers(Map.of("i-1", address(11)));
+      Path note = original.data("i-1").resolve("member/ec2cluster-members");
+      Eventually.holds("the members are noted", NodeFixture.TIMEOUT, () -> Files.exists(note));
+      Files.createDirectories(other.data("i-2").getParent());
+      Process copy =
+          new ProcessBuilder(
+                  "cp", "-a", original.data("i-1").toString(), other.data("i-2").toString())
+              .start();
+      assertThat(copy.waitFor()).isZero();
+
+      other.run("i-2", address(12));
+
+      Eventually.holds(
+          "the copy is recognised",
+          NodeFixture.TIMEOUT,
+          () -> other.logText("i-2").contains("answers outside of this group"));
+      assertThat(other.logText("i-2")).doesNotContain("starting with the data");
+
+      original.kill("i-1");
+      Eventually.holds(
+          "without its original it is kept data",
+          NodeFixture.TIMEOUT,
+          () -> other.logText("i-2").contains("starting with the data"));
     }
   }
 

@@ -2,6 +2,7 @@ package io.ec2cluster.etcd;
 
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import java.util.Optional;
+import java.util.Set;
 
 /** A node's disk. */
 final class SimData implements DataDirectory {
@@ -35,4 +36,12 @@ final class SimData implements DataDirectory {
         });
     node.disk = Optional.empty();
   }
+
+  @Override
+  public Set<String> notedMembers() {
+    return Set.of();
+  }
+
+  @Override
+  public void noteMembers(Set<String> clientUrls) {}
 }

@@ -1,6 +1,8 @@
 package io.ec2cluster.etcd.internal.node;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
@@ -73,6 +75,9 @@ final class AddressChange {
     }
     DataDirectory.Identity data = situation.data().get();
     Optional<ClusterView> cluster = situation.sighting().find(data.clusterId());
+    if (isCopy(data, cluster.isPresent() || isFormed(situation.record(), data), clientUrls)) {
+      return true;
+    }
     if (cluster.isEmpty()) {
       List<String> twins = answeringAs(data, situation.sighting().withoutQuorum());
       if (!twins.isEmpty()) {
@@ -88,6 +93,42 @@ final class AddressChange {
         && !member.get().name().equals(node.self().name())
         && hasMoved(node, member.get())
         && giveUp(member.get(), cluster.get(), situation, clientUrls);
+  }
+
+  /** Call this while the node serves. */
+  void noteMembers(ClusterView cluster) {
+    node.data()
+        .noteMembers(
+            cluster.members().stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .collect(ImmutableSet.toImmutableSet()));
+  }
+
+  /**
+   * Whether data from another address belongs to a cluster that runs outside of this group. etcd
+   * would connect to that as one of its members.
+   *
+   * @param ours whether the data's cluster is this group's; then only the same member counts
+   */
+  private boolean isCopy(DataDirectory.Identity data, boolean ours, Set<String> ofGroup)
+      throws InterruptedException {
+    Set<String> noted = node.data().notedMembers();
+    if (noted.isEmpty() || noted.contains(node.self().clientUrl())) {
+      return false;
+    }
+    List<String> originals =
+        node.access().statuses(Sets.difference(noted, ofGroup)).entrySet().stream()
+            .filter(answer -> answer.getValue().clusterId().equals(data.clusterId()))
+            .filter(answer -> !ours || answer.getValue().memberId().equals(data.memberId()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    if (!originals.isEmpty()) {
+      reporter.accept(
+          "the data is a copy from cluster %s, which answers outside of this group at %s: etcd is not started. Move the data away; to copy a cluster, restore a snapshot"
+              .formatted(data.clusterId(), originals));
+    }
+    return !originals.isEmpty();
   }
 
   private boolean giveUp(

@@ -289,6 +289,7 @@ public final class NodeAgent {
     serves = watch.serves();
     if (serves) {
       joinPause.reset();
+      cluster.ifPresent(addressChange::noteMembers);
     }
     node.records().accept(watch.published());
     RunningAction action = watchRules.decide(watch);

@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.internal.server;
 
 import io.ec2cluster.etcd.api.EtcdId;
 import java.util.Optional;
+import java.util.Set;
 
 /** The data of this node's etcd. For use by one thread. */
 public interface DataDirectory {
@@ -16,6 +17,12 @@ public interface DataDirectory {
    * Renames the data, while etcd does not run, so that it starts without any. Nothing is deleted.
    */
   void moveAside();
+
+  /** The client URLs of all members when this data last served; none if they were not noted. */
+  Set<String> notedMembers();
+
+  /** Notes them with the data, so that a copy knows its original. It never fails. */
+  void noteMembers(Set<String> clientUrls);
 
   /**
    * The member and cluster of some data.

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.internal.server;
 
+import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.host.Machine;
@@ -16,6 +17,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -118,6 +120,31 @@ public final class EtcdDirectory implements DataDirectory {
     }
     files.createDirectory(aside);
     moveContent(home(), aside);
+  }
+
+  @Override
+  public Set<String> notedMembers() {
+    try {
+      return OwnedFiles.read(membersNote()).lines().collect(ImmutableSet.toImmutableSet());
+    } catch (EnvironmentException unreadable) {
+      return Set.of();
+    }
+  }
+
+  @Override
+  public void noteMembers(Set<String> clientUrls) {
+    try {
+      if (!clientUrls.equals(notedMembers())) {
+        files.write(membersNote(), String.join("\n", clientUrls) + "\n");
+      }
+    } catch (EnvironmentException unwritable) {
+      // The next round tries again.
+    }
+  }
+
+  /** etcd warns of strange files in the data directory, in snap and in wal, but not here. */
+  private Path membersNote() {
+    return directory.resolve(MEMBER).resolve("ec2cluster-members");
   }
 
   /** A folder where data can be prepared for {@link #replaceBy}. */
