@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ec2cluster.EnvironmentException;
@@ -18,5 +19,14 @@ class WriteLeaseFileTest {
     assertThatExceptionOfType(EnvironmentException.class)
         .isThrownBy(lease::isRetired)
         .withMessageContaining("cannot read");
+  }
+
+  @Test
+  void aLeaseThatCouldNotBeBegunIsKnownBeforehand(@TempDir Path folder) throws IOException {
+    Path noFolder = Files.createFile(folder.resolve("file"));
+
+    assertThat(new WriteLeaseFile(folder.resolve("new/lease"), folder).whyNotWritable()).isEmpty();
+    assertThat(new WriteLeaseFile(noFolder.resolve("lease"), folder).whyNotWritable())
+        .hasValueSatisfying(why -> assertThat(why).contains("file/lease cannot be written"));
   }
 }
