@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
+import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 @Timeout(240)
 class RedisFailoverIT {
+  private static final Pattern FLOOR = Pattern.compile("floor=\\d+:(\\d+)");
   private static final int OK = 200;
   private static final int KILLED = 128 + 9;
 
@@ -243,7 +248,7 @@ class RedisFailoverIT {
         assertThat(nodes.ask(first, "SET", "large", "x".repeat(4000))).isEqualTo("OK");
       }
       talk(first).await("/primary", OK);
-      talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 3);
+      Eventually.holds(() -> assertThat(floor(nodes)).isGreaterThanOrEqualTo(behind ? 3000 : 0));
 
       nodes.server(first).orElseThrow().destroyForcibly();
       Signals.send("CONT", replica);
@@ -259,6 +264,20 @@ class RedisFailoverIT {
         talk(first).await("/replica", OK);
         nodes.await(first, "key", "GET", "later");
       }
+    }
+  }
+
+  /** The offset that the stored heartbeat demands of a successor; -1 if it demands none. */
+  private static long floor(RedisNodes nodes) {
+    try (Stream<Path> records = Files.list(nodes.folder().resolve("cloud/records"))) {
+      return records
+          .filter(file -> file.toString().endsWith(".record"))
+          .flatMap(file -> FLOOR.matcher(OwnedFiles.read(file)).results())
+          .mapToLong(found -> Long.parseLong(found.group(1)))
+          .findFirst()
+          .orElse(-1);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 

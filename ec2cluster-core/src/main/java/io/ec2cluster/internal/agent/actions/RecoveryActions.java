@@ -60,9 +60,11 @@ final class RecoveryActions {
     log.info(OFFER, reason);
     Optional<Position> floor =
         samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
-    return floor.isEmpty()
-        ? Result.DONE
-        : run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
+    if (floor.isEmpty()) {
+      log.info("no offer", "no heartbeat says how far the server was, so a person has to choose");
+      return Result.DONE;
+    }
+    return run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
   }
 
   /** This node gives the lease back when its server crashes, even if no candidate can take it. */
