@@ -264,6 +264,17 @@ class HandoverTest {
   }
 
   @Test
+  void aCandidateThatReportsAProblemIsRefusedAndNothingIsStopped() {
+    cluster.engine(2).problem = Optional.of("would evict keys");
+
+    Report report = handover(Optional.of("i-2"));
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.REFUSED);
+    assertThat(report.message()).contains("i-2 cannot take the role over", "would evict keys");
+    assertThat(cluster.engine(1).acts).isEmpty();
+  }
+
+  @Test
   void anEngineThatDoesNotAnswerIsRefusedAndLeftAlone() {
     cluster.engine(1).mute = true;
 

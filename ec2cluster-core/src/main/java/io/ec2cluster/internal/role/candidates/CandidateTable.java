@@ -102,6 +102,11 @@ public final class CandidateTable {
         .toList();
   }
 
+  /** What keeps a node's server from working as it should; empty if it reported nothing. */
+  public Optional<String> problem(String id) {
+    return Optional.ofNullable(standings.get(id)).flatMap(Standing::problem);
+  }
+
   /** The position that a node reported. */
   public Optional<Position> position(String id) {
     return Optional.ofNullable(standings.get(id)).flatMap(Standing::position);

@@ -167,6 +167,13 @@ final class HandoverCandidate {
       throw new RefusedException(
           named + " cannot take the role over: " + candidate.why() + "\n" + table.text());
     }
+    // In an emergency such a node is better than none, but a handover can wait.
+    Optional<String> problem = table.problem(named);
+    if (problem.isPresent()) {
+      throw new RefusedException(
+          "%s cannot take the role over: it runs as a replica, and %s"
+              .formatted(named, problem.get()));
+    }
     requireFollowing(member, table);
     return member;
   }

@@ -13,13 +13,32 @@ final class WriteRefusal {
   /** The use of a full server hovers around its limit, as clients' buffers come and go. */
   private static final long LEAST_HEADROOM = 128 * 1024;
 
+  /** A replica of a full primary uses somewhat more than that (redis.conf, maxmemory). */
+  private static final long LEAST_EXCESS = 8 << 20;
+
   private WriteRefusal() {}
 
-  /** The reason and its remedy; empty for a replica, and for a primary that takes writes. */
+  /** The reason and its remedy; empty if it takes writes, or could as the primary. */
   static Optional<String> of(ServerInfo info) {
     return info.role() == Role.PRIMARY
         ? disk(info).or(() -> replicas(info)).or(() -> memory(info))
+        : excess(info);
+  }
+
+  /** A replica ignores its limit until it is promoted (redis.conf, replica-ignore-maxmemory). */
+  private static Optional<String> excess(ServerInfo info) {
+    long limit = info.number("maxmemory");
+    long used = used(info);
+    return limit > 0 && used - limit > Math.max(limit / 10, LEAST_EXCESS)
+        ? Optional.of(
+            "uses %d bytes with a maxmemory of %d, so as the primary it would evict keys or refuse writes: raise maxmemory there"
+                .formatted(used, limit))
         : Optional.empty();
+  }
+
+  /** Some buffers do not count against the limit (evict.c, {@code getMaxmemoryState}). */
+  private static long used(ServerInfo info) {
+    return info.number("used_memory") - Math.max(0, info.number("mem_not_counted_for_evict"));
   }
 
   private static Optional<String> disk(ServerInfo info) {
@@ -43,10 +62,9 @@ final class WriteRefusal {
         : Optional.empty();
   }
 
-  /** Some buffers do not count against the limit (evict.c, {@code getMaxmemoryState}). */
   private static Optional<String> memory(ServerInfo info) {
     long limit = info.number("maxmemory");
-    long used = info.number("used_memory") - Math.max(0, info.number("mem_not_counted_for_evict"));
+    long used = used(info);
     String policy = info.get("maxmemory_policy");
     boolean evicts =
         (policy.startsWith("allkeys") && info.keys() > 0)

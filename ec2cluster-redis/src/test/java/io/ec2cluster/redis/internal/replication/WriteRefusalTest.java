@@ -15,6 +15,7 @@ class WriteRefusalTest {
           maxmemory:9000000 used_memory:9000100                                    | Raise maxmemory
           maxmemory:9000000 used_memory:8990000                                    | Raise maxmemory
           maxmemory:9000000 used_memory:9000100 maxmemory_policy:volatile-lru      | volatile-lru
+          maxmemory:9000000 used_memory:20000000 role:slave                        | would evict
           min_slaves_good_slaves:0                                                 | until a replica
           min_slaves_good_slaves:1 min-replicas-to-write:2                         | until 2 replicas
           rdb_last_bgsave_status:err                                               | cannot save
@@ -35,6 +36,8 @@ class WriteRefusalTest {
           maxmemory:9000000 used_memory:9000100 maxmemory_policy:allkeys-lru
           maxmemory:9000000 used_memory:9000100 maxmemory_policy:volatile-lru db1:keys=1,expires=1
           maxmemory:9000000 used_memory:9000100 role:slave
+          maxmemory:900000000 used_memory:950000000 role:slave
+          maxmemory:0 used_memory:20000000 role:slave
           min_slaves_good_slaves:2 min-replicas-to-write:2
           """)
   void findsNone(String fields) {
