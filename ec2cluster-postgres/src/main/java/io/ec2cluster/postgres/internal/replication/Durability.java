@@ -135,6 +135,14 @@ public final class Durability {
       boolean loses = primary;
       commit(values, synchronous).ifPresent(text -> found.add(new Maintenance.Caveat(text, loses)));
       crashSafety(values).forEach(text -> found.add(new Maintenance.Caveat(text, false)));
+      String standbys = values.getOrDefault(SynchronousStandbys.SETTING, "");
+      if (!primary && synchronous.replicas() == 0 && !standbys.isEmpty()) {
+        found.add(
+            new Maintenance.Caveat(
+                "%s is '%s', so after a takeover commits would hang until those replicas connect: remove it, and use the setting 'synchronous'"
+                    .formatted(SynchronousStandbys.SETTING, standbys),
+                false));
+      }
       if (primary && keepsAllWal(values)) {
         found.add(
             new Maintenance.Caveat(
@@ -142,8 +150,7 @@ public final class Durability {
                 false));
       }
       if (primary && synchronous.replicas() > 0) {
-        ofPrimary(address, values.getOrDefault(SynchronousStandbys.SETTING, ""))
-            .forEach(text -> found.add(new Maintenance.Caveat(text, true)));
+        ofPrimary(address, standbys).forEach(text -> found.add(new Maintenance.Caveat(text, true)));
       }
     } catch (SQLException | EnvironmentException | UsageException unasked) {
       if (synchronous.replicas() > 0) {

@@ -25,6 +25,19 @@ public final class WriteCheck {
                 WHERE line ~* '^default_transaction_read_only=(of|f|n|0)'))""";
 
   /**
+   * Whether commits wait for replicas of which none is connected. Their states are hidden from
+   * ordinary roles, their names are not.
+   */
+  private static final String AWAITS_NOBODY =
+      """
+      names <> '' AND current_setting('synchronous_commit') NOT IN ('local', 'off')
+      AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE application_name NOT IN ('', 'ec2cluster')
+        AND (strpos(names, '*') > 0 OR strpos(lower(names), lower(application_name)) > 0))""";
+
+  /** A missing database, a system error, and damage (documentation, "PostgreSQL Error Codes"). */
+  private static final List<String> DAMAGE = List.of("3D000", "58", "XX");
+
+  /**
    * A role that only reads is usual, and is not reported. A limit of -2 marks a database whose drop
    * was interrupted, which the server does not count.
    */
@@ -35,10 +48,12 @@ public final class WriteCheck {
               FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase
               WHERE setrole = 0 AND EXISTS (SELECT FROM unnest(setconfig) AS line
                 WHERE line ~* '^default_transaction_read_only=(on|t|y|1)')),
-             to_json(datname)::text, greatest(age(datfrozenxid), mxid_age(datminmxid)) AS oldest
-      FROM pg_database WHERE datconnlimit <> -2 ORDER BY oldest DESC LIMIT 1;
+             to_json(datname)::text, greatest(age(datfrozenxid), mxid_age(datminmxid)) AS oldest,
+             %s
+      FROM pg_database, current_setting('synchronous_standby_names') AS names
+      WHERE datconnlimit <> -2 ORDER BY oldest DESC LIMIT 1;
       """
-          .formatted(READ_ONLY);
+          .formatted(READ_ONLY, AWAITS_NOBODY);
 
   /**
    * The server gives out no more ids 3 million before the wraparound, and warns in its log from 40
@@ -60,12 +75,26 @@ public final class WriteCheck {
   /** The findings about a primary, which may be this node. */
   public List<Finding> of(Member primary) throws InterruptedException {
     String id = primary.instanceId();
-    Optional<List<String>> row = id.equals(server.instanceId()) ? askHere() : ask(primary);
-    return row.isPresent()
-        ? findings(id, row.get())
-        : List.of(
-            Finding.notChecked(
-                "whether " + id + " accepts writes is not known: it does not let this node ask"));
+    Optional<List<String>> here = id.equals(server.instanceId()) ? askHere() : Optional.empty();
+    try {
+      return findings(id, here.isPresent() ? here.get() : ask(primary));
+    } catch (SQLException refused) {
+      return DAMAGE.stream().anyMatch(String.valueOf(refused.getSQLState())::startsWith)
+          ? List.of(
+              Finding.problem(
+                  "the primary %s cannot read its data (%s)"
+                      .formatted(id, String.valueOf(refused.getMessage()).replace('\n', ' ')),
+                  "see its log. If files are lost, stop it and run 'ec2cluster promote' on a replica"))
+          : unknown(id);
+    } catch (EnvironmentException refused) {
+      return unknown(id);
+    }
+  }
+
+  private static List<Finding> unknown(String id) {
+    return List.of(
+        Finding.notChecked(
+            "whether " + id + " accepts writes is not known: it does not let this node ask"));
   }
 
   private Optional<List<String>> askHere() throws InterruptedException {
@@ -76,17 +105,16 @@ public final class WriteCheck {
     }
   }
 
-  private Optional<List<String>> ask(Member primary) {
+  /** Unlike psql, the driver tells the code of a refused login. */
+  private List<String> ask(Member primary) throws SQLException {
     try (ServerConnection connection =
         ServerConnection.tryOpen(server.address(primary.host(), primary.port()), TIMEOUT)) {
-      return Optional.of(connection.tryRow(QUESTION));
-    } catch (SQLException | EnvironmentException refused) {
-      return Optional.empty();
+      return connection.tryRow(QUESTION);
     }
   }
 
   /** Reads the answer to {@link #QUESTION}. */
-  static List<Finding> findings(String id, List<String> row) {
+  private List<Finding> findings(String id, List<String> row) {
     List<Finding> found = new ArrayList<>();
     if (row.get(0).equals("t")) {
       found.add(
@@ -99,6 +127,14 @@ public final class WriteCheck {
           Finding.warning(
               "default_transaction_read_only is on for the database " + row.get(1),
               "if clients are to write there, turn it off with ALTER DATABASE"));
+    }
+    // With 'synchronous' the list is ours, and status reports the missing replicas.
+    if (row.get(4).equals("t") && server.context().settings().synchronous().replicas() == 0) {
+      found.add(
+          Finding.problem(
+              "commits on the primary %s hang, because no replica of its synchronous_standby_names is connected"
+                  .formatted(id),
+              "remove that setting there, for example with ALTER SYSTEM RESET, and run 'ec2cluster reload'"));
     }
     long age = Long.parseLong(row.get(3));
     if (age >= WARNING_AGE) {

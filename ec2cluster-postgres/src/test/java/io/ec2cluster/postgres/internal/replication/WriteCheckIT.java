@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Finding.Verdict;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.spi.Member;
@@ -81,6 +82,33 @@ class WriteCheckIT {
   }
 
   @Test
+  void commitsThatWaitForNoConnectedReplicaAreAProblemAndAReplicaSaysSoBefore() {
+    try {
+      setStandbys("gone");
+      assertFound(Verdict.PROBLEM, "commits on the primary i-11 hang");
+      assertThat(cluster.engine(primary).maintenance().orElseThrow().caveatsOf(member(replica)))
+          .anyMatch(caveat -> caveat.toString().contains("after a takeover commits would hang"));
+      setStandbys("\"i-12\"");
+      assertThat(findings(primary)).isEmpty();
+      assertThat(findings(replica)).isEmpty();
+    } finally {
+      setStandbys("");
+    }
+  }
+
+  @Test
+  void aPrimaryThatHasLostItsFilesIsAProblem() {
+    Path files = primary.data().resolve("base");
+    Path elsewhere = primary.data().resolve("elsewhere");
+    OwnedFiles.rename(files, elsewhere);
+    try {
+      assertFound(Verdict.PROBLEM, "i-11 cannot read its data");
+    } finally {
+      OwnedFiles.rename(elsewhere, files);
+    }
+  }
+
+  @Test
   void theWraparoundIsAWarningAndThenAProblem() {
     try {
       setAge(1_700_000_000);
@@ -120,6 +148,14 @@ class WriteCheckIT {
     cluster.append(node, "postgresql.conf", SETTING + " = " + value + "\n");
     cluster.sql(node, "SELECT pg_reload_conf();");
     cluster.awaitSql(node, "SHOW " + SETTING + ";", value);
+  }
+
+  private void setStandbys(String names) {
+    for (Node node : List.of(primary, replica)) {
+      cluster.sql(node, "ALTER SYSTEM SET synchronous_standby_names = '" + names + "';");
+      cluster.sql(node, "SELECT pg_reload_conf();");
+      cluster.awaitSql(node, "SHOW synchronous_standby_names;", names);
+    }
   }
 
   private void setAge(long age) {
