@@ -515,6 +515,23 @@ class PostgresMaintenanceIT {
         primary(), all.stream().filter(node -> !node.equals(primary())).toList());
   }
 
+  @Test
+  @Tag("full")
+  void aPrimaryThatDoesNotStartAgainHandsItsRoleOver() throws IOException {
+    startCluster();
+    nodes.sql(first, "CREATE TABLE written_last AS SELECT 7 AS n");
+    nodes.sql(first, "ALTER SYSTEM SET shared_preload_libraries = 'missing'");
+
+    nodes.run(first, "restart").expect(5);
+
+    Eventually.holds(
+        () ->
+            assertThat(nodes.primaryAddress().orElse(first.address()))
+                .isNotEqualTo(first.address()));
+    assertThat(nodes.sql(primary(), "UPDATE written_last SET n = n + 1 RETURNING n"))
+        .isEqualTo("8");
+  }
+
   /** The blocks of the manual, with this cluster's network and folder. */
   private List<String> recipes() throws IOException {
     String text = Document.read("maintenance.md").text();

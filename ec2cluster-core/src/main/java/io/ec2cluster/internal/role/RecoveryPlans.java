@@ -7,6 +7,7 @@ import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Handover;
+import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.PromoteOptions;
@@ -133,6 +134,15 @@ public final class RecoveryPlans {
               step.note(
                   member + " has more data than this node's files, and is offered the role" + loss);
             });
+  }
+
+  /** Hands over from a primary that was stopped in order, and does not start again. */
+  public static Change<NoSettings> handOverStopped(RoleEngine engine) {
+    return change(
+        "handover",
+        "Hand the role over, because the server does not start again",
+        context -> isDown(engine.node(context)) && isOwner(context),
+        context -> RoleOperations.handover(engine, context, HandoverOptions.plain()));
   }
 
   /**

@@ -378,8 +378,7 @@ public final class RoleOperations {
             .plan();
   }
 
-  private static Plan handover(
-      RoleEngine engine, OperationContext context, HandoverOptions options) {
+  static Plan handover(RoleEngine engine, OperationContext context, HandoverOptions options) {
     EngineNode node = engine.node(context);
     return handover(engine, context, node, options, HandoverPlan.follow(context, node)).plan();
   }

@@ -85,13 +85,7 @@ public final class NodeActions {
       case START -> unlessLocked(() -> recovery.start(reason));
       case FOLLOW -> unlessLocked(() -> follow(decision.memory().hasNewPrimary()));
       case REPAIR -> unlessLocked(recovery::repair);
-      case BRING_BACK ->
-          unlessLocked(
-              () ->
-                  ActionResults.logged(
-                      "planned stop",
-                      engine.run(RoleOperations.finishPlannedStop(engine.engine())),
-                      log));
+      case BRING_BACK -> unlessLocked(() -> recovery.bringBack(lease.isPresent()));
       case HAND_OVER -> work.carryOut(true);
       case RESTART -> work.carryOut(false);
       case REMEMBER ->

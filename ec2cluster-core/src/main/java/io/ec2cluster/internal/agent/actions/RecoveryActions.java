@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.actions;
 
+import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Interruptible;
@@ -10,6 +11,7 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.RecoveryPlans;
+import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
@@ -51,6 +53,28 @@ final class RecoveryActions {
                 : RecoveryPlans.startReplica(engine.engine(), record));
     if (result == Result.DONE) {
       samples.counters().restarts.incrementAndGet();
+    }
+    return result;
+  }
+
+  /**
+   * Finishes a planned stop. If a primary does not start again, a replica gets its role: after a
+   * stop in order nobody would take that over.
+   */
+  Result bringBack(boolean automatic) {
+    Result result =
+        ActionResults.logged(
+            "planned stop", engine.run(RoleOperations.finishPlannedStop(engine.engine())), log);
+    if (result == Result.FAILED
+        && automatic
+        && !samples.lease().state().paused()
+        && samples.isPublished()) {
+      Report report = engine.run(RecoveryPlans.handOverStopped(engine.engine()));
+      log.warn(
+          "the primary does not start",
+          report.outcome() == Outcome.DONE
+              ? report.conclusion().orElse("nothing was handed over")
+              : "its handover has ended: " + report.message());
     }
     return result;
   }
