@@ -155,6 +155,17 @@ class StatusTest {
     }
   }
 
+  @Test
+  void everyNodeNamesAPrimaryThatWasMadeAReplicaByHand() {
+    cluster.engine(1).running = Optional.of(Role.REPLICA);
+
+    for (int node = 1; node <= 3; node++) {
+      assertThat(((StatusReport) cluster.status(node).value()).problems())
+          .anyMatch(
+              text -> text.startsWith("i-1 has the role of the primary and runs as a replica"));
+    }
+  }
+
   /** As where its replay is paused. */
   @Test
   void everyNodeReportsWhatKeepsAReplicaFromItsWork() {

@@ -138,7 +138,11 @@ final class StatusFindings {
       if (!member.instance().equals(self)) {
         silence(member).or(() -> refusal(member)).ifPresent(found::add);
       }
-      if (!follows(member)) {
+      if (isDemotedOwner(member)) {
+        found.add(
+            "%s has the role of the primary and runs as a replica, so nobody accepts writes: if that lasts, undo what made it one, as with Redis's REPLICAOF NO ONE"
+                .formatted(member.instance()));
+      } else if (!follows(member)) {
         found.add(
             "%s runs as a replica and does not follow the published primary %s: run 'ec2cluster %s' there"
                 .formatted(
@@ -147,6 +151,13 @@ final class StatusFindings {
       hindrance(member).ifPresent(found::add);
     }
     return found;
+  }
+
+  /** As after Redis's REPLICAOF, typed on the primary. */
+  private boolean isDemotedOwner(MemberStatus member) {
+    return member.owner()
+        && runsAsReplica(member)
+        && view.record().filter(record -> record.state() == RoleState.PUBLISHED).isPresent();
   }
 
   private boolean isFormerPrimary() {
