@@ -55,7 +55,8 @@ final class RewindSource {
       return Optional.empty();
     } catch (SQLException refused) {
       String state = String.valueOf(refused.getSQLState());
-      if (state.startsWith("28")) {
+      // Documentation, "PostgreSQL Error Codes": a refused login, or a missing privilege.
+      if (state.startsWith("28") || state.equals("42501")) {
         return Optional.of(missingRights("may not connect to database postgres"));
       }
       throw new EnvironmentException(

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import com.google.common.collect.Streams;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Check;
@@ -21,6 +22,11 @@ public final class RewindPrivileges {
           "pg_catalog.pg_stat_file(text, boolean)",
           "pg_catalog.pg_read_binary_file(text)",
           "pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)");
+
+  /** By a grant of its own, because hardening guides revoke the one to PUBLIC. */
+  private static final String MAY_CONNECT =
+      " AND oid IN (SELECT grantee FROM pg_database, aclexplode(datacl)"
+          + " WHERE datname = 'postgres' AND privilege_type = 'CONNECT')";
 
   /** From this version on a role can be allowed to request a checkpoint (release notes). */
   private static final int CHECKPOINT_ROLE = 15;
@@ -46,7 +52,8 @@ public final class RewindPrivileges {
     String role = SqlQuoting.identifier(server.settings().replicationUser());
     Stream<String> checkpoint =
         mayCheckpoint() ? Stream.of("GRANT pg_checkpoint TO " + role + ";") : Stream.empty();
-    return Stream.concat(
+    return Streams.concat(
+            Stream.of("GRANT CONNECT ON DATABASE postgres TO " + role + ";"),
             FUNCTIONS.stream()
                 .map(function -> "GRANT EXECUTE ON FUNCTION " + function + " TO " + role + ";"),
             checkpoint)
@@ -62,6 +69,7 @@ public final class RewindPrivileges {
             "SELECT "
                 + functions
                 + checkpoint
+                + MAY_CONNECT
                 + " FROM pg_roles WHERE rolname = "
                 + SqlQuoting.literal(server.settings().replicationUser())
                 + ";")

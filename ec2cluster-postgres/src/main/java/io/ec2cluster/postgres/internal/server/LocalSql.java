@@ -151,7 +151,11 @@ public final class LocalSql {
    * guesses can be tested, so the server is told not to record them.
    */
   public void administer(String sql) throws InterruptedException {
-    rows(UNRECORDED + "SET synchronous_commit = local;\n" + sql + "\n");
+    rows(
+        UNRECORDED
+            + "SET synchronous_commit = local;\nSET default_transaction_read_only = off;\n"
+            + sql
+            + "\n");
   }
 
   /** Runs statements in one transaction, without a result. */

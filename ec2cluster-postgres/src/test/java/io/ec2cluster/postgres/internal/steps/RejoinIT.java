@@ -90,6 +90,20 @@ class RejoinIT {
   }
 
   @Test
+  void aRewindNeedsNoPublicAccessAndWithoutAnyAFreshCopyWorks() {
+    found();
+    diverge("fast");
+    cluster.sql(primary, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
+    assertThat(
+            cluster.sql(
+                primary, "SELECT has_database_privilege('replicator', 'postgres', 'CONNECT')"))
+        .isEqualTo("t");
+
+    cluster.sql(primary, "REVOKE CONNECT ON DATABASE postgres FROM replicator");
+    assertThat(rejoin(RECLONE).outcome()).isEqualTo(Outcome.DONE);
+  }
+
+  @Test
   void crashedFormerPrimaryIsRecoveredAndRewoundAndEveryStepMayBeTheLast() throws IOException {
     found();
     diverge("immediate");
