@@ -122,7 +122,7 @@ final class PatroniNodes implements AutoCloseable {
 
   /** Runs a line of a document with its command {@code patronictl}. */
   String type(Node node, String document, String line) {
-    assertThat(document).contains("\n" + line + " ");
+    assertThat(document).containsAnyOf("\n" + line + " ", "\n" + line + "\n");
     String typed =
         line.replace("patronictl", program.resolveSibling("patronictl").toString())
             .replace(CONFIGURATION, node.folder().resolve("patroni/config.yml").toString());

@@ -2,6 +2,7 @@ package io.ec2cluster.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.ec2cluster.e2e.postgres.PostgresNodes;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.postgres.SqlWriter;
@@ -14,12 +15,21 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /**
  * A writer by the primary's name, and one at each node's address, which sees who accepts writes
  * whatever the name says. For one change of the primary each; closing it stops them.
  */
 public final class Writers implements AutoCloseable {
+  /** Each writer's rows as ranges without a gap, because a long output loses its beginning. */
+  private static final String RANGES =
+      """
+      SELECT writer, min(id), max(id)
+      FROM (SELECT writer, id, id - dense_rank() OVER (PARTITION BY writer ORDER BY id) AS run
+            FROM written) AS ranked
+      GROUP BY writer, run""";
+
   private final PostgresNodes nodes;
   private final SqlWriter byName;
   private final List<SqlWriter> direct = new ArrayList<>();
@@ -56,7 +66,11 @@ public final class Writers implements AutoCloseable {
     Set<String> lost = new HashSet<>();
     all()
         .forEach(writer -> writer.acknowledged().forEach(row -> lost.add(writer + "|" + row.id())));
-    nodes.sql(primary, "SELECT writer, id FROM written").lines().forEach(lost::remove);
+    for (String line : nodes.sql(primary, RANGES).lines().toList()) {
+      List<String> range = Splitter.on('|').splitToList(line);
+      LongStream.rangeClosed(Long.parseLong(range.get(1)), Long.parseLong(range.get(2)))
+          .forEach(id -> lost.remove(range.get(0) + "|" + id));
+    }
     return lost;
   }
 
