@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.replication.DivergenceCheck;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
@@ -92,6 +93,8 @@ class RedisCrashIT {
     Node syncing = node(11, "appendonly", "yes", "appendfsync", "always");
     expect(cluster.init(syncing), REFUSED);
     expect(cluster.run(syncing, "init", new InitOptions(Optional.empty(), false, true)), 0);
+    // A start after a crash keeps the settings that last worked.
+    expect(cluster.run(syncing, "reload", new NoSettings()), 0);
 
     cluster.kill(syncing);
 

@@ -128,13 +128,28 @@ class RefusingServerIT {
     cluster.ask(primary, "SET", "large", "x".repeat(4 << 20));
     cluster.await(replica, "1", "DBSIZE");
     cluster.kill(primary);
-    Node full = cluster.again(replica, settings -> settings.settings(Map.of("maxmemory", "3mb")));
 
-    Report report = expect(cluster.promote(full), 0);
+    Report report = expect(cluster.promote(replica), 0);
 
     assertThat(report.notes()).anyMatch(note -> note.contains("REFUSES WRITES"));
     assertThat(report.notes()).anyMatch(note -> note.contains("raise maxmemory"));
     assertThat(cluster.primaryAddress()).contains(replica.address());
     assertThat(cluster.ask(replica, "DBSIZE")).isEqualTo("1");
+  }
+
+  @Test
+  void aPromotionKeepsALimitThatWasRaisedByHand() {
+    Map<String, String> small = Map.of("maxmemory", "3mb", "maxmemory-policy", "allkeys-lru");
+    Node evicting = cluster.again(replica, settings -> settings.settings(small));
+    cluster.start(primary, evicting);
+    cluster.ask(primary, "SET", "large", "x".repeat(16 << 20));
+    cluster.await(evicting, "1", "DBSIZE");
+    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("would evict keys"));
+
+    cluster.ask(evicting, "CONFIG", "SET", "maxmemory", "64mb");
+    cluster.kill(primary);
+    expect(cluster.promote(evicting), 0);
+
+    assertThat(cluster.ask(evicting, "DBSIZE")).isEqualTo("1");
   }
 }

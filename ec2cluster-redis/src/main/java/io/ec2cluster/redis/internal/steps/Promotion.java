@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.steps;
 
+import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
@@ -71,7 +72,12 @@ public final class Promotion {
    */
   private void applySettings(ServerConnection connection, StepContext step) {
     try {
-      List<String> waiting = new RuntimeConfig(connection).apply(server.serverSettings().common());
+      // Going back on a limit or policy that was given by CONFIG SET could evict keys at once.
+      List<String> waiting =
+          new RuntimeConfig(connection)
+              .apply(
+                  Maps.filterKeys(
+                      server.serverSettings().common(), name -> !name.startsWith("maxmemory")));
       if (!waiting.isEmpty()) {
         step.note(
             "these settings wait for a new start of the server, which is left to you: "
