@@ -29,7 +29,6 @@ final class AgentVerdict {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
-  private static final int NAME_LENGTH = 12;
   private static final int LINES = 4;
 
   private final Optional<String> file;
@@ -38,12 +37,9 @@ final class AgentVerdict {
   AgentVerdict(Configured configured) {
     this.file = configured.file();
     this.note =
-        file.map(name -> hash(Path.of(name).toAbsolutePath().normalize().toString()))
+        file.map(name -> ConfigurationCopy.tagOf(Path.of(name)))
             .flatMap(
-                name ->
-                    configured
-                        .stateDirectory()
-                        .map(folder -> folder.resolve("agent-" + name.substring(0, NAME_LENGTH))));
+                name -> configured.stateDirectory().map(folder -> folder.resolve("agent-" + name)));
   }
 
   /**

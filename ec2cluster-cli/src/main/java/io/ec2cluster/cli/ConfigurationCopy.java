@@ -38,12 +38,18 @@ final class ConfigurationCopy {
             .filter(path -> path.endsWith("/ec2cluster"))
             .map(Path::of)
             .findFirst();
-    String hash =
-        Hashing.sha256().hashString(file.toAbsolutePath().normalize().toString(), UTF_8).toString();
     this.file = file;
     this.folder = named.orElse(UNITS_DIRECTORY);
-    this.copy = folder.resolve("configuration-" + hash.substring(0, NAME_LENGTH));
+    this.copy = folder.resolve("configuration-" + tagOf(file));
     this.inUnit = named.isPresent();
+  }
+
+  /** What tells the notes about one configuration file from those about another. */
+  static String tagOf(Path file) {
+    return Hashing.sha256()
+        .hashString(file.toAbsolutePath().normalize().toString(), UTF_8)
+        .toString()
+        .substring(0, NAME_LENGTH);
   }
 
   /** Whether one of ec2cluster's units has started this process. */

@@ -69,9 +69,7 @@ final class StatusFindings {
                 + ": stop its engine, then run 'ec2cluster rejoin' there");
       }
     }
-    Optional<RoleRecord> published =
-        view.record().filter(record -> record.state() == RoleState.PUBLISHED);
-    published.ifPresent(record -> name(record).ifPresent(found::add));
+    published().ifPresent(record -> name(record).ifPresent(found::add));
     return found;
   }
 
@@ -155,16 +153,16 @@ final class StatusFindings {
 
   /** As after Redis's REPLICAOF, typed on the primary. */
   private boolean isDemotedOwner(MemberStatus member) {
-    return member.owner()
-        && runsAsReplica(member)
-        && view.record().filter(record -> record.state() == RoleState.PUBLISHED).isPresent();
+    return member.owner() && runsAsReplica(member) && published().isPresent();
   }
 
   private boolean isFormerPrimary() {
     return madeFor.equals(Optional.of(Role.PRIMARY))
-        && view.record()
-            .filter(record -> record.state() == RoleState.PUBLISHED && !record.isOwnedBy(self))
-            .isPresent();
+        && published().filter(record -> !record.isOwnedBy(self)).isPresent();
+  }
+
+  private Optional<RoleRecord> published() {
+    return view.record().filter(record -> record.state() == RoleState.PUBLISHED);
   }
 
   private boolean follows(MemberStatus member) {
