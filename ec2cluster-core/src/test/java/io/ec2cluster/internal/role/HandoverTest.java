@@ -275,6 +275,17 @@ class HandoverTest {
   }
 
   @Test
+  void withoutANameAReplicaWithAProblemIsPassedOver() {
+    cluster.engine(2).problem = Optional.of("would evict keys");
+    promoteAfter(3, Duration.ofSeconds(3));
+
+    Report report = handover(Optional.empty());
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
+    assertThat(cluster.targets(PRIMARY)).containsExactly("10.0.0.3");
+  }
+
+  @Test
   void anEngineThatDoesNotAnswerIsRefusedAndLeftAlone() {
     cluster.engine(1).mute = true;
 

@@ -10,6 +10,7 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,20 @@ public final class CandidateTable {
         .map(CandidateRow::node)
         .sorted()
         .findFirst();
+  }
+
+  /**
+   * The most advanced replica, of those without a problem if there are any. It may be behind,
+   * because a primary that hands over waits for it.
+   */
+  public Optional<String> bestForHandover() {
+    return table().stream()
+        .filter(row -> row.isEligible() || row.is(Rank.BEHIND))
+        .map(CandidateRow::node)
+        .filter(id -> position(id).isPresent() && problem(id).isEmpty())
+        .sorted()
+        .max(Comparator.comparing(id -> position(id).orElseThrow()))
+        .or(this::mostAdvanced);
   }
 
   /** The nodes that did not answer. They may have more data than those that did. */

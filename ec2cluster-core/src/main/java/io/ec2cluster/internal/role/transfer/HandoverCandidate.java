@@ -75,7 +75,7 @@ final class HandoverCandidate {
     String named =
         options
             .to()
-            .or(() -> table.mostAdvanced().map(best -> withAgent(best, roster, record)))
+            .or(() -> table.bestForHandover().map(best -> withAgent(best, roster, record, table)))
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -87,7 +87,8 @@ final class HandoverCandidate {
    * If the agent of the best member is down, or says that it could not take over, one that
    * automatic failover could use takes its place.
    */
-  private String withAgent(String best, PoolMembers roster, RoleRecord record) {
+  private String withAgent(
+      String best, PoolMembers roster, RoleRecord record, CandidateTable table) {
     if (!asksAgents()) {
       return best;
     }
@@ -97,6 +98,7 @@ final class HandoverCandidate {
     }
     return FailoverCandidates.of(context, node, record).rows().stream()
         .filter(row -> row.whyNot().isEmpty() && !row.node().equals(best))
+        .filter(row -> table.problem(row.node()).isEmpty())
         .sorted(Comparator.comparingLong(row -> row.lag().orElse(Long.MAX_VALUE)))
         .filter(row -> present ? isReady(row.member()) : hasAgent(row.member()))
         .map(FailoverCandidates.Row::node)
