@@ -85,6 +85,7 @@ abstract class ByManual {
   }
 
   @Test
+  @Tag("full")
   void aSuccessorWhoseAgentStallsDuringItsPromotionNeverWrites() throws InterruptedException {
     String signal = "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service";
     overtake(

@@ -89,6 +89,7 @@ class PostgresManualIT extends ByManual {
 
   /** Last, because commits wait for replicas from here on. */
   @Test
+  @Tag("full")
   @Order(Integer.MAX_VALUE)
   void nobodyTakesOverWithoutTheCommitsThatARebootedReplicaHasYetToReplay()
       throws InterruptedException {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ class RandomFaultsIT {
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
   @Test
+  @Tag("full")
   void threePostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 3);
   }
@@ -38,6 +40,7 @@ class RandomFaultsIT {
   }
 
   @Test
+  @Tag("full")
   void threeRedisNodes() throws IOException, InterruptedException {
     meetFaults(Engine.REDIS, 3);
   }
