@@ -164,7 +164,7 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
     assertThat(pool(nodes)).containsExactly(third.id());
     assertThat(nodes.isPrimary(candidate)).isTrue();
     assertThat(nodes.isRunning(primary)).isFalse();
-    nodes.run(third, "pool", "check").expect(0);
+    StepKiller.onceUnlocked(() -> nodes.run(third, "pool", "check")).expect(0);
 
     boolean returnDied = dies(nodes, primary, rejoin);
 
@@ -253,7 +253,9 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
       throws IOException {
     assertPublished(nodes, candidate, epoch);
     assertThat(pool(nodes)).containsExactlyInAnyOrder(primary.id(), third.id());
-    nodes.run(third, "pool", "check").expect(0);
+    // The promotion that a killed handover has called goes on, and calls the third node in turn.
+    NodeLocks.awaitIdle(candidate.folder());
+    StepKiller.onceUnlocked(() -> nodes.run(third, "pool", "check")).expect(0);
     swapRoles();
     assertHealthy(nodes, epoch);
   }

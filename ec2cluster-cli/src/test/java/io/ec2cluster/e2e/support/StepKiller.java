@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
@@ -85,7 +86,7 @@ final class StepKiller {
     String death = "%s %s".formatted(node, String.join(" ", command));
 
     ToolResult killed = commands.killed(Moment.AFTER, step, command);
-    ToolResult again = again(commands, command);
+    ToolResult again = onceUnlocked(() -> commands.run(command));
 
     boolean died = killed.exitCode() == KILLED;
     deaths.add(death + (died ? " after step " + step + name(plan, step) : " to its end"));
@@ -101,10 +102,10 @@ final class StepKiller {
    * What a killed process had called on another node goes on there, and holds that node's lock for
    * a moment: the command is given again as its refusal says.
    */
-  private static ToolResult again(Commands commands, String... command) {
-    ToolResult result = commands.run(command);
+  static ToolResult onceUnlocked(Supplier<ToolResult> command) {
+    ToolResult result = command.get();
     for (int i = 0; i < LIMIT && result.output().contains("another operation on"); i++) {
-      result = commands.run(command);
+      result = command.get();
     }
     return result;
   }
