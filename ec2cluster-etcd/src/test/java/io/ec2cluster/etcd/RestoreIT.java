@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -230,5 +231,32 @@ class RestoreIT {
       assertThat(names).as("the newest taken stay").noneMatch(name -> name.contains("-2099"));
       assertThat(fixture.logText("i-1")).doesNotContain("no snapshot was kept");
     }
+  }
+
+  @Test
+  void aClusterWithTheSameNameLeavesTheSnapshotsOfTheFirstAlone()
+      throws IOException, InterruptedException {
+    Path backup = directory.resolve("backup");
+    String group = "size: 1\n  snapshots: {every: 1s, to: %s, keep: 1}".formatted(backup);
+    List<List<String>> left = new ArrayList<>();
+    for (String cluster : List.of("production", "rehearsal")) {
+      try (NodeFixture fixture =
+          new NodeFixture(Files.createDirectory(directory.resolve(cluster)), group)) {
+        fixture.run("i-1", A);
+        Eventually.holds(
+            "three were kept",
+            NodeFixture.TIMEOUT,
+            () -> fixture.logText("i-1").split("kept snapshot", -1).length > 3);
+        assertThat(fixture.terminate("i-1")).isEqualTo(143);
+        assertThat(fixture.logText("i-1").contains("another cluster of this name"))
+            .isEqualTo(cluster.equals("rehearsal"));
+      }
+      left.add(
+          Stream.of(backup.toFile().list())
+              .filter(name -> name.matches("maindb-.*snapshot"))
+              .toList());
+    }
+
+    assertThat(left.get(1)).isNotEmpty().containsExactlyInAnyOrderElementsOf(left.get(0));
   }
 }

@@ -93,6 +93,7 @@ class S3RestoreIT {
   private static List<String> keys(S3Client s3, String bucket) {
     return s3.listObjectsV2(r -> r.bucket(bucket).prefix("backups/")).contents().stream()
         .map(S3Object::key)
+        .filter(key -> !key.contains(".writer-"))
         .sorted()
         .toList();
   }

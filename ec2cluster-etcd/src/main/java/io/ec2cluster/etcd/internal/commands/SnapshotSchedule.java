@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param clientUrl the client URL of this node's etcd
  */
 record SnapshotSchedule(
-    String cluster,
+    SnapshotSeries series,
     String clientUrl,
     SnapshotSettings settings,
     SnapshotPlace place,
@@ -66,8 +66,11 @@ record SnapshotSchedule(
     if (!leads()) {
       return shorter(LEADER_CHECK_INTERVAL, settings.every());
     }
+    List<String> names = place.names();
+    series.claim(place, names, time.now());
+    String cluster = series.prefix(names);
     Optional<Duration> left =
-        SnapshotName.of(cluster, place.names(), time.now()).stream()
+        SnapshotName.of(cluster, names, time.now()).stream()
             .findFirst()
             .map(newest -> settings.every().minus(Duration.between(newest.time(), time.now())))
             // A time in the future comes from a clock that was wrong.
@@ -84,7 +87,14 @@ record SnapshotSchedule(
           reporter.accept(
               "kept snapshot %s in %s: %d bytes".formatted(name, settings.to(), facts.size()));
         });
-    prune();
+    series
+        .rival(names)
+        .ifPresent(
+            mark ->
+                reporter.accept(
+                    "another cluster of this name writes to %s. If it is gone, delete %s there"
+                        .formatted(settings.to(), mark)));
+    prune(cluster);
     return settings.every();
   }
 
@@ -98,7 +108,7 @@ record SnapshotSchedule(
     }
   }
 
-  private void prune() {
+  private void prune(String cluster) {
     try {
       List<SnapshotName> all = SnapshotName.of(cluster, place.names(), time.now());
       SnapshotStore.expired(all, SnapshotName::time, settings.keep(), Instant.MAX)

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.commands;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
+import io.ec2cluster.etcd.internal.settings.Regions;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotSettings;
@@ -54,7 +55,8 @@ final class SnapshotThread implements AutoCloseable {
       throws InterruptedException {
     SnapshotFactory parts = new SnapshotFactory(context);
     return new SnapshotSchedule(
-        factory.cluster(),
+        new SnapshotSeries(
+            factory.cluster(), new Regions(context, factory.settings()).coordinationId()),
         factory.group().self().clientUrl(),
         settings,
         parts.place(SnapshotAddress.in(settings.to(), "all")),

@@ -1,9 +1,11 @@
 package io.ec2cluster.etcd.internal.settings;
 
 import com.google.common.base.Suppliers;
+import com.google.common.hash.Hashing;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.aws.DynamoDbTable;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CoordinationProvider;
 import io.ec2cluster.coordination.Coordination;
 import io.ec2cluster.etcd.group.InstanceSource;
@@ -15,6 +17,8 @@ import io.ec2cluster.etcd.regions.PeerAccess;
 import io.ec2cluster.etcd.regions.SecurityGroup;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.spi.OperationContext;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +66,21 @@ public final class Regions {
                 new UsageException(
                     "%s: found several, and the instance metadata has no public-hostname: expected a public address, and a VPC with DNS host names (enableDnsHostnames)"
                         .formatted(KEY)));
+  }
+
+  /** A short id of the place of the records. Clusters with the same name differ in it. */
+  public String coordinationId() {
+    InstanceMetadata metadata = context.cloud().metadata();
+    ClusterSettings core = context.settings();
+    String place =
+        String.join(
+            " ",
+            metadata.account().orElse(""),
+            first().or(metadata::region).orElse(""),
+            core.coordination().table(),
+            core.coordination().name().orElse(""),
+            core.localDir().map(Path::toString).orElse(""));
+    return Hashing.sha256().hashString(place, StandardCharsets.UTF_8).toString().substring(0, 8);
   }
 
   /** Small records and leases. Their table is in the first region. */
