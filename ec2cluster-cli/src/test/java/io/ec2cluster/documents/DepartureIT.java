@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The program {@code deploy/systemd/ec2cluster-departure}, over a stand-in of the metadata. */
 @Tag("ci")
+@Tag("full")
 @Timeout(60)
 class DepartureIT {
   private static final Path PROGRAM = Path.of("deploy", "systemd", "ec2cluster-departure");

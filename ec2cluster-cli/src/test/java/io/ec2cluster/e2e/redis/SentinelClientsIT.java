@@ -33,6 +33,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Clients that were written for Sentinel follow the primary, with the agents in its place. */
 @Tag("ci")
+@Tag("full")
 @Timeout(240)
 class SentinelClientsIT {
   private static final String NAME = "mymaster";

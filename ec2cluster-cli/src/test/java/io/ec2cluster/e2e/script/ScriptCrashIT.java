@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * again. The steps are those that an undisturbed run reports; each is in one of six shares.
  */
 @Tag("ci")
+@Tag("full")
 class ScriptCrashIT {
   private static final int PRIMARY = 11;
   private static final int REPLICA = 12;
@@ -62,7 +63,6 @@ class ScriptCrashIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"role", "start", "check"})
-  @Tag("full")
   void runKilledWhileItsProgramWorksEndsLikeAnUndisturbedOne(String program) throws IOException {
     Undisturbed undisturbed = undisturbed(PRIMARY);
     try (ScriptNodes nodes = nodes("killed-in-" + program, PRIMARY)) {
