@@ -114,7 +114,7 @@ aws: {region: ${Region}, tag-role: true}
 failover: ${Failover}
 agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
 coordination: {table: ${Table}}
-backup: {to: "s3://${Bucket}/${ClusterName}"}
+backup: {to: "s3://${Bucket}/${ClusterName}", verify-every: 7d}
 dns:
   zone-id: ${HostedZoneId}
   primary-name: primary.${ClusterName}.${HostedZone}

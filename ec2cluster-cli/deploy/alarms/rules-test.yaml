@@ -176,6 +176,20 @@ tests:
     exp_samples:
     - {labels: '{alertname="Ec2clusterBackupMissing",cluster="db"}', value: 1}
 
+- name: a new backup mends a fault at once, and a later fault stays
+  interval: 5m
+  input_series:
+  - {series: 'ec2cluster_serves_writers{cluster="db",engine="postgres",instance="a"}', values: 1x24}
+  - {series: 'ec2cluster_serves_readers{cluster="db",engine="postgres",instance="b"}', values: 1x24}
+  - {series: 'ec2cluster_backup_unsound{cluster="db",engine="postgres",instance="a"}', values: 1x3 0x7 1x12}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 85m
+  - expr: *firing
+    eval_time: 95m
+    exp_samples:
+    - {labels: '{alertname="Ec2clusterBackupUnsound",cluster="db"}', value: 1}
+
 - name: the archive fails briefly, then for good
   interval: 1m
   input_series:

@@ -92,6 +92,14 @@ groups:
       summary: "{{ $labels.cluster }} has no backup, or its repository cannot be read"
       runbook: /usr/share/doc/ec2cluster/manual/alarms.md#old-backup
 
+  - alert: Ec2clusterBackupUnsound
+    expr: max by (cluster, engine) (ec2cluster_backup_unsound) == 1
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: "The backups of {{ $labels.cluster }} may not restore"
+      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#unsound-backups
+
   - alert: Ec2clusterArchiveFailing
     expr: ec2cluster_archive_failing == 1
     for: 5m

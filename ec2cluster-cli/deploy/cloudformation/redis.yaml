@@ -145,11 +145,17 @@ Resources:
         BlockPublicPolicy: true
         IgnorePublicAcls: true
         RestrictPublicBuckets: true
+      # The nodes cannot delete a version, so what they delete or overwrite stays for 14 days.
+      VersioningConfiguration:
+        Status: Enabled
       LifecycleConfiguration:
         Rules:
           - Status: Enabled
             AbortIncompleteMultipartUpload:
               DaysAfterInitiation: 2
+            NoncurrentVersionExpiration:
+              NoncurrentDays: 14
+            ExpiredObjectDeleteMarker: true
 
   # The password of the user app. The user data asks for it by this name.
   ApplicationSecret:
@@ -518,7 +524,7 @@ Resources:
                 failover: ${Failover}
                 agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
                 coordination: {table: ${Table}}
-                backup: {to: "s3://${Bucket}/${ClusterName}"}
+                backup: {to: "s3://${Bucket}/${ClusterName}", verify-every: 7d}
                 dns:
                   zone-id: ${HostedZoneId}
                   primary-name: primary.${ClusterName}.${HostedZone}

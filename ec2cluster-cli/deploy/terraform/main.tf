@@ -195,6 +195,7 @@ resource "terraform_data" "deletion_protection" {
     aws_autoscaling_lifecycle_hook.departure,
     aws_s3_bucket_lifecycle_configuration.backups,
     aws_s3_bucket_server_side_encryption_configuration.backups,
+    aws_s3_bucket_versioning.backups,
     aws_vpc_security_group_egress_rule.load_balancer,
   ]
 }

@@ -58,6 +58,30 @@ resource "aws_s3_bucket_lifecycle_configuration" "backups" {
       days_after_initiation = 2
     }
   }
+
+  rule {
+    id     = "expire-deleted-backups"
+    status = "Enabled"
+    filter {}
+
+    noncurrent_version_expiration {
+      noncurrent_days = 14
+    }
+
+    expiration {
+      expired_object_delete_marker = true
+    }
+  }
+}
+
+# The nodes cannot delete a version, so what they delete or overwrite stays for a while.
+resource "aws_s3_bucket_versioning" "backups" {
+  count  = length(aws_s3_bucket.backups)
+  bucket = local.bucket
+
+  versioning_configuration {
+    status = "Enabled"
+  }
 }
 
 # Both passwords are written once, and are in neither the plan nor the state.

@@ -75,6 +75,11 @@ run "defaults_are_safe" {
     condition     = !aws_s3_bucket.backups[0].force_destroy && aws_s3_bucket_public_access_block.backups[0].restrict_public_buckets
     error_message = "The backups must be private and kept."
   }
+
+  assert {
+    condition     = aws_s3_bucket_versioning.backups[0].versioning_configuration[0].status == "Enabled"
+    error_message = "Deleted backups must stay as versions."
+  }
   assert {
     condition     = length(aws_lb.this) == 0 && output.writer_endpoint == null && output.primary_name == "primary.maindb.example.org"
     error_message = "By default clients use the DNS names."

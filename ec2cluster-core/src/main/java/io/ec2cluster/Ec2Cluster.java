@@ -25,6 +25,7 @@ import io.ec2cluster.internal.node.BackEnds;
 import io.ec2cluster.internal.node.CoordinationOperations;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.plan.OperationOptions;
 import io.ec2cluster.internal.process.InteractiveProcesses;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.role.BackupOperations;
@@ -377,35 +378,23 @@ public final class Ec2Cluster implements AutoCloseable {
   private static <O extends Record> Report change(
       OperationRun run, Change<O> change, Record options, boolean dryRun) {
     if (!(run.engine().orElseThrow() instanceof RoleEngine engine)) {
-      return run.change(change, cast(change, options), dryRun);
+      return run.change(change, OperationOptions.cast(change, options), dryRun);
     }
     MemberGuard guard = new MemberGuard(run.context(), engine);
-    Report report = run.change(guard.around(change), cast(change, options), dryRun);
+    Report report =
+        run.change(guard.around(change), OperationOptions.cast(change, options), dryRun);
     guard.conclude(report);
     return report;
   }
 
   private static <O extends Record> Query.Answer ask(
       OperationRun run, Query<O> query, Record options) throws InterruptedException {
-    return run.ask(query, cast(query, options));
+    return run.ask(query, OperationOptions.cast(query, options));
   }
 
   private static <O extends Record> void serve(OperationRun run, Service<O> service, Record options)
       throws InterruptedException {
-    run.serve(service, cast(service, options));
-  }
-
-  private static <O extends Record> O cast(Operation<O> operation, Record options) {
-    if (!operation.options().isInstance(options)) {
-      throw new UsageException(
-          "the options of '"
-              + operation.id()
-              + "' are "
-              + operation.options().getName()
-              + ", not "
-              + options.getClass().getName());
-    }
-    return operation.options().cast(options);
+    run.serve(service, OperationOptions.cast(service, options));
   }
 
   private Operation<?> find(String engine, String operation) {

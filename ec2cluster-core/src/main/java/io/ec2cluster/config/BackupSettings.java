@@ -1,5 +1,6 @@
 package io.ec2cluster.config;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.internal.config.text.SafeText;
 import java.time.Duration;
@@ -19,11 +20,17 @@ public record BackupSettings(
     @Setting("more options of the engine's backup program, such as {process-max: 4}")
         Map<String, String> options,
     @Setting("the same for secrets, each as ${ENV_VAR} or file:/path")
-        Map<String, Secret> secretOptions) {
+        Map<String, Secret> secretOptions,
+    @Setting("the time of day of a backup, in UTC, such as \"03:00\"; unset: any")
+        Optional<String> at,
+    @Setting("how often an agent proves that the backups restore, such as 7d; unset: never")
+        Optional<Duration> verifyEvery) {
   private static final Pattern LOCATION =
       Pattern.compile("(s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]|(?=/))(/(?!\\.+(/|$))[\\w.=+@-]+)*+");
 
   private static final Pattern OPTION = Pattern.compile("[a-z][a-z0-9-]*");
+  private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
+  private static final long DAY = Duration.ofDays(1).toSeconds();
   private static final int LONGEST_LOCATION = 500;
 
   /** Drops a slash at the end of a location, and refuses what is no location. */
@@ -45,8 +52,38 @@ public record BackupSettings(
       throw new InvalidSettingException(
           "keep", "found %s, expected at least as long as 'every' (%s)".formatted(keep, every));
     }
+    if (at.filter(TIME_OF_DAY.asMatchPredicate().negate()).isPresent()) {
+      throw new InvalidSettingException(
+          "at",
+          "found " + SafeText.of(at.get()) + ", expected a time of day in UTC, such as \"03:00\"");
+    }
+    if (at.isPresent() && DAY % every.toSeconds() != 0 && every.toSeconds() % DAY != 0) {
+      throw new InvalidSettingException(
+          "at",
+          "found it beside an 'every' of %s, expected one of whole days, or one that divides a day, such as 6h"
+              .formatted(every));
+    }
+    if (verifyEvery.filter(interval -> interval.toSeconds() < 1).isPresent()) {
+      throw new InvalidSettingException(
+          "verify-every",
+          "found "
+              + verifyEvery.get()
+              + ", expected 1s or more, such as 7d. To verify never, remove it");
+    }
+    at = at.map(text -> Strings.padStart(text, "00:00".length(), '0'));
     options.forEach((name, value) -> check("options", name, value));
     secretOptions.forEach((name, value) -> check("secret-options", name, value.reveal()));
+  }
+
+  /** Backups at any time of day, which no agent verifies. */
+  public BackupSettings(
+      Optional<String> to,
+      Optional<String> from,
+      Duration every,
+      Duration keep,
+      Map<String, String> options,
+      Map<String, Secret> secretOptions) {
+    this(to, from, every, keep, options, secretOptions, Optional.empty(), Optional.empty());
   }
 
   /** No backups. */

@@ -3,9 +3,9 @@ package io.ec2cluster.role;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.util.Timestamps;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /** The options of {@code restore}. */
@@ -14,10 +14,17 @@ public record RestoreOptions(
     @Setting(
             value = "discard what was written after that time, on all nodes",
             defaultValue = "false")
-        boolean acceptDataLoss) {
+        boolean acceptDataLoss,
+    @Setting("leave the cluster alone, and start a separate server in this new folder")
+        Optional<Path> into) {
   /** Refuses a time that is ambiguous. */
   public RestoreOptions {
     Optional<Instant> unused = parse(to);
+  }
+
+  /** A restore of the whole cluster. */
+  public RestoreOptions(String to, boolean acceptDataLoss) {
+    this(to, acceptDataLoss, Optional.empty());
   }
 
   /** The time; empty for the latest state. */
@@ -26,17 +33,14 @@ public record RestoreOptions(
   }
 
   private static Optional<Instant> parse(String text) {
-    try {
-      // Also as Postgres prints it: 2026-01-31 12:00:00.5+00.
-      return text.equals("latest")
-          ? Optional.empty()
-          : Optional.of(OffsetDateTime.parse(text.replaceFirst(" (?=\\d)", "T")).toInstant());
-    } catch (DateTimeParseException wrong) {
+    Optional<Instant> time = Timestamps.parse(text);
+    if (time.isEmpty() && !text.equals("latest")) {
       throw new InvalidSettingException(
           "to",
           "found "
               + SafeText.of(text)
-              + ", expected latest, or a date and time with its zone, such as 2026-01-31T12:00:00Z or '2026-01-31 13:00:00+01'");
+              + ", expected latest, or a date and time with its zone, such as 2026-01-31T12:00:00Z or '2026-01-31 13:00:00 +01'. Give an ambiguous zone such as CST as a number");
     }
+    return time;
   }
 }

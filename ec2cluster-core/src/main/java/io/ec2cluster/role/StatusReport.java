@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param lastBackup when the newest backup ended, if there is one
  * @param notices what is no problem yet, such as a disk that is nearly full, who waits for a
  *     restart, and whose settings or versions differ
+ * @param lastVerified when a trial restore last worked, if one has
  */
 public record StatusReport(
     String cluster,
@@ -31,7 +32,36 @@ public record StatusReport(
     List<String> problems,
     String verdict,
     Optional<Instant> lastBackup,
-    List<String> notices) {
+    List<String> notices,
+    Optional<Instant> lastVerified) {
+  /** A report without a trial restore. */
+  public StatusReport(
+      String cluster,
+      String instance,
+      LeaseReport record,
+      List<Pooled> pool,
+      Node node,
+      List<MemberStatus> members,
+      List<String> contradictions,
+      List<String> problems,
+      String verdict,
+      Optional<Instant> lastBackup,
+      List<String> notices) {
+    this(
+        cluster,
+        instance,
+        record,
+        pool,
+        node,
+        members,
+        contradictions,
+        problems,
+        verdict,
+        lastBackup,
+        notices,
+        Optional.empty());
+  }
+
   /** A report without backups and notices. */
   public StatusReport(
       String cluster,

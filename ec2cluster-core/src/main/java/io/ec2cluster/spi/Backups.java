@@ -1,9 +1,15 @@
 package io.ec2cluster.spi;
 
+import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The backups of a role engine, as this node reaches them. Core supplies the commands, the schedule
@@ -28,16 +34,60 @@ public interface Backups {
   record Backup(String id, String kind, Instant started, Instant finished, long bytes) {}
 
   /**
+   * Times that can be restored from one backup.
+   *
+   * @param backup the backup's id
+   * @param from the first of these times
+   * @param until the last one
+   * @param latest whether it ends with the latest state that the repository has
+   * @param obstacle what is missing at its end, if the repository holds later log
+   */
+  record Span(
+      String backup, Instant from, Instant until, boolean latest, Optional<String> obstacle) {}
+
+  /**
    * What a repository holds.
    *
    * @param backups the oldest first
-   * @param logUntil the end of the archived log, up to which any time can be restored. Empty for an
-   *     engine without a log, which restores the last backup before a time
+   * @param logUntil the end of the archived log. Empty for an engine without a log, which restores
+   *     the last backup before a time
+   * @param spans what can be restored. They may overlap
+   * @param flaws by a backup's id, what the engine knows to be wrong with it
+   * @param notes the texts that {@link Backups#note} has kept, by their names
    */
-  record Catalog(List<Backup> backups, Optional<Instant> logUntil) {
-    /** Copies the backups. */
+  record Catalog(
+      List<Backup> backups,
+      Optional<Instant> logUntil,
+      List<Span> spans,
+      Map<String, String> flaws,
+      Map<String, String> notes) {
+    /** Copies the collections. */
     public Catalog {
       backups = List.copyOf(backups);
+      spans = List.copyOf(spans);
+      flaws = Map.copyOf(flaws);
+      notes = Map.copyOf(notes);
+    }
+
+    /** A repository without gaps, flaws and notes. */
+    public Catalog(List<Backup> backups, Optional<Instant> logUntil) {
+      this(backups, logUntil, unbroken(backups, logUntil), Map.of(), Map.of());
+    }
+
+    private static List<Span> unbroken(List<Backup> backups, Optional<Instant> logUntil) {
+      List<Span> spans = new ArrayList<>();
+      for (int index = 0; index < backups.size(); index++) {
+        Backup backup = backups.get(index);
+        Backup next = backups.get(Math.min(index + 1, backups.size() - 1));
+        spans.add(
+            new Span(
+                backup.id(),
+                backup.finished(),
+                logUntil.filter(backup.finished()::isBefore).orElse(next.finished()),
+                logUntil.isPresent() || index == backups.size() - 1,
+                Optional.empty()));
+      }
+      return spans;
     }
 
     /** The newest backup. */
@@ -47,13 +97,71 @@ public interface Backups {
   }
 
   /**
-   * Reads a repository, and writes nothing. A repository that nobody has written yet is empty.
+   * What core asks of a backup beside the settings.
+   *
+   * @param full whether it must not depend on an earlier one
+   * @param kept the ids of backups that stay, though not the log after them
+   * @param since the last backup that began up to this time stays, with all that follows it
+   */
+  record Request(boolean full, Set<String> kept, Optional<Instant> since) {
+    /** Copies the ids. */
+    public Request {
+      kept = Set.copyOf(kept);
+    }
+  }
+
+  /** A backup's files are damaged or missing, as opposed to out of reach. */
+  final class DamageException extends EnvironmentException {
+    private static final long serialVersionUID = 1L;
+
+    private final ImmutableSet<String> backups;
+
+    /** Creates it with the ids of all backups that may need the damaged files. */
+    public DamageException(String message, Set<String> backups) {
+      super(message);
+      this.backups = ImmutableSet.copyOf(backups);
+    }
+
+    /** The ids of all backups that may need the damaged files. */
+    public Set<String> backups() {
+      return backups;
+    }
+  }
+
+  /**
+   * Reads a repository, and writes nothing. It is called every few minutes, so it may leave older
+   * log unchecked, and the ends of spans inexact. A repository that nobody has written yet is
+   * empty.
    *
    * @param location {@code backup.to} or {@code backup.from}
    * @throws io.ec2cluster.Ec2ClusterException if it cannot be read, or if {@code backup.to} belongs
    *     to another cluster; never returns an empty catalog then
    */
   Catalog list(String location) throws InterruptedException;
+
+  /** Like {@link #list}, but complete and exact. */
+  default Catalog survey(String location) throws InterruptedException {
+    return list(location);
+  }
+
+  /** Whether the engine implements {@link #note} and {@link #take(Request, StepContext)}. */
+  default boolean keepsNotes() {
+    return false;
+  }
+
+  /**
+   * Keeps a short text of core's in {@code backup.to}, once that has a backup. It replaces the one
+   * with the same name, which consists of small letters.
+   */
+  default void note(String name, String text) throws InterruptedException {}
+
+  /**
+   * Whether applying the settings makes the server write to {@code backup.to} by itself, in a way
+   * that it has not done before. False by default.
+   */
+  default boolean isUnapplied() {
+    return false;
+  }
 
   /**
    * Takes a backup of the running primary to {@code backup.to}, and deletes what {@code
@@ -62,14 +170,19 @@ public interface Backups {
    */
   void take(StepContext step) throws InterruptedException;
 
+  /** The same with core's wishes, which are ignored by default. */
+  default void take(Request request, StepContext step) throws InterruptedException {
+    take(step);
+  }
+
   /** Why the running primary's log does not reach the repository; empty by default. */
   default Optional<String> archiveProblem() throws InterruptedException {
     return Optional.empty();
   }
 
   /**
-   * Sends the log that only this node has to {@code backup.to}, whether the engine runs or not.
-   * Does nothing by default.
+   * Sends the log that only this node has to {@code backup.to}, whether the engine runs or not, and
+   * also as a replica. Does nothing by default.
    */
   default void flush(StepContext step) throws InterruptedException {}
 
@@ -79,6 +192,14 @@ public interface Backups {
    */
   default boolean isBlank() {
     return false;
+  }
+
+  /**
+   * Why the stopped engine's data is beyond use, if {@link EngineNode#data} could not even describe
+   * it. A restore then replaces it. Empty by default.
+   */
+  default Optional<String> ruin() throws InterruptedException {
+    return Optional.empty();
   }
 
   /** The folder on whose disk {@link #fetch} and {@link #verify} need room. It need not exist. */
@@ -98,12 +219,27 @@ public interface Backups {
    */
   void install(StepContext step) throws InterruptedException;
 
+  /**
+   * Restores into a folder, and leaves a server running there that nobody reaches from outside and
+   * that reaches nobody. Needs neither this node's data nor its metadata. Deletes the folder if it
+   * fails.
+   *
+   * @param folder an absolute path that does not exist
+   * @return how to use that server and how to remove it, for people
+   */
+  default String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
+      throws InterruptedException {
+    throw new UsageException("--into: this engine cannot restore into a folder");
+  }
+
   /** Deletes what was fetched and not installed. */
   void discard() throws InterruptedException;
 
   /**
    * Proves that the latest state in {@code backup.to} restores: in a scratch folder, which is
    * deleted afterwards. Runs without the node's lock, but never twice at once on a node.
+   *
+   * @throws DamageException if the newest backup is damaged
    */
   void verify(StepContext step) throws InterruptedException;
 }

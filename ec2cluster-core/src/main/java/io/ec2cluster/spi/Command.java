@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param user the user to run as, if this process is root and should not run the program as root
  * @param input its standard input; none by default
  * @param timeout how long it may take
+ * @param wholeOutput whether its standard output is never cut: more than 256 MiB is a failure
  */
 public record Command(
     List<String> arguments,
@@ -27,7 +28,8 @@ public record Command(
     Optional<Path> directory,
     Optional<String> user,
     Optional<String> input,
-    Duration timeout) {
+    Duration timeout,
+    boolean wholeOutput) {
   /** Copies the collections and refuses an empty argument vector. */
   public Command {
     arguments = List.copyOf(arguments);
@@ -36,6 +38,18 @@ public record Command(
     if (arguments.isEmpty() || arguments.get(0).isBlank()) {
       throw new IllegalArgumentException("a command needs a program: " + arguments);
     }
+  }
+
+  /** A command of whose output only the end is kept. */
+  public Command(
+      List<String> arguments,
+      Map<String, String> environment,
+      List<String> withheld,
+      Optional<Path> directory,
+      Optional<String> user,
+      Optional<String> input,
+      Duration timeout) {
+    this(arguments, environment, withheld, directory, user, input, timeout, false);
   }
 
   /** A command with a time limit of one minute and defaults for everything else. */
@@ -54,7 +68,7 @@ public record Command(
   public Command withEnvironment(Map<String, String> added) {
     Map<String, String> all =
         ImmutableMap.<String, String>builder().putAll(environment).putAll(added).buildKeepingLast();
-    return new Command(arguments, all, withheld, directory, user, input, timeout);
+    return new Command(arguments, all, withheld, directory, user, input, timeout, wholeOutput);
   }
 
   /**
@@ -63,28 +77,42 @@ public record Command(
    */
   public Command withoutInherited(String beginning) {
     List<String> all = Stream.concat(withheld.stream(), Stream.of(beginning)).toList();
-    return new Command(arguments, environment, all, directory, user, input, timeout);
+    return new Command(arguments, environment, all, directory, user, input, timeout, wholeOutput);
   }
 
   /** A copy that runs in this directory. */
   public Command in(Path newDirectory) {
     return new Command(
-        arguments, environment, withheld, Optional.of(newDirectory), user, input, timeout);
+        arguments,
+        environment,
+        withheld,
+        Optional.of(newDirectory),
+        user,
+        input,
+        timeout,
+        wholeOutput);
   }
 
   /** A copy that runs as this user. */
   public Command as(Optional<String> newUser) {
-    return new Command(arguments, environment, withheld, directory, newUser, input, timeout);
+    return new Command(
+        arguments, environment, withheld, directory, newUser, input, timeout, wholeOutput);
   }
 
   /** A copy with this standard input. */
   public Command withInput(String text) {
     return new Command(
-        arguments, environment, withheld, directory, user, Optional.of(text), timeout);
+        arguments, environment, withheld, directory, user, Optional.of(text), timeout, wholeOutput);
   }
 
   /** A copy with another time limit. */
   public Command within(Duration newTimeout) {
-    return new Command(arguments, environment, withheld, directory, user, input, newTimeout);
+    return new Command(
+        arguments, environment, withheld, directory, user, input, newTimeout, wholeOutput);
+  }
+
+  /** A copy for a program whose output is parsed, and is therefore never cut. */
+  public Command withWholeOutput() {
+    return new Command(arguments, environment, withheld, directory, user, input, timeout, true);
   }
 }

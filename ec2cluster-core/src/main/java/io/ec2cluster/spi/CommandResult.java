@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param exitCode its exit code; 128 + the signal if a signal ended it
  * @param timedOut whether it was ended because it exceeded its time limit
- * @param output its standard output; only the last 256 KiB are kept
- * @param errors its standard error; likewise
+ * @param output its standard output; only the last 256 KiB are kept, unless the command asks for
+ *     {@link Command#wholeOutput}
+ * @param errors the last 256 KiB of its standard error
  * @param elapsed how long it took
  */
 public record CommandResult(

@@ -12,18 +12,25 @@ import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -190,5 +197,67 @@ class RedisBackupIT {
     Files.writeString(
         file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
     return node;
+  }
+
+  @Test
+  @Tag("full")
+  void damageIsNamedAndAnEarlierSnapshotRunsBesideTheCluster() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node node = inFolder(nodes, 11);
+      nodes.run(node, "init").expect(0);
+      nodes.await(node, "OK", "SET", "key", "wanted");
+      nodes.run(node, "backup", "now", "--keep").expect(0);
+      nodes.await(node, "OK", "SET", "key", "later");
+      nodes.run(node, "backup", "now").expect(0);
+      try (Stream<Path> files = Files.list(nodes.folder().resolve("backups"))) {
+        Files.writeString(
+            files
+                .filter(file -> file.toString().endsWith(".rdb"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow(),
+            "damage");
+      }
+      nodes.run(node, "backup", "verify").expect(5);
+      assertThat(nodes.run(node, "backup", "list").expect(10).output())
+          .contains("\"kept\" : true", "is damaged");
+      Path copy = nodes.folder().resolve("copy");
+
+      String errors =
+          nodes
+              .run(node, "restore", "--to", "latest", "--into", copy.toString())
+              .expect(5)
+              .errors();
+      assertThat(copy).doesNotExist();
+      String time = errors.replaceAll("(?s).*'restore --to (.*?)'.*", "$1");
+      nodes.run(node, "restore", "--to", time, "--into", copy.toString()).expect(0);
+
+      try (SocketChannel server =
+          SocketChannel.open(UnixDomainSocketAddress.of(copy.resolve("socket")))) {
+        server.write(StandardCharsets.UTF_8.encode("GET key\r\n"));
+        BufferedReader answer =
+            new BufferedReader(Channels.newReader(server, StandardCharsets.UTF_8));
+        List<String> lines = answer.lines().limit(2).toList();
+        server.write(StandardCharsets.UTF_8.encode("SHUTDOWN\r\n"));
+        assertThat(lines).endsWith("wanted");
+      }
+      assertThat(nodes.ask(node, "GET", "key")).isEqualTo("later");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void ruinedDataIsReplaced() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node node = inFolder(nodes, 11);
+      nodes.run(node, "init").expect(0);
+      nodes.await(node, "OK", "SET", "key", "wanted");
+      nodes.run(node, "backup", "now").expect(0);
+      nodes.kill(node);
+      Files.writeString(node.data().resolve("dump.rdb"), "damage");
+
+      nodes.run(node, "restore", "--to", "latest", ACCEPT).expect(0);
+
+      nodes.await(node, "wanted", "GET", "key");
+    }
   }
 }

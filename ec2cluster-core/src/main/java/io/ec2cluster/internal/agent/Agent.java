@@ -183,6 +183,12 @@ public final class Agent {
         loops.add(
             new Worker.Loop(
                 engine.id() + " repository", backups::check, () -> time.sleep(BACKUP_TICK)));
+        if (settings.backup().verifyEvery().isPresent()) {
+          TrialScheduler trials =
+              new TrialScheduler(engine, role.endPoints(), log, time, backups::refresh);
+          loops.add(
+              new Worker.Loop(engine.id() + " trials", trials::act, () -> time.sleep(BACKUP_TICK)));
+        }
       }
     } else if (!wanted.isEmpty()) {
       TaskScheduler schedule =

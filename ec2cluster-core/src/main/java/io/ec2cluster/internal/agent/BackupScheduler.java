@@ -1,10 +1,12 @@
 package io.ec2cluster.internal.agent;
 
 import com.google.common.collect.Comparators;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.http.Endpoints;
@@ -31,6 +33,8 @@ final class BackupScheduler {
 
   /** A backup or a check takes processor time that reconnecting clients and replicas need. */
   private static final Duration AFTER_ROLE_CHANGE = Duration.ofSeconds(5);
+
+  private static final String FLUSH = "archive";
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
   private static final Duration LAST_RETRY = Duration.ofMinutes(5);
@@ -63,7 +67,7 @@ final class BackupScheduler {
    */
   void check() {
     Optional<RoleRecord> record = node.answers().record();
-    boolean primary = runsAsPrimary();
+    boolean primary = runsAs(Role.PRIMARY);
     if (primary != wasPrimary) {
       wasPrimary = primary;
       due = time.nanos() + AFTER_ROLE_CHANGE.toNanos();
@@ -72,17 +76,41 @@ final class BackupScheduler {
       return;
     }
     // The primary lists the repository only after each run of its schedule.
-    Optional<Instant> known = node.samples().backups().last().filter(any -> primary && !outdated);
+    Optional<BackupHealth.Findings> known =
+        node.samples().backups().found().filter(any -> primary && !outdated);
     outdated = false;
     due = time.nanos() + (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos();
     BackupRepository.find(engine.context())
         .ifPresent(
-            repository ->
-                node.samples().backups(BackupHealth.of(repository, record, primary, known)));
+            repository -> {
+              node.samples().backups(BackupHealth.of(repository, record, primary, known));
+              if (runsAs(Role.REPLICA)) {
+                flush(repository);
+              }
+            });
   }
 
-  private boolean runsAsPrimary() {
-    return node.answers().serverStatus().filter(status -> status.runsAs(Role.PRIMARY)).isPresent();
+  /** A former primary may still hold log that it could not archive. */
+  private void flush(BackupRepository repository) {
+    try {
+      Interruptible.ask(
+          () -> {
+            repository.backups().flush(repository.context().progress());
+            return true;
+          });
+      log.clearWarning(FLUSH);
+    } catch (EnvironmentException failed) {
+      log.warn(FLUSH, String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private boolean runsAs(Role role) {
+    return node.answers().serverStatus().filter(status -> status.runsAs(role)).isPresent();
+  }
+
+  /** Has the next {@link #check} look at the repository. */
+  void refresh() {
+    outdated = true;
   }
 
   void act() {
@@ -93,15 +121,16 @@ final class BackupScheduler {
     }
     RoleRecord record = published.get();
     OperationContext context = engine.context();
-    if (node.samples().isPublished(record) && runsAsPrimary()) {
-      backUp(record, context.settings().backup().every());
+    if (node.samples().isPublished(record) && runsAs(Role.PRIMARY)) {
+      BackupRepository.find(context).ifPresent(repository -> backUp(record, repository));
     } else if (!record.isOwnedBy(node.samples().self())
         && new DataEpoch(context).isOutdatedBy(record)) {
       run(BackupOperations.catchUp(engine.engine(), record), record, FIRST_RETRY);
     }
   }
 
-  private void backUp(RoleRecord record, Duration every) {
+  private void backUp(RoleRecord record, BackupRepository repository) {
+    Duration every = repository.context().settings().backup().every();
     if (record.epoch() != epoch) {
       epoch = record.epoch();
       settled = false;
@@ -110,8 +139,11 @@ final class BackupScheduler {
       return;
     }
     Duration pause = Comparators.min(LAST_RETRY, every.dividedBy(10));
-    Instant recently = time.now().minus(every.dividedBy(2));
-    if (settled && node.samples().backups().last().filter(recently::isBefore).isPresent()) {
+    Instant wanted = Comparators.max(repository.scheduled(), time.now().minus(every.dividedBy(2)));
+    BackupHealth health = node.samples().backups();
+    if (settled
+        && health.found().filter(BackupHealth.Findings::restorable).isPresent()
+        && health.last().filter(wanted::isBefore).isPresent()) {
       // The next check lists the repository anyway.
       next = time.nanos() + pause.toNanos();
     } else {

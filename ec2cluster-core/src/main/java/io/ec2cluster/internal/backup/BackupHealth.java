@@ -4,11 +4,11 @@ import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.util.Durations;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Backups.Backup;
-import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,22 +18,43 @@ import java.util.Optional;
 /**
  * How the backups are doing.
  *
- * @param last when the newest backup ended
- * @param interval the time between two backups; empty if backups are off
+ * @param settings those of the backups
+ * @param found what the repository says; empty if it could not be read
  * @param archiveFails whether this node is the primary, and its log does not reach the repository
  * @param problems each with what to do
  */
 public record BackupHealth(
-    Optional<Instant> last,
-    Optional<Duration> interval,
+    BackupSettings settings,
+    Optional<Findings> found,
     boolean archiveFails,
     List<String> problems) {
   /** How much later than planned a backup may end. */
   private static final Duration LEEWAY = Duration.ofHours(6);
 
+  /** The same for a trial restore. */
+  private static final Duration TRIAL_LEEWAY = Duration.ofDays(1);
+
   /** Nothing is known, or backups are off. */
   public static final BackupHealth NONE =
-      new BackupHealth(Optional.empty(), Optional.empty(), false, List.of());
+      new BackupHealth(BackupSettings.off(), Optional.empty(), false, List.of());
+
+  /**
+   * The little that is kept of a look at the repository.
+   *
+   * @param last when the newest backup ended
+   * @param verified when a trial restore last worked
+   * @param trialDue when an agent makes the next one
+   * @param restorable whether the latest state can be restored, as far as is known
+   * @param faults why the backups cannot be relied on
+   * @param notices the gaps that faults have left
+   */
+  public record Findings(
+      Optional<Instant> last,
+      Optional<Instant> verified,
+      Optional<Instant> trialDue,
+      boolean restorable,
+      List<String> faults,
+      List<String> notices) {}
 
   /**
    * Asks the repository and the engine.
@@ -48,15 +69,17 @@ public record BackupHealth(
   /**
    * The same.
    *
-   * @param known when the newest backup ended, if the repository need not be asked for that
+   * @param known what the repository says, if it need not be asked
    */
   public static BackupHealth of(
       BackupRepository repository,
       Optional<RoleRecord> record,
       boolean primary,
-      Optional<Instant> known) {
+      Optional<Findings> known) {
+    BackupSettings settings = repository.context().settings().backup();
+    Instant now = repository.context().time().now();
     List<String> problems = new ArrayList<>();
-    Optional<Instant> last = Optional.empty();
+    Optional<Findings> found = Optional.empty();
     Optional<String> archive = Optional.empty();
     try {
       if (primary) {
@@ -67,34 +90,95 @@ public record BackupHealth(
             .find()
             .ifPresent(why -> problems.add("the last backup has failed: " + why.strip()));
       }
-      last =
-          known.or(
-              () ->
-                  Interruptible.ask(() -> repository.backups().list(repository.to()))
-                      .last()
-                      .map(Backup::finished));
-      OperationContext context = repository.context();
-      Instant overdue =
-          context.time().now().minus(context.settings().backup().every()).minus(LEEWAY);
-      last.or(() -> record.map(RoleRecord::claimedAt))
-          .filter(overdue::isAfter)
+      Findings findings =
+          known.orElseGet(() -> findings(repository, Interruptible.ask(repository::list)));
+      found = Optional.of(findings);
+      findings
+          .last()
+          .or(() -> record.map(RoleRecord::claimedAt))
+          .filter(now.minus(settings.every()).minus(LEEWAY)::isAfter)
           .ifPresent(
               since ->
                   problems.add(
                       "there is no backup since "
                           + since
                           + ": run 'ec2cluster backup now' on the primary, and see that its agent runs"));
+      problems.addAll(findings.faults());
     } catch (EnvironmentException | RefusedException | UsageException unknown) {
       problems.add("the state of the backups is not known: " + unknown.getMessage());
     }
-    return new BackupHealth(
-        last,
-        Optional.of(repository.context().settings().backup().every()),
-        archive.isPresent(),
-        List.copyOf(problems));
+    return new BackupHealth(settings, found, archive.isPresent(), List.copyOf(problems));
   }
 
-  /** The time and age of the newest backup, for people. */
+  private static Findings findings(BackupRepository repository, Inventory inventory) {
+    BackupSettings settings = repository.context().settings().backup();
+    Instant now = repository.context().time().now();
+    Coverage coverage = inventory.coverage();
+    Verification verification = inventory.verification();
+    Optional<Backup> last = inventory.catalog().last();
+    Optional<Instant> trialDue = new TrialRestore(repository).due(inventory);
+    List<String> faults = new ArrayList<>();
+    repository.otherWriter(inventory).ifPresent(faults::add);
+    if (last.isPresent() && !coverage.latest()) {
+      faults.add(
+          "the latest state cannot be restored, because %s: run 'ec2cluster backup now' on the primary"
+              .formatted(coverage.whyNotLatest()));
+    }
+    last.map(one -> inventory.catalog().flaws().get(one.id()))
+        .ifPresent(flaw -> faults.add("the newest backup is not sound: " + flaw));
+    verification
+        .failure()
+        .ifPresent(
+            why ->
+                faults.add(
+                    "the last trial restore has failed; after a new backup run 'ec2cluster backup verify': "
+                        + why));
+    if (trialDue.isPresent() && verification.failure().isEmpty()) {
+      Instant since = verification.succeeded().orElse(inventory.backups().get(0).finished());
+      if (since.plus(settings.verifyEvery().orElseThrow()).plus(TRIAL_LEEWAY).isBefore(now)) {
+        faults.add(
+            "no trial restore has worked since %s: run 'ec2cluster backup verify' on a replica, and see its agent's log"
+                .formatted(since));
+      }
+    }
+    List<String> notices =
+        coverage.gaps().stream()
+            .filter(gap -> gap.until().filter(now.minus(settings.keep())::isBefore).isPresent())
+            .map(Coverage.Gap::cause)
+            .filter(cause -> !cause.equals(Coverage.NEW_HISTORY))
+            .map(
+                "some earlier times cannot be restored, because %s: see 'ec2cluster backup list'"
+                    ::formatted)
+            .toList();
+    return new Findings(
+        last.map(Backup::finished),
+        verification.succeeded(),
+        trialDue,
+        coverage.latest(),
+        List.copyOf(faults),
+        notices);
+  }
+
+  /** When the newest backup ended. */
+  public Optional<Instant> last() {
+    return found.flatMap(Findings::last);
+  }
+
+  /** When a trial restore last worked. */
+  public Optional<Instant> verified() {
+    return found.flatMap(Findings::verified);
+  }
+
+  /** The time between two backups; empty if backups are off. */
+  public Optional<Duration> interval() {
+    return settings.to().map(any -> settings.every());
+  }
+
+  public List<String> notices() {
+    return found.map(Findings::notices).orElse(List.of());
+  }
+
+  /** A time and its age, for people. */
   public static String age(Instant last, Instant now) {
     return "%s, %s ago"
         .formatted(

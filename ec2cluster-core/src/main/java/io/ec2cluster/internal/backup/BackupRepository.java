@@ -1,8 +1,12 @@
 package io.ec2cluster.internal.backup;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.BackupSettings;
+import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.util.Sizes;
@@ -19,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The backups of this cluster.
@@ -52,49 +58,147 @@ public record BackupRepository(OperationContext context, Backups backups, String
                         + "' has no backups. Remove it"));
   }
 
-  /** A location with what it holds. */
-  public record Source(String location, Catalog catalog) {
-    /** The newest backup from which a time, or else the latest state, can be restored. */
-    public Optional<Backup> before(Optional<Instant> time) {
-      return catalog.backups().stream()
-          .filter(backup -> time.filter(backup.finished()::isAfter).isEmpty())
-          .reduce((older, newer) -> newer);
-    }
+  /** A quick look at {@code backup.to}. */
+  public Inventory list() throws InterruptedException {
+    return read(to, false);
   }
 
   /** What a restore reads: the cluster's own backups, or {@code backup.from} while it has none. */
-  public Source source() throws InterruptedException {
-    Catalog own = backups.list(to);
+  public Inventory source() throws InterruptedException {
+    return source(true);
+  }
+
+  /** The same by a quick look. */
+  public Inventory sourceAtAGlance() throws InterruptedException {
+    return source(false);
+  }
+
+  private Inventory source(boolean exact) throws InterruptedException {
+    Inventory own = read(to, exact);
     Optional<String> from = context.settings().backup().from();
-    return own.backups().isEmpty() && from.isPresent()
-        ? new Source(from.get(), backups.list(from.get()))
-        : new Source(to, own);
+    return own.backups().isEmpty() && from.isPresent() ? read(from.get(), exact) : own;
+  }
+
+  private Inventory read(String location, boolean exact) throws InterruptedException {
+    Catalog catalog = exact ? backups.survey(location) : backups.list(location);
+    Verification verification =
+        Verification.parse(catalog.notes().getOrDefault(Inventory.VERIFICATION, ""));
+    return new Inventory(location, catalog, verification.of(catalog.backups()));
   }
 
   /**
-   * Whether the newest backup is too old, or was made before the present primary had the role. Log
-   * that the primary before had not archived may be lost, and no restore could pass that hole.
+   * This cluster as a writer: the place of its role record, which lets only one node be the
+   * primary. A copy with the same name has another zone.
    */
-  public boolean isDue(Catalog catalog, RoleRecord record) {
-    Instant scheduled = context.time().now().minus(context.settings().backup().every());
-    Instant since = record.lastChange().map(RoleChange::at).orElse(record.claimedAt());
-    return catalog
-        .last()
-        .map(Backup::started)
-        .filter(at -> at.isAfter(scheduled) && !at.isBefore(since))
-        .isEmpty();
+  private String self() {
+    String zone =
+        context
+            .settings()
+            .localDir()
+            .filter(any -> context.settings().cloud() == CloudKind.LOCAL)
+            .map(folder -> folder.toAbsolutePath().normalize().toString())
+            .orElseGet(() -> context.cloud().zone().id());
+    return context.names().primary() + " in " + zone;
   }
 
-  /** Takes a backup. The caller holds the lock "backup". A failure is noted for {@code status}. */
-  public void take(StepContext step) throws InterruptedException {
+  /** Why this cluster must not write to the location. */
+  public Optional<String> otherWriter(Inventory inventory) {
+    return inventory
+        .writer()
+        .filter(writer -> inventory.location().equals(to) && !writer.equals(self()))
+        .map(
+            writer ->
+                "%s is written by the cluster %s, and this is %s. For a copy or a rehearsal, set backup.from to it and give backup.to a new location. If that cluster is gone for good, run 'ec2cluster backup claim'"
+                    .formatted(to, writer, self()));
+  }
+
+  /** Refuses if another cluster writes to {@code backup.to}. */
+  public void requireWriter(Inventory inventory) {
+    Optional<String> other = otherWriter(inventory);
+    if (other.isPresent()) {
+      throw new RefusedException(other.get());
+    }
+  }
+
+  /**
+   * The same before a server begins to archive there. A repository that is out of reach must not
+   * keep a node down; the first backup asks again.
+   */
+  public void requireWriterOfNewSettings() {
+    try {
+      if (backups.isUnapplied()) {
+        requireWriter(Interruptible.ask(this::list));
+      }
+    } catch (EnvironmentException unknown) {
+      context.progress().progress("who writes to " + to + " is not known: " + unknown.getMessage());
+    }
+  }
+
+  /** Makes this cluster the writer of {@code backup.to}. */
+  public void claim() throws InterruptedException {
+    backups.note(Inventory.WRITER, self() + "\n");
+  }
+
+  /**
+   * Whether the newest backup is too old or of no use, or was made before the present primary had
+   * the role. Log that the primary before had not archived may be lost, and no restore could pass
+   * that hole.
+   */
+  public boolean isDue(Inventory inventory, RoleRecord record) {
+    Instant since = record.lastChange().map(RoleChange::at).orElse(record.claimedAt());
+    return !inventory.coverage().latest()
+        || inventory
+            .catalog()
+            .last()
+            .map(Backup::started)
+            .filter(at -> !at.isBefore(scheduled()) && !at.isBefore(since))
+            .isEmpty();
+  }
+
+  /** The latest time at which the schedule has wanted a backup. */
+  public Instant scheduled() {
+    BackupSettings settings = context.settings().backup();
+    Instant now = context.time().now();
+    if (settings.at().isEmpty()) {
+      return now.minus(settings.every()).plusNanos(1);
+    }
+    long sinceFirst = now.getEpochSecond() - LocalTime.parse(settings.at().get()).toSecondOfDay();
+    return Instant.ofEpochSecond(now.getEpochSecond() - sinceFirst % settings.every().toSeconds());
+  }
+
+  /**
+   * Takes a backup. The caller holds the lock "backup". A failure is noted for {@code status}.
+   *
+   * @param keep whether it does not expire
+   */
+  public void take(boolean keep, StepContext step) throws InterruptedException {
     StateFile failure = failure();
     try {
-      backups.take(step);
+      Inventory before = list();
+      requireWriter(before);
+      backups.take(before.next(keep), step);
+      if (before.writer().isEmpty()) {
+        claim();
+      }
+      if (keep) {
+        String id = list().catalog().last().orElseThrow().id();
+        noteKept(Sets.union(before.kept(), Set.of(id)));
+        step.note("it stays until 'ec2cluster backup release --id " + id + "'");
+      }
     } catch (EnvironmentException | RefusedException failed) {
       failure.write(failed.getMessage() + "\n");
       throw failed;
     }
     failure.delete();
+  }
+
+  /** Lets a kept backup expire. */
+  public void release(Inventory inventory, String id) throws InterruptedException {
+    noteKept(Sets.difference(inventory.kept(), Set.of(id)));
+  }
+
+  private void noteKept(Set<String> ids) throws InterruptedException {
+    backups.note(Inventory.KEPT, String.join("\n", ids) + "\n");
   }
 
   StateFile failure() {
@@ -136,15 +240,20 @@ public record BackupRepository(OperationContext context, Backups backups, String
     }
   }
 
-  /** Refuses if a backup does not fit beside the data. */
-  public void requireRoom(Backup backup) {
-    Path folder = backups.folder();
+  /**
+   * Refuses if a backup does not fit into a folder, which need not exist.
+   *
+   * @param reserve the part of the disk that has to stay free
+   */
+  public static void requireRoom(Backup backup, Path place, double reserve) {
+    Path folder = place;
     while (!Files.exists(folder) && folder.getParent() != null) {
       folder = folder.getParent();
     }
     long free = folder.toFile().getUsableSpace();
     // A tenth more, for the log that is replayed.
-    long needed = backup.bytes() + backup.bytes() / 10;
+    long needed =
+        backup.bytes() + backup.bytes() / 10 + (long) (reserve * folder.toFile().getTotalSpace());
     if (free < needed) {
       throw new RefusedException(
           "there is no room for backup %s in %s: found %s free, expected %s. Make room or enlarge the disk; nothing overrides this"

@@ -33,6 +33,9 @@ final class OutputFile implements AutoCloseable {
    */
   private static final int MAX_REREADS = 8;
 
+  /** The limit of an output that must not be cut. */
+  private static final int LONGEST_WHOLE = 256 * 1024 * 1024;
+
   /** Used while the temporary folder is full or read-only. */
   private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -136,6 +139,32 @@ final class OutputFile implements AutoCloseable {
         start++;
       }
       return new String(tail, start, tail.length - start, StandardCharsets.UTF_8);
+    } catch (IOException failure) {
+      throw unusable(failure);
+    }
+  }
+
+  /** Whether {@link #wholeText} would fail, so that the program need not go on. */
+  boolean isTooLong() {
+    try {
+      return contents.length() > LONGEST_WHOLE;
+    } catch (IOException failure) {
+      throw unusable(failure);
+    }
+  }
+
+  /** All the output of a file that was never trimmed. */
+  String wholeText(String program) {
+    if (isTooLong()) {
+      throw new EnvironmentException(
+          "the answer of %s is too long: expected at most %d MiB"
+              .formatted(program, LONGEST_WHOLE >> 20));
+    }
+    try {
+      byte[] all = new byte[(int) contents.length()];
+      contents.seek(0);
+      contents.readFully(all);
+      return new String(all, StandardCharsets.UTF_8);
     } catch (IOException failure) {
       throw unusable(failure);
     }

@@ -66,14 +66,14 @@ public final class ProcessCommands implements Commands {
         OutputFile errors = OutputFile.create()) {
       Stopwatch watch = Stopwatch.createStarted();
       Process process = start(command, prepared, output, errors);
-      boolean timedOut = !await(process, command.timeout(), output, errors);
+      boolean timedOut = !await(process, command, output, errors);
       // Java learns the exit code on another thread, a moment after the process has ended.
       boolean ended = !timedOut || process.waitFor(1, TimeUnit.SECONDS);
       CommandResult result =
           new CommandResult(
               ended ? process.exitValue() : 128 + 9,
               timedOut,
-              output.text(),
+              command.wholeOutput() ? output.wholeText(command.arguments().get(0)) : output.text(),
               errors.text(),
               watch.elapsed());
       if (PreparedCommand.failedToStart(result.exitCode(), result.errors())) {
@@ -168,9 +168,9 @@ public final class ProcessCommands implements Commands {
    * Waits for the program to end. Ends it if it exceeds its time limit or this thread is
    * interrupted.
    */
-  private boolean await(Process process, Duration timeout, OutputFile output, OutputFile errors)
+  private boolean await(Process process, Command command, OutputFile output, OutputFile errors)
       throws InterruptedException {
-    Duration bound = timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout;
+    Duration bound = command.timeout().compareTo(LONGEST) > 0 ? LONGEST : command.timeout();
     long end = System.nanoTime() + bound.toNanos();
     try {
       for (long left = bound.toNanos(); left > 0; left = end - System.nanoTime()) {
@@ -178,7 +178,11 @@ public final class ProcessCommands implements Commands {
         if (process.waitFor(check, TimeUnit.NANOSECONDS)) {
           return true;
         }
-        output.trim();
+        if (!command.wholeOutput()) {
+          output.trim();
+        } else if (output.isTooLong()) {
+          break;
+        }
         errors.trim();
       }
     } catch (InterruptedException interrupted) {

@@ -1,21 +1,24 @@
 package io.ec2cluster.internal.role;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.TextTable;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.backup.BackupReport;
 import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.Inventory;
+import io.ec2cluster.internal.backup.TrialRestore;
+import io.ec2cluster.internal.config.text.SafeText;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.util.Sizes;
+import io.ec2cluster.role.BackupOptions;
+import io.ec2cluster.role.BackupReleaseOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Operation;
@@ -24,17 +27,16 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The commands for backups. None of them keeps the node's lock while it moves data. */
 public final class BackupOperations {
   private static final String LOCK = "backup";
   private static final Duration BACKUP_TIMEOUT = Duration.ofDays(1);
-  private static final int NO_BACKUP = 10;
+  private static final int NOT_RESTORABLE = 10;
 
   private BackupOperations() {}
 
@@ -43,26 +45,57 @@ public final class BackupOperations {
         new Change<>(
                 "backup now",
                 "Take a backup of this node, the primary",
-                NoSettings.class,
-                (context, options) -> now(engine, context))
+                BackupOptions.class,
+                (context, options) -> now(engine, context, options.keep()))
             .onOtherNodes(),
         new Query<>(
             "backup list",
-            "Show the backups and the span of time that can be restored; exit 10 if there is none",
+            "Show the backups and the times that can be restored; exit 10 if the latest state cannot",
             NoSettings.class,
             (context, options) -> list(BackupRepository.of(engine, context).source())),
         new Change<>(
                 "backup verify",
                 "Restore the latest state into a scratch folder, and check it",
                 NoSettings.class,
-                (context, options) -> verify(BackupRepository.of(engine, context)))
+                (context, options) ->
+                    plan(new TrialRestore(BackupRepository.of(engine, context)).byHand()))
+            .onOtherNodes(),
+        new Change<>(
+                "backup release",
+                "Let a backup that was taken with --keep expire like the others",
+                BackupReleaseOptions.class,
+                (context, options) -> release(BackupRepository.of(engine, context), options.id()))
+            .onOtherNodes(),
+        new Change<>(
+                "backup claim",
+                "State that the cluster which has written to backup.to is gone, and let this one write there",
+                NoSettings.class,
+                (context, options) -> claim(BackupRepository.of(engine, context)))
             .onOtherNodes(),
         new Change<>(
                 "restore",
                 "Bring the whole cluster back to a point in time, from its backups",
                 RestoreOptions.class,
-                (context, options) -> new RestorePlan(engine, context, options).plan())
+                (context, options) ->
+                    options.into().isPresent()
+                        ? RestoreIntoPlan.of(BackupRepository.of(engine, context), options)
+                        : new RestorePlan(engine, context, options).plan())
             .onOtherNodes());
+  }
+
+  private static Plan plan(Step step) {
+    return Plan.builder().step(step).build();
+  }
+
+  /** The trial restore that an agent makes if one is due. */
+  public static Change<NoSettings> scheduledTrial(RoleEngine engine) {
+    return new Change<>(
+            "backup verify",
+            "Make a trial restore that is due",
+            NoSettings.class,
+            (context, options) ->
+                plan(new TrialRestore(BackupRepository.of(engine, context)).scheduled()))
+        .onOtherNodes();
   }
 
   /** The backup that the primary's agent takes if one is due. */
@@ -72,9 +105,7 @@ public final class BackupOperations {
             "Take a backup that is due",
             NoSettings.class,
             (context, options) ->
-                Plan.builder()
-                    .step(taking(BackupRepository.of(engine, context), () -> Optional.of(record)))
-                    .build())
+                plan(taking(BackupRepository.of(engine, context), false, Optional.of(record))))
         .onOtherNodes();
   }
 
@@ -99,8 +130,11 @@ public final class BackupOperations {
         });
   }
 
-  private static Plan now(RoleEngine engine, OperationContext context) {
+  private static Plan now(RoleEngine engine, OperationContext context, boolean keep) {
     BackupRepository repository = BackupRepository.of(engine, context);
+    if (keep && !repository.backups().keepsNotes()) {
+      throw new UsageException("--keep: the engine '" + engine.id() + "' cannot keep a backup");
+    }
     Optional<RoleRecord> record = RoleSteps.lease(context).view().record();
     if (record.filter(found -> found.entitles(context.cloud().metadata().instanceId())).isEmpty()
         || !ServerStatus.at(context, engine.node(context)).runsAs(Role.PRIMARY)) {
@@ -109,97 +143,74 @@ public final class BackupOperations {
               + record.map(found -> found.owner().toString()).orElse("nobody")
               + ": run this there; nothing overrides this");
     }
-    return Plan.builder().step(taking(repository, Optional::empty)).build();
+    return plan(taking(repository, keep, Optional.empty()));
   }
 
-  /**
-   * The step that takes a backup, after one that is under way.
-   *
-   * @param ifDue supplies the role record if the backup is wanted only when one is due
-   */
-  static Step taking(BackupRepository repository, Supplier<Optional<RoleRecord>> ifDue) {
+  private static Step taking(
+      BackupRepository repository, boolean keep, Optional<RoleRecord> ifDue) {
     return Step.named("take a backup")
         .description(
             "Back the primary up to "
                 + repository.to()
                 + ", and delete what backup.keep no longer needs")
         .check(step -> isWanted(repository, ifDue) ? Check.State.NEEDED : Check.State.DONE)
-        .action(
-            step -> {
-              NodeLock lock = repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
-              try (lock) {
-                if (isWanted(repository, ifDue)) {
-                  repository.take(step);
-                }
-              }
-            });
+        .action(step -> take(repository, keep, ifDue, step));
   }
 
-  private static boolean isWanted(BackupRepository repository, Supplier<Optional<RoleRecord>> ifDue)
+  /**
+   * Takes a backup, after one that is under way.
+   *
+   * @param ifDue the role record, if the backup is wanted only when one is due
+   */
+  static void take(
+      BackupRepository repository, boolean keep, Optional<RoleRecord> ifDue, StepContext step)
       throws InterruptedException {
-    Optional<RoleRecord> record = ifDue.get();
-    return record.isEmpty()
-        || repository.isDue(repository.backups().list(repository.to()), record.get());
-  }
-
-  private static Query.Answer list(BackupRepository.Source source) {
-    List<Backup> backups = source.catalog().backups();
-    BackupReport report =
-        new BackupReport(
-            source.location(),
-            backups,
-            backups.stream().findFirst().map(Backup::finished),
-            source.catalog().logUntil().or(() -> source.catalog().last().map(Backup::finished)));
-    if (backups.isEmpty()) {
-      return new Query.Answer(
-          report,
-          "no backup in " + source.location() + ": run 'ec2cluster backup now' on the primary\n",
-          NO_BACKUP);
+    NodeLock lock = repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
+    try (lock) {
+      if (isWanted(repository, ifDue)) {
+        repository.take(keep, step);
+      }
     }
-    List<List<String>> rows =
-        new ArrayList<>(List.of(List.of("BACKUP", "KIND", "FINISHED", "DATA")));
-    backups.forEach(
-        one ->
-            rows.add(
-                List.of(one.id(), one.kind(), one.finished().toString(), Sizes.text(one.bytes()))));
-    return new Query.Answer(
-        report,
-        "%s\n%s can be restored from %s to %s\n"
-            .formatted(
-                TextTable.of(rows),
-                source.location(),
-                report.from().orElseThrow(),
-                report.until().orElseThrow()),
-        0);
   }
 
-  private static Plan verify(BackupRepository repository) throws InterruptedException {
-    Backup last =
-        repository
-            .backups()
-            .list(repository.to())
-            .last()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        "there is no backup in "
-                            + repository.to()
-                            + ": run 'ec2cluster backup now' on the primary"));
-    return Plan.builder()
-        .step(
-            Step.named("verify the backup")
-                .description(
-                    "Restore backup %s and what follows it into a scratch folder in %s, check it, and delete the folder"
-                        .formatted(last.id(), repository.backups().folder()))
-                .action(
-                    step -> {
-                      NodeLock lock = repository.lock(RestorePlan.LOCK);
-                      try (lock) {
-                        repository.backups().discard();
-                        repository.requireRoom(last);
-                        repository.backups().verify(step);
-                      }
-                    }))
-        .build();
+  private static boolean isWanted(BackupRepository repository, Optional<RoleRecord> ifDue)
+      throws InterruptedException {
+    return ifDue.isEmpty() || repository.isDue(repository.list(), ifDue.get());
+  }
+
+  private static Query.Answer list(Inventory source) {
+    BackupReport report = BackupReport.of(source);
+    return new Query.Answer(report, report.text(), report.latest() ? 0 : NOT_RESTORABLE);
+  }
+
+  private static Plan release(BackupRepository repository, String id) throws InterruptedException {
+    Inventory inventory = repository.list();
+    repository.requireWriter(inventory);
+    if (inventory.backups().stream().noneMatch(backup -> backup.id().equals(id))) {
+      throw new UsageException(
+          "--id: found %s, expected a backup in %s: see 'ec2cluster backup list'"
+              .formatted(SafeText.of(id), repository.to()));
+    }
+    return plan(
+        Step.named("release the backup")
+            .description("Let a later backup delete " + id + " once backup.keep no longer needs it")
+            .check(step -> inventory.kept().contains(id) ? Check.State.NEEDED : Check.State.DONE)
+            .action(step -> repository.release(inventory, id)));
+  }
+
+  private static Plan claim(BackupRepository repository) throws InterruptedException {
+    Inventory inventory = repository.list();
+    return plan(
+        Step.named("claim the repository")
+            .description(
+                "Make this cluster the writer of "
+                    + repository.to()
+                    + inventory.writer().map(", instead of %s"::formatted).orElse(""))
+            .check(
+                step ->
+                    repository.otherWriter(inventory).isPresent()
+                        ? Check.State.NEEDED
+                        : Check.State.DONE)
+            .action(step -> repository.claim()));
   }
 }

@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.OwnerLife;
@@ -44,7 +45,8 @@ final class BootstrapGuard {
       return;
     }
     // This also refuses another cluster's repository.
-    BackupRepository.Source source = Interruptible.ask(repository.get()::source);
+    Inventory source = Interruptible.ask(repository.get()::sourceAtAGlance);
+    repository.get().requireWriter(source);
     boolean ordered = founds && context.settings().backup().from().isPresent();
     if (!empty || (source.catalog().backups().isEmpty() && !ordered)) {
       return;

@@ -3,12 +3,14 @@ package io.ec2cluster.internal.role;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.ServerClaim;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.PromoteOptions;
+import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -26,6 +28,9 @@ public final class MemberGuard {
 
   /** They would treat any running server as the cluster's. */
   private static final Set<String> FOR_MEMBERS = Set.of("reload", "restart", "pool join");
+
+  /** They may point the server at the backups of another cluster. */
+  private static final Set<String> APPLYING = Set.of("init", "reload", "restart");
 
   /** If they succeed on this node, its server runs in the cluster. */
   private static final Set<String> CLAIMING =
@@ -83,7 +88,8 @@ public final class MemberGuard {
   }
 
   private void check(String id, Record options) {
-    if (namesOtherNode(options)) {
+    if (namesOtherNode(options)
+        || (options instanceof RestoreOptions restore && restore.into().isPresent())) {
       return;
     }
     if (!(id.equals("init") && claim.mayServeSeveral())) {
@@ -91,6 +97,9 @@ public final class MemberGuard {
     }
     if (FOR_MEMBERS.contains(id) && !claim.isNoted()) {
       Membership.require(context, engine);
+    }
+    if (APPLYING.contains(id)) {
+      BackupRepository.find(context).ifPresent(BackupRepository::requireWriterOfNewSettings);
     }
     actsHere = true;
   }

@@ -1,12 +1,15 @@
 package io.ec2cluster.internal.role;
 
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
-import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.Coverage;
+import io.ec2cluster.internal.backup.Inventory;
+import io.ec2cluster.internal.backup.TrialRestore;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.EnginePresence;
@@ -53,9 +56,6 @@ import java.util.stream.Collectors;
  * the rules of the record give the role to no node whose {@link DataEpoch} is older.
  */
 final class RestorePlan {
-  /** The lock of whatever restores beside the data. */
-  static final String LOCK = "restore";
-
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
 
   private final RoleEngine engine;
@@ -64,6 +64,7 @@ final class RestorePlan {
   private final BackupRepository repository;
   private final Backups backups;
   private final EngineNode node;
+  private final Optional<String> ruin;
   private final Candidate candidate;
   private final RoleTransfer transfer;
   private final Optional<Instant> time;
@@ -75,16 +76,18 @@ final class RestorePlan {
   private final List<NodeLock> locks = new ArrayList<>();
   private Optional<RoleRecord> record;
   private boolean marked;
-  private boolean started;
 
-  RestorePlan(RoleEngine engine, OperationContext context, RestoreOptions options) {
+  RestorePlan(RoleEngine engine, OperationContext context, RestoreOptions options)
+      throws InterruptedException {
     this.engine = engine;
     this.context = context;
     this.options = options;
     this.repository = BackupRepository.of(engine, context);
     this.backups = repository.backups();
     this.node = engine.node(context);
-    this.candidate = new LocalCandidate(context).of(node);
+    this.ruin = backups.ruin();
+    this.candidate =
+        new LocalCandidate(context).of(node, () -> ruin.map(NodeData::empty).orElseGet(node::data));
     this.transfer = RoleOperations.transfer(context, candidate);
     this.time = options.time();
     this.target = time.map(Instant::toString).orElse("latest");
@@ -101,7 +104,7 @@ final class RestorePlan {
                 "Refuse a second restore on this node, and delete what an earlier one has left")
             .action(
                 step -> {
-                  locks.add(repository.lock(LOCK));
+                  locks.add(repository.lock(TrialRestore.LOCK));
                   backups.discard();
                 }));
     if (isOwn() && !isPending() && hasData() && unfinished.find().equals(Optional.of(note()))) {
@@ -122,11 +125,11 @@ final class RestorePlan {
                     step -> {
                       init();
                       locks.remove(1).close();
-                      started = true;
                     }))
         .step(
-            BackupOperations.taking(
-                repository, () -> started ? transfer.observe().record() : Optional.empty()))
+            Step.named("take a backup")
+                .description("Back the restored primary up to " + repository.to())
+                .action(this::backUp))
         .step(
             Step.named("end the restore")
                 .action(
@@ -144,19 +147,23 @@ final class RestorePlan {
   private void replaceData(Plan.Builder plan) throws InterruptedException {
     requireRole();
     boolean serves = isOwn() && ServerStatus.at(context, node).runsAs(Role.PRIMARY);
-    BackupRepository.Source source = repository.source();
-    Backup backup = requireSpan(source, serves);
-    Optional<String> loss = loss(source);
+    Inventory source = repository.source();
+    repository.requireWriter(source);
+    boolean flushes = isOwn() && !isPending() && (hasData() || ruin.isPresent());
+    boolean openEnded = flushes || source.catalog().logUntil().isEmpty();
+    Backup backup =
+        source.require(time, Optional.of(context.time().now()).filter(any -> openEnded));
+    Optional<String> loss = loss(source, flushes);
     if (loss.isPresent() && !options.acceptDataLoss()) {
       throw new RefusedException(
           "this discards " + loss.get() + ". Nothing was changed; --accept-data-loss does it");
     }
     List<Step> fetching = new ArrayList<>();
-    if (isOwn() && !isPending() && hasData()) {
+    if (flushes) {
       fetching.add(
           Step.named("archive the current log")
               .description("Send what only this node has to " + repository.to())
-              .action(backups::flush));
+              .action(step -> flush(source, step)));
     }
     fetching.add(
         Step.named("fetch the data")
@@ -171,7 +178,7 @@ final class RestorePlan {
                     .formatted(Sizes.text(backup.bytes()), backups.folder()))
             .check(
                 step -> {
-                  repository.requireRoom(backup);
+                  BackupRepository.requireRoom(backup, backups.folder(), 0);
                   return Check.State.DONE;
                 })
             .action(step -> {}));
@@ -205,6 +212,38 @@ final class RestorePlan {
                       new DataEpoch(context).write(record.orElseThrow().epoch());
                       loss.ifPresent(lost -> step.note("discarded: " + lost));
                     }));
+  }
+
+  /** A repository that is full or read-only can still give what it has. */
+  private void flush(Inventory source, StepContext step) throws InterruptedException {
+    Optional<Instant> until = source.coverageAtBest().until();
+    boolean needless = time.flatMap(at -> until.filter(at::isBefore)).isPresent();
+    try {
+      if (needless && ServerStatus.at(context, node).runsAs(Role.PRIMARY)) {
+        // It would wait for minutes.
+        Optional<String> problem = backups.archiveProblem();
+        if (problem.isPresent()) {
+          throw new EnvironmentException(problem.get());
+        }
+      }
+      backups.flush(step);
+    } catch (EnvironmentException | DeadlineException failed) {
+      if (!needless && ruin.isEmpty()) {
+        throw failed;
+      }
+      step.notDone("the newest log stays only with the old data: " + failed.getMessage());
+    }
+  }
+
+  /** The restore has worked even if this fails. */
+  private void backUp(StepContext step) throws InterruptedException {
+    try {
+      BackupOperations.take(repository, false, transfer.observe().record(), step);
+    } catch (EnvironmentException failed) {
+      step.notDone(
+          "the restored data has no backup yet, so run 'ec2cluster backup now' soon: "
+              + failed.getMessage());
+    }
   }
 
   private boolean hasData() {
@@ -258,34 +297,15 @@ final class RestorePlan {
     return view;
   }
 
-  private Backup requireSpan(BackupRepository.Source source, boolean serves) {
-    List<Backup> all = source.catalog().backups();
-    if (all.isEmpty()) {
-      throw new RefusedException(
-          "there is no backup in "
-              + source.location()
-              + ": see the setting backup; nothing overrides this");
-    }
-    Instant until = source.catalog().logUntil().filter(any -> !serves).orElse(context.time().now());
-    return source
-        .before(time)
-        .filter(any -> time.filter(until::isBefore).isEmpty())
-        .orElseThrow(
-            () ->
-                new UsageException(
-                    "--to: found %s, expected latest, or a time from %s to %s: see 'ec2cluster backup list'"
-                        .formatted(target, all.get(0).finished(), until)));
-  }
-
   /** What is discarded; empty if the latest state is restored and no node can have more. */
-  private Optional<String> loss(BackupRepository.Source source) {
+  private Optional<String> loss(Inventory source, boolean flushes) {
     Set<String> others =
         PoolMembers.read(context, node).others().stream()
             .map(Member::instanceId)
             .collect(Collectors.toCollection(TreeSet::new));
     record.filter(any -> !isOwn()).ifPresent(found -> others.add(found.owner().instanceId()));
     List<String> holders = new ArrayList<>();
-    if (hasData()) {
+    if (hasData() || ruin.isPresent()) {
       holders.add(candidate.self().instanceId());
     }
     if (!others.isEmpty()) {
@@ -298,14 +318,19 @@ final class RestorePlan {
                       .isEmpty())
           .forEach(holders::add);
     }
-    if (time.isEmpty() && holders.isEmpty()) {
+    Coverage coverage = source.coverageAtBest();
+    boolean broken = time.isEmpty() && !flushes && !coverage.latest();
+    if (time.isEmpty() && holders.isEmpty() && !broken) {
       return Optional.empty();
     }
     Optional<Instant> end =
-        source.catalog().logUntil().isPresent() ? time : source.before(time).map(Backup::started);
+        source.catalog().logUntil().isPresent()
+            ? (broken ? coverage.until() : time)
+            : source.before(time).map(Backup::started);
     return Optional.of(
         end.map(at -> "all changes after " + BackupHealth.age(at, context.time().now()))
                 .orElse("all changes that are not in " + source.location())
+            + (broken ? ", because " + coverage.whyNotLatest() : "")
             + (holders.isEmpty()
                 ? ""
                 : "; the present data of "

@@ -308,7 +308,8 @@ public final class RoleOperations {
             report.problems(),
             report.verdict(),
             report.lastBackup(),
-            Stream.concat(report.notices().stream(), notices.stream()).toList());
+            Stream.concat(report.notices().stream(), notices.stream()).toList(),
+            report.lastVerified());
     return new Query.Answer(noticed, text.toString(), answer.exitCode(), answer.again());
   }
 

@@ -11,11 +11,10 @@ import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Backups.Backup;
-import io.ec2cluster.spi.Backups.Catalog;
 import io.ec2cluster.testing.FakeOperationContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,14 +26,18 @@ class BackupRepositoryTest {
   private final Instant now = context.time().now();
 
   @Test
-  void aBackupIsDueAfterADayAndAfterEachChangeOfThePrimary() {
+  void aBackupIsDueAfterADayAndAfterEachChangeOfThePrimary() throws InterruptedException {
     BackupRepository repository = repository(5);
-    Catalog catalog = holding(backup(5, 1)).list("");
 
-    assertThat(repository.isDue(catalog, record(6))).isFalse();
-    assertThat(repository.isDue(catalog, record(4))).isTrue();
-    assertThat(repository.isDue(holding(backup(25, 1)).list(""), record(99))).isTrue();
-    assertThat(repository.isDue(new Catalog(List.of(), Optional.empty()), record(0))).isTrue();
+    assertThat(repository.isDue(repository.list(), record(6))).isFalse();
+    assertThat(repository.isDue(repository.list(), record(4))).isTrue();
+    assertThat(repository.isDue(repository(25).list(), record(99))).isTrue();
+    assertThat(
+            repository.isDue(
+                new BackupRepository(context, new InMemoryBackups(context.time()), "/backups")
+                    .list(),
+                record(0)))
+        .isTrue();
   }
 
   @Test
@@ -48,9 +51,12 @@ class BackupRepositoryTest {
 
   @Test
   void aBackupThatDoesNotFitIsRefused() {
-    repository(1).requireRoom(backup(1, 1));
+    BackupRepository.requireRoom(backup(1, 1), Path.of("not-made-yet").toAbsolutePath(), 0);
     assertThatExceptionOfType(RefusedException.class)
-        .isThrownBy(() -> repository(1).requireRoom(backup(1, 1L << 60)))
+        .isThrownBy(
+            () ->
+                BackupRepository.requireRoom(
+                    backup(1, 1L << 60), Path.of("not-made-yet").toAbsolutePath(), 0))
         .withMessageContaining("no room");
   }
 
@@ -79,7 +85,7 @@ class BackupRepositoryTest {
       strings = {
         "2026-01-31",
         "2026-01-31T12:00:00",
-        "2026-01-31 12:00 CET",
+        "2026-01-31 12:00 IST",
         "yesterday",
         "2026-02-30T12:00:00Z"
       })
@@ -88,9 +94,17 @@ class BackupRepositoryTest {
         .isThrownBy(() -> new RestoreOptions(to, true));
   }
 
-  @Test
-  void aTimeMayStandAsPostgresPrintsIt() {
-    assertThat(new RestoreOptions("2026-01-31 13:00:00.5+01", true).time())
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2026-01-31 13:00:00.5+01",
+        "2026-01-31 12:00:00.500 UTC",
+        "2026-01-31 13:00:00.5 CET",
+        "2026-01-31 13:00:00.5 +0100",
+        "2026-01-31T13:00:00,5+01:00"
+      })
+  void aTimeMayStandAsPostgresOrOtherProgramsPrintIt(String to) {
+    assertThat(new RestoreOptions(to, true).time())
         .contains(Instant.parse("2026-01-31T12:00:00.5Z"));
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.backup;
 
+import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.spi.Backups;
@@ -7,14 +8,21 @@ import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A repository that only knows which backups it has, and restores nothing. */
 public final class InMemoryBackups implements Backups {
   public final List<Backup> taken = new ArrayList<>();
   public int listings;
   public int failures;
+  final Map<String, String> notes = new HashMap<>();
+  final Set<String> damaged = new HashSet<>();
+  final List<Request> requests = new ArrayList<>();
 
   private final Time time;
 
@@ -25,7 +33,18 @@ public final class InMemoryBackups implements Backups {
   @Override
   public Catalog list(String location) {
     listings++;
-    return new Catalog(List.copyOf(taken), Optional.empty());
+    Catalog plain = new Catalog(taken, Optional.empty());
+    return new Catalog(taken, plain.logUntil(), plain.spans(), Map.of(), notes);
+  }
+
+  @Override
+  public boolean keepsNotes() {
+    return true;
+  }
+
+  @Override
+  public void note(String name, String text) {
+    notes.put(name, text);
   }
 
   @Override
@@ -39,7 +58,13 @@ public final class InMemoryBackups implements Backups {
       failures--;
       throw new EnvironmentException("the repository is out of reach");
     }
-    taken.add(new Backup("one", "full", time.now(), time.now(), 1));
+    taken.add(new Backup("b" + taken.size(), "full", time.now(), time.now(), 1));
+  }
+
+  @Override
+  public void take(Request request, StepContext step) {
+    requests.add(request);
+    take(step);
   }
 
   @Override
@@ -52,5 +77,9 @@ public final class InMemoryBackups implements Backups {
   public void discard() {}
 
   @Override
-  public void verify(StepContext step) {}
+  public void verify(StepContext step) {
+    if (damaged.contains(Iterables.getLast(taken).id())) {
+      throw new DamageException("a wrong checksum", damaged);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -105,6 +106,15 @@ class ProcessCommandsIT {
     Files.createFile(folder.resolve("go"));
     server.onExit().orTimeout(10, TimeUnit.SECONDS).join();
     assertThat(received).as("it survives its own writing to our stream").hasContent("alive");
+  }
+
+  @Test
+  void anAnswerIsWholeOrAnError() throws InterruptedException {
+    assertThat(commands.run(shell("head -c 3000000 /dev/zero").withWholeOutput()).output().length())
+        .isEqualTo(3_000_000);
+    assertThatThrownBy(() -> commands.run(shell("head -c 270000000 /dev/zero").withWholeOutput()))
+        .isInstanceOf(EnvironmentException.class)
+        .hasMessageContaining("too long");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.plan.OperationOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.EngineNode;
@@ -68,6 +69,6 @@ public record ManagedEngine(
 
   /** Runs a change. A failure is in the report. */
   public <O extends Record> Report run(Change<O> change, Record options) {
-    return runs.apply(change.id()).change(change, change.options().cast(options), false);
+    return runs.apply(change.id()).change(change, OperationOptions.cast(change, options), false);
   }
 }

@@ -180,6 +180,22 @@ final class Metrics {
         SECONDS,
         "How often a backup is due, where backups are on.",
         engine -> engine.samples().backups().interval().map(Metrics::seconds));
+    family(
+        text,
+        "ec2cluster_backup_verified_timestamp_seconds",
+        SECONDS,
+        "When a trial restore last worked.",
+        engine ->
+            engine
+                .samples()
+                .backups()
+                .verified()
+                .map(last -> Long.toString(last.getEpochSecond())));
+    gauge(
+        text,
+        "ec2cluster_backup_unsound",
+        "Whether the backups are damaged, end in a gap, have another writer, or are overdue for a trial restore.",
+        engine -> engine.samples().backups().found().map(found -> flag(!found.faults().isEmpty())));
     gauge(
         text,
         "ec2cluster_archive_failing",

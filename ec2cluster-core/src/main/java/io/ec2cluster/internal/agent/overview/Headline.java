@@ -35,6 +35,14 @@ record Headline(Severity level, String text, String detail) {
                 .map(
                     last ->
                         " The last backup ended at " + BackupHealth.age(last, times.now()) + ".")
+                .orElse("")
+            + status
+                .flatMap(seen -> seen.report().lastVerified())
+                .map(
+                    last ->
+                        " A trial restore last worked at "
+                            + BackupHealth.age(last, times.now())
+                            + ".")
                 .orElse("");
     if (known.status().failure().isPresent()) {
       return new Headline(Severity.UNKNOWN, "The members cannot be asked", detail);

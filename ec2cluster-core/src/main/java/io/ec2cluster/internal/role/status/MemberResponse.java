@@ -80,7 +80,8 @@ public record MemberResponse(
         report.problems().stream().map(problem -> problem.replace("this node", instance)).toList(),
         report.verdict(),
         report.lastBackup(),
-        report.notices());
+        report.notices(),
+        report.lastVerified());
   }
 
   /** What a report says of a machine that is no member. */

@@ -129,7 +129,13 @@ public final class StatusQuery {
             problems,
             verdict(code),
             backups.last(),
-            WriteFindings.lines(writes, Finding.Verdict.WARNING, Finding.Verdict.NOT_CHECKED));
+            Stream.concat(
+                    WriteFindings.lines(
+                        writes, Finding.Verdict.WARNING, Finding.Verdict.NOT_CHECKED)
+                        .stream(),
+                    backups.notices().stream())
+                .toList(),
+            backups.verified());
     return new StatusSnapshot(
         report,
         code,

@@ -19,6 +19,9 @@ final class StatusText {
   static String of(StatusReport report, Optional<RoleChange> change, Instant now) {
     StringBuilder here = new StringBuilder();
     report.lastBackup().ifPresent(last -> line(here, "last backup", BackupHealth.age(last, now)));
+    report
+        .lastVerified()
+        .ifPresent(last -> line(here, "last verified", BackupHealth.age(last, now)));
     line(here, "this node", report.instance() + ": " + report.node().description());
     line(here, "data", report.node().data());
     return of(report, change, here);

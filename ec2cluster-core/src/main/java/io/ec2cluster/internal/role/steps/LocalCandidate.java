@@ -9,12 +9,14 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.config.text.SafeText;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +32,11 @@ public final class LocalCandidate {
   }
 
   public Candidate of(EngineNode node) {
+    return of(node, node::data);
+  }
+
+  /** The same for data that the engine is not asked about. */
+  public Candidate of(EngineNode node, Supplier<NodeData> data) {
     requireRecordable("cluster", context.cluster());
     Owner self = self(node);
     metadata.account().ifPresent(account -> requireRecordable("account", account));
@@ -41,7 +48,7 @@ public final class LocalCandidate {
         self,
         target(),
         hosts(),
-        node.data(),
+        data.get(),
         new DataEpoch(context).find());
   }
 

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * A value in pgBackRest's JSON. What is missing reads as empty.
@@ -19,11 +20,18 @@ record PgBackRestJson(String text, Map<String, PgBackRestJson> members) {
   private static final PgBackRestJson MISSING = new PgBackRestJson("", Map.of());
 
   static PgBackRestJson parse(String text) {
+    Map<String, PgBackRestJson> members = new LinkedHashMap<>();
+    forEach(text, members::put);
+    return new PgBackRestJson("", members);
+  }
+
+  /** Reads the members of an object or array one by one, and keeps none. */
+  static void forEach(String text, BiConsumer<String, PgBackRestJson> reader) {
     try (JsonParser parser = new JsonFactory().createParser(text)) {
-      if (parser.nextToken() == null) {
-        throw new IOException("nothing");
+      if (parser.nextToken() == null || !parser.currentToken().isStructStart()) {
+        throw new IOException("no object and no array");
       }
-      return read(parser);
+      readMembers(parser, reader);
     } catch (IOException malformed) {
       throw new EnvironmentException(
           "pgbackrest answered in an unknown form: " + malformed.getMessage(), malformed);
@@ -35,13 +43,23 @@ record PgBackRestJson(String text, Map<String, PgBackRestJson> members) {
       return new PgBackRestJson(
           parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getText(), Map.of());
     }
-    boolean array = parser.isExpectedStartArrayToken();
     Map<String, PgBackRestJson> members = new LinkedHashMap<>();
-    while (!parser.nextValue().isStructEnd()) {
-      String name = array ? Integer.toString(members.size()) : parser.currentName();
-      members.put(name, read(parser));
-    }
+    readMembers(parser, members::put);
     return new PgBackRestJson("", members);
+  }
+
+  private static void readMembers(JsonParser parser, BiConsumer<String, PgBackRestJson> reader)
+      throws IOException {
+    boolean array = parser.isExpectedStartArrayToken();
+    for (int index = 0; !parser.nextValue().isStructEnd(); index++) {
+      String name = array ? Integer.toString(index) : parser.currentName();
+      // Each backup lists all that it builds on, which grows with the square of their number.
+      if (name.equals("reference")) {
+        parser.skipChildren();
+      } else {
+        reader.accept(name, read(parser));
+      }
+    }
   }
 
   PgBackRestJson at(String... path) {

@@ -2,10 +2,12 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ObjectArrays;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
@@ -14,15 +16,19 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The backups of this node's server. Not thread-safe. */
@@ -31,6 +37,8 @@ public final class PostgresBackups implements Backups {
   static final Duration TRANSFER_TIMEOUT = Duration.ofDays(2);
 
   private static final Duration FULL_BACKUP_INTERVAL = Duration.ofDays(7);
+
+  private static final int WARNINGS_SHOWN = 5;
 
   private static final String ARCHIVER =
       """
@@ -46,11 +54,13 @@ public final class PostgresBackups implements Backups {
       SELECT pg_walfile_name(pg_switch_wal());
       """;
 
-  private final Supplier<Server> servers;
-  private Optional<ScratchRestore> fetched = Optional.empty();
+  private static final String MARK = "ec2cluster-restore";
 
-  /** The timeline of this node's data, once a restore has treated that as the primary's. */
-  private OptionalInt flushed = OptionalInt.empty();
+  private final Supplier<Server> servers;
+  private Optional<Path> fetched = Optional.empty();
+
+  /** Whether a restore has treated this node's data as the primary's. */
+  private boolean flushed;
 
   public PostgresBackups(Supplier<Server> servers) {
     this.servers = servers;
@@ -58,7 +68,19 @@ public final class PostgresBackups implements Backups {
 
   @Override
   public Catalog list(String location) throws InterruptedException {
-    return read(location).catalog();
+    return catalog(location, false);
+  }
+
+  @Override
+  public Catalog survey(String location) throws InterruptedException {
+    return catalog(location, true);
+  }
+
+  private Catalog catalog(String location, boolean exact) throws InterruptedException {
+    Stanza stanza = read(location);
+    return stanza.backups().isEmpty()
+        ? new Catalog(List.of(), Optional.empty())
+        : Survey.of(servers.get(), stanza, exact, OptionalInt.empty()).catalog();
   }
 
   private Stanza read(String location) throws InterruptedException {
@@ -66,7 +88,8 @@ public final class PostgresBackups implements Backups {
     Stanza stanza = Stanza.read(server, location);
     if (location.equals(program().to())
         && !stanza.backups().isEmpty()
-        && Files.exists(server.data().path().resolve("global/pg_control"))) {
+        && Files.exists(server.data().path().resolve("global/pg_control"))
+        && ruin().isEmpty()) {
       ControlFile control = server.data().control();
       if (!stanza.identity().equals(Optional.of(control.systemIdentifier()))
           && !new DebianDefaultCluster(server).isUntouched(control)) {
@@ -80,6 +103,26 @@ public final class PostgresBackups implements Backups {
       }
     }
     return stanza;
+  }
+
+  @Override
+  public Optional<String> ruin() throws InterruptedException {
+    return Ruin.of(servers.get());
+  }
+
+  @Override
+  public boolean keepsNotes() {
+    return true;
+  }
+
+  @Override
+  public void note(String name, String text) throws InterruptedException {
+    Archive.write(servers.get(), name, text);
+  }
+
+  @Override
+  public boolean isUnapplied() {
+    return !program().isConfigured();
   }
 
   private PgBackRest program() {
@@ -116,35 +159,18 @@ public final class PostgresBackups implements Backups {
     PgBackRest program = program();
     program.configure();
     Stanza stanza = read(program.to());
-    if (!stanza.identity().equals(Optional.of(server.data().control().systemIdentifier()))) {
-      if (stanza.identity().isEmpty()) {
-        if (stanza.hasLog(program.stanza())) {
-          throw new RefusedException(
-              program.to()
-                  + " holds archived log, and no list of backups: put its folder 'backup' back, or empty the location, or give backup.to another one");
-        }
-        // A stanza-create that was cut off after its first file would be refused for ever.
-        server
-            .programs()
-            .require(
-                program.command(
-                    program.to(), "--recurse", "repo-rm", "archive/" + program.stanza()),
-                "preparing " + program.to());
-      }
-      // Other data may have left a stanza here, and no backup.
-      String verb = stanza.identity().isPresent() ? "stanza-upgrade" : "stanza-create";
-      server
-          .programs()
-          .require(
-              program.command(program.to(), "--stanza=" + program.stanza(), "--no-online", verb),
-              "preparing " + program.to());
-    }
+    new StanzaSetUp(server).complete(stanza);
     server.files().write(prepared(), program.to());
     return stanza;
   }
 
   @Override
   public void take(StepContext step) throws InterruptedException {
+    take(new Request(false, Set.of(), Optional.empty()), step);
+  }
+
+  @Override
+  public void take(Request request, StepContext step) throws InterruptedException {
     Server server = servers.get();
     PgBackRest program = program();
     Optional<String> off = notArchiving(server.sql().row(ARCHIVER).orElseThrow());
@@ -152,30 +178,62 @@ public final class PostgresBackups implements Backups {
       throw new RefusedException(off.get());
     }
     // The caller has the lock of backups, so one that still runs is that of a killed process.
-    ScratchRestore.kill(server, program.folder());
-    Instant recent =
-        step.time()
-            .now()
-            .minus(
-                Comparators.min(FULL_BACKUP_INTERVAL, server.context().settings().backup().keep()));
+    ScratchServer.kill(server, program.folder());
+    Duration keep = server.context().settings().backup().keep();
+    Instant recent = step.time().now().minus(Comparators.min(FULL_BACKUP_INTERVAL, keep));
     boolean full =
         prepare().backups().stream()
-            .noneMatch(one -> one.kind().equals("full") && one.started().isAfter(recent));
-    String type = full ? "full" : "incr";
-    step.progress("taking a backup of type " + type);
-    server
+                .noneMatch(set -> set.isFull() && set.backup().started().isAfter(recent))
+            || request.full();
+    new UnarchivedWal(server).sendKept(step).ifPresent(step::note);
+    // pgBackRest's own retention knows no exceptions.
+    boolean exceptions = !request.kept().isEmpty() || request.since().isPresent();
+    List<String> arguments =
+        new ArrayList<>(List.of("--type=" + (full ? "full" : "incr"), "backup"));
+    if (exceptions) {
+      arguments.add(0, "--no-expire-auto");
+    }
+    step.progress("taking a backup of type " + (full ? "full" : "incr"));
+    CommandResult result = run(arguments, "the backup to ");
+    Stanza after = Stanza.read(server, program.to());
+    BackupSet taken = Iterables.getLast(after.backups());
+    step.note("backup " + taken.id() + " is in " + program.to());
+    if (taken.hasDamagedPages()) {
+      step.notDone(
+          "the data of this node is damaged, and so is the backup: "
+              + result.lastWords(WARNINGS_SHOWN));
+    }
+    if (full || !after.archive().has(Archive.CONTROL)) {
+      Command encode =
+          server
+              .programs()
+              .as(List.of("base64", server.data().path().resolve("global/pg_control").toString()));
+      note(Archive.CONTROL, server.programs().require(encode, "reading the control file").output());
+    }
+    if (exceptions
+        && server.context().settings().backup().options().keySet().stream()
+            .anyMatch(name -> name.contains("retention"))) {
+      step.note(
+          "nothing expires while a backup has to stay, because backup.options has a retention of its own");
+    } else if (exceptions) {
+      Instant since =
+          Comparators.min(step.time().now().minus(keep), request.since().orElse(Instant.MAX));
+      for (List<String> call : new Retention(since, request.kept()).calls(after.backups())) {
+        run(call, "deleting old backups in ");
+      }
+    }
+  }
+
+  private CommandResult run(List<String> arguments, String purpose) throws InterruptedException {
+    PgBackRest program = program();
+    String[] all =
+        ObjectArrays.concat("--stanza=" + program.stanza(), arguments.toArray(String[]::new));
+    return servers
+        .get()
         .programs()
         .require(
-            program
-                .command(program.to(), "--stanza=" + program.stanza(), "--type=" + type, "backup")
-                .in(program.folder())
-                .within(TRANSFER_TIMEOUT),
-            "the backup to " + program.to());
-    step.note(
-        "backup "
-            + Iterables.getLast(Stanza.read(server, program.to()).backups()).id()
-            + " is in "
-            + program.to());
+            program.command(program.to(), all).in(program.folder()).within(TRANSFER_TIMEOUT),
+            purpose + program.to());
   }
 
   @Override
@@ -203,16 +261,12 @@ public final class PostgresBackups implements Backups {
 
   @Override
   public void flush(StepContext step) throws InterruptedException {
-    flushed = OptionalInt.of(ownTimeline());
+    flushed = true;
     Server server = servers.get();
+    UnarchivedWal unarchived = new UnarchivedWal(server);
+    Optional<String> left = unarchived.sendKept(step);
     if (server.processes().postmaster().isEmpty()) {
-      Optional<String> left = new UnarchivedWal(server).archive(Integer.MAX_VALUE, step);
-      if (left.isPresent()) {
-        throw new EnvironmentException(left.get());
-      }
-      if (!server.data().isEmpty() && !server.data().control().stoppedInOrder()) {
-        step.note("the server has crashed: its last, unfinished log file stays with the old data");
-      }
+      left = left.isPresent() ? left : unarchived.send(step);
     } else if (ServerState.ask(server).filter(ServerState::inRecovery).isEmpty()) {
       Path ready =
           server
@@ -226,6 +280,9 @@ public final class PostgresBackups implements Backups {
           "postgres.start-timeout",
           () -> !Files.exists(ready));
     }
+    if (left.isPresent()) {
+      throw new EnvironmentException(left.get());
+    }
   }
 
   @Override
@@ -238,13 +295,33 @@ public final class PostgresBackups implements Backups {
       throws InterruptedException {
     new StagedDataDirectory(servers.get()).requireNoMountPoint();
     program().require();
-    ScratchRestore scratch = scratch(location);
-    scratch.restore(time, false, flushed, step);
-    fetched = Optional.of(scratch);
+    Server server = servers.get();
+    boolean sound = flushed && ruin().isEmpty();
+    Survey survey =
+        forRestore(location, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty());
+    try (ScratchServer scratch =
+        new ScratchServer(server, survey.stanza(), Purpose.REPLACEMENT, beside())) {
+      Recovery recovery = new Recovery(server, survey, scratch, time, step);
+      // Sound data has what a hole in the archive lacks.
+      Route route = recovery.unpack(recovery.routes(sound));
+      if (flushed && time.isEmpty()) {
+        recovery.addUnfinishedSegment(route);
+      }
+      recovery.replay(route);
+      if (!location.equals(program().to())) {
+        Isolation.apply(scratch.server(), step);
+      }
+      scratch.finish();
+      fetched = Optional.of(scratch.data());
+    }
+  }
+
+  private Path beside() {
+    return servers.get().files().sibling(servers.get().data().path(), MARK);
   }
 
   /** The log names the folders of tablespaces, so a second server would write into the first's. */
-  private ScratchRestore scratch(String location) throws InterruptedException {
+  private Survey forRestore(String location, OptionalInt own) throws InterruptedException {
     Server server = servers.get();
     Path links = server.data().path().resolve("pg_tblspc");
     if (Optional.ofNullable(links.toFile().list()).filter(names -> names.length > 0).isPresent()) {
@@ -252,50 +329,95 @@ public final class PostgresBackups implements Backups {
           server.data().path()
               + " has tablespaces, whose folders a restore beside it would overwrite: run this on a node without data; nothing overrides this");
     }
-    return new ScratchRestore(server, read(location));
+    return Survey.of(server, read(location), true, own);
   }
 
   @Override
   public void install(StepContext step) throws InterruptedException {
-    new StagedDataDirectory(servers.get()).replaceWith(fetched.orElseThrow().data(), step);
+    Path log = servers.get().data().path().resolve("pg_wal");
+    if (Files.isSymbolicLink(log)) {
+      step.note(
+          log
+              + " was a link, and is a folder now: to use the other volume again, move it there while the server is stopped");
+    }
+    new StagedDataDirectory(servers.get()).replaceWith(fetched.orElseThrow(), step);
     OwnedFiles.deleteTree(prepared());
   }
 
   @Override
-  public void discard() throws InterruptedException {
-    ScratchRestore.discard(servers.get());
+  public String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
+      throws InterruptedException {
+    Server server = servers.get();
+    Survey survey = forRestore(location, OptionalInt.empty());
+    boolean running = false;
+    try (ScratchServer scratch =
+        new ScratchServer(server, survey.stanza(), Purpose.INSPECTION, folder)) {
+      Recovery recovery = new Recovery(server, survey, scratch, time, step);
+      recovery.replay(recovery.unpack(recovery.routes(false)));
+      Isolation.apply(scratch.server(), step);
+      scratch.finish();
+      running = true;
+    } finally {
+      if (!running) {
+        remove(folder);
+      }
+    }
+    return """
+        the restored server runs in %1$s
+          connect:           %2$spsql -h %1$s -p %3$d DATABASE
+          copy a table back: %2$spg_dump -h %1$s -p %3$d --data-only -t TABLE DATABASE | %2$spsql -h PRIMARY DATABASE
+          remove it:         %2$s%4$s stop -D %1$s && sudo rm -r %1$s"""
+        .formatted(
+            folder,
+            "sudo -u " + server.layout().user() + " ",
+            server.layout().port(),
+            server.layout().binDirectory().resolve("pg_ctl"));
   }
 
   @Override
-  public void verify(StepContext step) throws InterruptedException {
+  public void discard() throws InterruptedException {
+    for (Path folder : servers.get().data().leftovers(MARK)) {
+      remove(folder);
+    }
+  }
+
+  /** Works after Ctrl-C too. */
+  private void remove(Path folder) throws InterruptedException {
+    boolean interrupted = Thread.interrupted();
     try {
-      scratch(program().to()).restore(Optional.empty(), true, OptionalInt.empty(), step);
+      ScratchServer.remove(servers.get(), folder);
     } finally {
-      boolean interrupted = Thread.interrupted();
-      discard();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
   }
 
-  /** Tries what backups need: to read the repository, and to write and delete a file of its own. */
+  @Override
+  public void verify(StepContext step) throws InterruptedException {
+    Survey survey = forRestore(program().to(), OptionalInt.empty());
+    try (ScratchServer scratch =
+        new ScratchServer(servers.get(), survey.stanza(), Purpose.TRIAL, beside())) {
+      Recovery recovery = new Recovery(servers.get(), survey, scratch, Optional.empty(), step);
+      Route route = recovery.routes(true).get(0);
+      recovery.replay(recovery.unpack(List.of(route)));
+      recovery.readAll(route.set());
+    } finally {
+      discard();
+    }
+  }
+
+  /** Tries what backups need: to read the repository, and to write once it has a backup. */
   public Finding inspect() throws InterruptedException {
-    Server server = servers.get();
     PgBackRest program = program();
     program.require();
     int count = read(program.to()).backups().size();
-    String probe = server.files().sibling(Path.of("ec2cluster"), "doctor").toString();
-    server
-        .programs()
-        .require(
-            program.command(program.to(), "repo-put", probe).withInput("doctor"),
-            "writing to " + program.to());
-    server
-        .programs()
-        .require(program.command(program.to(), "repo-rm", probe), "deleting in " + program.to());
+    if (count > 0) {
+      note(Archive.PROBE, "");
+    }
     return Finding.ok(
-        "%s can be read, written and pruned; backups: %d".formatted(program.to(), count));
+        "%s can be read%s; backups: %d"
+            .formatted(program.to(), count > 0 ? " and written" : "", count));
   }
 
   /** By the histories, because the control file lags until the checkpoint after a promotion. */

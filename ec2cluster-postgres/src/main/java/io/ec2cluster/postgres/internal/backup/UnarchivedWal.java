@@ -2,8 +2,11 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Iterables;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +29,10 @@ import java.util.stream.Stream;
 public final class UnarchivedWal {
   private static final String READY = ".ready";
 
+  /** Copies a file into a folder, where it appears only once it is whole. */
+  private static final String KEEP =
+      "mkdir -p \"$2\" && cp \"$1\" \"$2/.new\" && sync \"$2/.new\" && mv \"$2/.new\" \"$2/${1##*/}\"";
+
   private final Server server;
   private final Path marks;
 
@@ -31,67 +41,141 @@ public final class UnarchivedWal {
     this.marks = server.data().path().resolve("pg_wal/archive_status");
   }
 
+  private Path kept() {
+    return new PgBackRest(server).folder().resolve("unarchived");
+  }
+
   /**
-   * Runs the server's {@code archive_command} for each of them, the oldest first.
+   * Runs the server's {@code archive_command} for each of them, the oldest first. With backups on,
+   * copies of the files that the repository does not take are kept for {@link #sendKept}.
    *
    * @param before the timeline from which on files are left out
-   * @return what stays out of the archive, and why
    */
-  public Optional<String> archive(int before, StepContext step) throws InterruptedException {
-    List<String> names = names().stream().filter(name -> Stanza.timeline(name) < before).toList();
-    if (names.isEmpty()) {
-      return Optional.empty();
+  public void save(int before, StepContext step) throws InterruptedException {
+    Supplier<List<Path>> files =
+        () -> ready().stream().filter(file -> ArchivedLog.timeline(name(file)) < before).toList();
+    Optional<String> left = archive(files.get(), this::byOwnCommand, this::markDone, step);
+    if (left.isPresent()) {
+      step.note(
+          left.get()
+              + (new PgBackRest(server).isOn() && keep(files.get())
+                  ? ". They are kept in %s, until the agent or 'ec2cluster init' can send them"
+                      .formatted(kept())
+                  : ". No restore can pass that hole: a new backup is needed"));
     }
+  }
+
+  private boolean keep(List<Path> files) throws InterruptedException {
+    long bytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
+    if (2 * bytes > server.data().path().toFile().getUsableSpace()) {
+      return false;
+    }
+    for (Path file : files) {
+      if (!server
+          .programs()
+          .run(
+              server
+                  .programs()
+                  .as(List.of("/bin/sh", "-c", KEEP, "sh", file.toString(), kept().toString())))
+          .succeeded()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Sends them to {@code backup.to}, even from ruined data. Returns what stays out, and why. */
+  Optional<String> send(StepContext step) throws InterruptedException {
+    return archive(ready(), this::push, this::markDone, step);
+  }
+
+  /** The same for those that were kept. */
+  Optional<String> sendKept(StepContext step) throws InterruptedException {
+    return archive(list(kept(), ""), this::push, OwnedFiles::deleteTree, step);
+  }
+
+  /** The step that does so; none if nothing is kept. */
+  public List<Step> steps() {
+    return !new PgBackRest(server).isOn() || list(kept(), "").isEmpty()
+        ? List.of()
+        : List.of(
+            Step.named("archive the kept log")
+                .description("Send what this node could not archive when it was the primary")
+                .action(step -> sendKept(step).ifPresent(step::notDone)));
+  }
+
+  private Command push(Path file) {
+    return new PgBackRest(server).push(file);
+  }
+
+  private Command byOwnCommand(Path file) {
     Map<String, String> values = new HashMap<>(server.config().userValues());
     values.putAll(server.config().ownedValues());
     String command = values.getOrDefault("archive_command", "");
-    for (String name : names) {
-      step.progress("archiving " + name);
-      String filled =
-          Pattern.compile("%[%pf]")
-              .matcher(command)
-              .replaceAll(
-                  found ->
-                      Map.of("%p", "pg_wal/" + name, "%f", name).getOrDefault(found.group(), "%"));
+    String filled =
+        Pattern.compile("%[%pf]")
+            .matcher(command.isEmpty() ? "echo there is no archive_command >&2; false" : command)
+            .replaceAll(
+                found ->
+                    Map.of("%p", "pg_wal/" + name(file), "%f", name(file))
+                        .getOrDefault(found.group(), "%"));
+    return server.programs().as(List.of("/bin/sh", "-c", filled)).in(server.data().path());
+  }
+
+  private void markDone(Path file) {
+    OwnedFiles.rename(marks.resolve(name(file) + READY), marks.resolve(name(file) + ".done"));
+  }
+
+  private Optional<String> archive(
+      List<Path> files, Function<Path, Command> sender, Consumer<Path> done, StepContext step)
+      throws InterruptedException {
+    for (Path file : files) {
+      step.progress("archiving " + name(file));
       CommandResult result =
-          server
-              .programs()
-              .run(
-                  server
-                      .programs()
-                      .as(List.of("/bin/sh", "-c", filled))
-                      .in(server.data().path())
-                      .within(Duration.ofSeconds(30)));
-      if (command.isEmpty() || !result.succeeded()) {
+          server.programs().run(sender.apply(file).within(Duration.ofSeconds(30)));
+      if (!result.succeeded()) {
         return Optional.of(
             "the log files from %s to %s were not archived: %s"
                 .formatted(
-                    name,
-                    Iterables.getLast(names),
-                    command.isEmpty()
-                        ? "there is no archive_command"
-                        : result.timedOut() ? "no answer in time" : result.lastWords(2)));
+                    name(file),
+                    name(Iterables.getLast(files)),
+                    result.timedOut() ? "no answer in time" : result.lastWords(2)));
       }
-      OwnedFiles.rename(marks.resolve(name + READY), marks.resolve(name + ".done"));
+      done.accept(file);
     }
-    step.note(
-        "archived the log files from %s to %s".formatted(names.get(0), Iterables.getLast(names)));
+    if (!files.isEmpty()) {
+      step.note(
+          "archived the log files from %s to %s"
+              .formatted(name(files.get(0)), name(Iterables.getLast(files))));
+    }
     return Optional.empty();
   }
 
-  private List<String> names() {
-    if (!Files.isDirectory(marks)) {
+  private List<Path> ready() {
+    return list(marks, READY).stream()
+        .map(file -> marks.resolveSibling(name(file)))
+        .filter(Files::exists)
+        .toList();
+  }
+
+  private static String name(Path file) {
+    return String.valueOf(file.getFileName());
+  }
+
+  /** The files of the log that have a suffix, without it. */
+  private static List<Path> list(Path folder, String suffix) {
+    if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(marks)) {
+    try (Stream<Path> files = Files.list(folder)) {
       return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.matches("[0-9A-F]{8}[0-9A-Za-z.]*\\.ready"))
-          .map(name -> name.substring(0, name.length() - READY.length()))
+          .map(UnarchivedWal::name)
+          .filter(name -> name.matches("[0-9A-F]{8}[0-9A-Za-z.]*") && name.endsWith(suffix))
+          .map(name -> folder.resolve(name.substring(0, name.length() - suffix.length())))
           .sorted()
           .toList();
     } catch (IOException failure) {
-      throw OwnedFiles.failed("listing", marks, failure);
+      throw OwnedFiles.failed("listing", folder, failure);
     }
   }
 }

@@ -4,10 +4,13 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.spi.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +42,8 @@ public final class PgBackRest {
   private static final int HISTORY_SECONDS = 2;
 
   private static final Duration CHECK_VALID = Duration.ofSeconds(30);
+
+  private static final Pattern COMPLAINT = Pattern.compile("(?:WARN|ERROR: \\[\\d+]): (.*)");
 
   private final Server server;
   private final BackupSettings settings;
@@ -78,6 +86,44 @@ public final class PgBackRest {
     }
     Map<String, String> unused = options(to());
     program();
+    if (!settings.options().isEmpty() || !settings.secretOptions().isEmpty()) {
+      Interruptible.ask(this::complaint)
+          .ifPresent(
+              complaint -> {
+                throw new UsageException(
+                    "backup.options: pgBackRest says \"%s\". Expected what its Configuration Reference allows in a file: correct or remove that option"
+                        .formatted(complaint));
+              });
+    }
+  }
+
+  /** What pgBackRest finds wrong with its file. It reads that even to give help for an option. */
+  private Optional<String> complaint() throws InterruptedException {
+    try (TemporaryFolder folder = new TemporaryFolder(server)) {
+      Path file = folder.path().resolve("pgbackrest.conf");
+      server.files().write(file, configuration());
+      for (String command : List.of("backup", "archive-push", "restore")) {
+        List<String> help =
+            List.of(
+                program().toString(),
+                "--config=" + file,
+                "--stanza=" + stanza(),
+                "--log-level-stderr=warn",
+                "help",
+                command,
+                "io-timeout");
+        Matcher complaint =
+            COMPLAINT.matcher(
+                server.programs().run(server.programs().as(help).withoutInherited("PG")).errors());
+        if (complaint.find()) {
+          return Optional.of(
+              settings.secretOptions().values().stream()
+                  .map(Secret::reveal)
+                  .reduce(complaint.group(1), (text, secret) -> text.replace(secret, "...")));
+        }
+      }
+      return Optional.empty();
+    }
   }
 
   private Optional<String> ownArchive() {
@@ -235,7 +281,12 @@ public final class PgBackRest {
     options.put("log-level-file", "off");
     options.put("log-level-console", "off");
     options.put("log-level-stderr", "warn");
-    options.putAll(settings.options());
+    // YAML's words for yes and no are not pgBackRest's.
+    settings
+        .options()
+        .forEach(
+            (name, value) ->
+                options.put(name, Map.of("true", "y", "false", "n").getOrDefault(value, value)));
     settings.secretOptions().forEach((name, value) -> options.put(name, value.reveal()));
     if (location.startsWith(S3)) {
       addBucket(location, options);
@@ -295,8 +346,27 @@ public final class PgBackRest {
     return variables;
   }
 
+  /**
+   * The call that archives any file at once. Without {@code pg1-path} it needs no data, and checks
+   * a segment against the repository (source, {@code archivePushCheck}).
+   */
+  public Command push(Path file) {
+    Set<String> unwanted =
+        Set.of(
+            "PGBACKREST_PG1_PATH", "PGBACKREST_ARCHIVE_ASYNC", "PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX");
+    return command(
+        Maps.filterKeys(environment(to()), name -> !unwanted.contains(name)),
+        "--stanza=" + stanza(),
+        "archive-push",
+        file.toString());
+  }
+
   /** A call for a location. */
   public Command command(String location, String... arguments) {
+    return command(environment(location), arguments);
+  }
+
+  private Command command(Map<String, String> environment, String... arguments) {
     return server
         .programs()
         .as(
@@ -305,6 +375,7 @@ public final class PgBackRest {
                 .add(arguments)
                 .build())
         .withoutInherited("PG")
-        .withEnvironment(environment(location));
+        .withEnvironment(environment)
+        .withWholeOutput();
   }
 }

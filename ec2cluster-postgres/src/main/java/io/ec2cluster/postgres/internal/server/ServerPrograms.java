@@ -37,7 +37,8 @@ public final class ServerPrograms {
   public Command command(String program, List<String> arguments) {
     return as(Stream.concat(Stream.of(path(program).toString()), arguments.stream()).toList())
         .withoutInherited("PG")
-        .withEnvironment(PLAIN);
+        .withEnvironment(PLAIN)
+        .withWholeOutput();
   }
 
   /** Any argument vector as the server's user. */

@@ -113,10 +113,7 @@ public final class Rejoin {
     StagedDataDirectory data = new StagedDataDirectory(server);
     data.removeDiscarded();
     if (server.data().preparedRole() == Role.PRIMARY) {
-      new UnarchivedWal(server)
-          .archive(timeline, step)
-          .ifPresent(
-              left -> step.note(left + ". No restore can pass that hole: a new backup is needed"));
+      new UnarchivedWal(server).save(timeline, step);
     }
     Optional<String> obstacle = obstacle(step);
     if (obstacle.isPresent()) {

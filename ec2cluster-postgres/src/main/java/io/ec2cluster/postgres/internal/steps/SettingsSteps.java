@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.backup.UnarchivedWal;
 import io.ec2cluster.postgres.internal.data.RecoveryFiles;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.RecoverySettings;
@@ -55,7 +56,12 @@ final class SettingsSteps {
     if (backups.isOn() && !server.inUse().keepsWorking()) {
       backups.require();
     }
-    return steps(new HbaBlock(server).step());
+    List<Step> steps = new ArrayList<>(steps(new HbaBlock(server).step()));
+    // A primary sends them with its next backup, so that a silent repository delays no start.
+    if (role == Role.REPLICA) {
+      steps.addAll(new UnarchivedWal(server).steps());
+    }
+    return steps;
   }
 
   /** The steps for a node that is promoted or rejoins. */

@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.SnapshotStore;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.spi.Backups.DamageException;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An RDB file of ours beside the server's. The server's user may write in that folder, so no link
@@ -28,9 +30,15 @@ final class RdbCopy implements AutoCloseable {
   private final Path checker;
 
   RdbCopy(Server server, String purpose) {
+    this(server, server.layout().directory().resolve("temp-ec2cluster-" + purpose + ".rdb"));
+  }
+
+  /** One in another folder. */
+  RdbCopy(Server server, Path file) {
     this.server = server;
-    this.file = server.layout().directory().resolve("temp-ec2cluster-" + purpose + ".rdb");
-    this.checker = file.resolveSibling("temp-ec2cluster-" + purpose + "-redis-check-rdb");
+    this.file = file;
+    this.checker =
+        file.resolveSibling(MoreFiles.getNameWithoutExtension(file) + "-redis-check-rdb");
   }
 
   Path file() {
@@ -49,12 +57,10 @@ final class RdbCopy implements AutoCloseable {
   /** Fetches a snapshot for the server's user, and checks it. */
   void fetch(SnapshotStore store, String name) throws InterruptedException {
     delete();
-    server.makePlaces();
     String kept = store.fetch(name, file).get("sha256");
     if (kept != null && !kept.equals(sha256())) {
-      throw new EnvironmentException(
-          name
-              + " is damaged: its SHA-256 is not the one that was kept with it. Use an earlier backup");
+      throw new DamageException(
+          name + " is damaged: its SHA-256 is not the one that was kept with it", Set.of(name));
     }
     try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
       channel.force(true);
@@ -101,9 +107,12 @@ final class RdbCopy implements AutoCloseable {
                     .within(server.settings().syncTimeout()));
     OwnedFiles.deleteTree(checker);
     if (!result.succeeded()) {
-      throw new EnvironmentException(
+      String message =
           "%s is damaged, or too new for %s: %s"
-              .formatted(name, server.layout().program(), result.lastWords(8)));
+              .formatted(name, server.layout().program(), result.lastWords(8));
+      throw result.timedOut()
+          ? new EnvironmentException(message)
+          : new DamageException(message, Set.of(name));
     }
   }
 

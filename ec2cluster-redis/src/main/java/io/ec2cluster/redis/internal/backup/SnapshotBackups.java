@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Backups of Redis: its RDB file, checked before it is kept and before it is restored. */
@@ -35,11 +36,33 @@ public final class SnapshotBackups implements Backups {
 
   @Override
   public Catalog list(String location) {
-    return new Catalog(Lists.reverse(repository(location).list()), Optional.empty());
+    SnapshotRepository repository = repository(location);
+    Catalog plain = new Catalog(Lists.reverse(repository.list()), Optional.empty());
+    return new Catalog(
+        plain.backups(),
+        plain.logUntil(),
+        plain.spans(),
+        Map.of(),
+        new RepositoryNotes(repository.store()).read());
+  }
+
+  @Override
+  public boolean keepsNotes() {
+    return true;
+  }
+
+  @Override
+  public void note(String name, String text) {
+    new RepositoryNotes(repository(to()).store()).write(name, text);
   }
 
   @Override
   public void take(StepContext step) throws InterruptedException {
+    take(new Request(false, Set.of(), Optional.empty()), step);
+  }
+
+  @Override
+  public void take(Request request, StepContext step) throws InterruptedException {
     SnapshotRepository repository = repository(to());
     // Refuses another cluster's repository.
     repository.list();
@@ -53,7 +76,7 @@ public final class SnapshotBackups implements Backups {
       repository.store().keep(name, copy.file(), Map.of("sha256", copy.sha256()));
     }
     try {
-      repository.prune(step.time().now());
+      repository.prune(step.time().now(), request);
     } catch (EnvironmentException failure) {
       step.note("old snapshots are still there: " + failure.getMessage());
     }
@@ -74,7 +97,26 @@ public final class SnapshotBackups implements Backups {
   @Override
   public void fetch(String location, Optional<Instant> time, StepContext step)
       throws InterruptedException {
+    server.get().makePlaces();
     fetch(restored(), repository(location), time, step);
+  }
+
+  @Override
+  public String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
+      throws InterruptedException {
+    InspectionServer inspection = new InspectionServer(server.get(), folder);
+    RdbCopy copy = inspection.prepare();
+    boolean running = false;
+    try {
+      fetch(copy, repository(location), time, step);
+      String use = inspection.start(step);
+      running = true;
+      return use;
+    } finally {
+      if (!running) {
+        inspection.remove();
+      }
+    }
   }
 
   @Override
@@ -102,6 +144,7 @@ public final class SnapshotBackups implements Backups {
 
   @Override
   public void verify(StepContext step) throws InterruptedException {
+    server.get().makePlaces();
     try (RdbCopy copy = new RdbCopy(server.get(), "verify")) {
       fetch(copy, repository(to()), Optional.empty(), step);
     }
@@ -120,7 +163,20 @@ public final class SnapshotBackups implements Backups {
       throws InterruptedException {
     Backup backup = repository.last(time);
     step.progress("fetching " + backup.id());
-    copy.fetch(repository.store(), backup.id());
+    try {
+      copy.fetch(repository.store(), backup.id());
+    } catch (DamageException damage) {
+      // An earlier snapshot loses more than the user has accepted.
+      throw new DamageException(
+          damage.getMessage()
+              + repository.list().stream()
+                  .map(Backup::finished)
+                  .filter(backup.finished()::isAfter)
+                  .findFirst()
+                  .map(". 'restore --to %s' takes the snapshot before it"::formatted)
+                  .orElse(""),
+          damage.backups());
+    }
     step.note("the snapshot of %s is whole: %s".formatted(backup.finished(), backup.id()));
   }
 

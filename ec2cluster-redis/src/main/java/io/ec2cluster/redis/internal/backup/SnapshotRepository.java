@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.backup;
 
+import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -7,6 +8,7 @@ import io.ec2cluster.aws.S3SnapshotStore;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.SnapshotStore;
 import io.ec2cluster.spi.Backups.Backup;
+import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,10 +113,13 @@ final class SnapshotRepository {
   }
 
   /** Deletes what {@code backup.keep} does not need, and what killed processes have left. */
-  void prune(Instant now) {
-    Instant since = now.minus(context.settings().backup().keep());
-    SnapshotStore.expired(list(), Backup::finished, 1, since)
-        .forEach(old -> store.remove(old.id()));
+  void prune(Instant now, Request request) {
+    Instant since =
+        Comparators.min(now.minus(context.settings().backup().keep()), request.since().orElse(now));
+    SnapshotStore.expired(list(), Backup::finished, 1, since).stream()
+        .map(Backup::id)
+        .filter(old -> !request.kept().contains(old))
+        .forEach(store::remove);
     store.list().keySet().stream()
         .filter(name -> name.matches("\\." + NAME + "\\.partial"))
         .forEach(store::remove);

@@ -1,0 +1,107 @@
+package io.ec2cluster.internal.agent;
+
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
+import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.http.Endpoints;
+import io.ec2cluster.internal.backup.BackupHealth;
+import io.ec2cluster.internal.role.BackupOperations;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Makes trial restores when they are due: on a replica, or on a primary that has none. One that is
+ * under way is ended as soon as the role begins to move.
+ */
+final class TrialScheduler {
+  private static final String SUBJECT = "backup verify";
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final long POLL_MILLIS = 200;
+
+  private final ManagedEngine engine;
+  private final Endpoints.Engine node;
+  private final AgentLog log;
+  private final Time time;
+  private final Runnable ended;
+  private long next;
+
+  TrialScheduler(
+      ManagedEngine engine, Endpoints.Engine node, AgentLog log, Time time, Runnable ended) {
+    this.engine = engine;
+    this.node = node;
+    this.log = log;
+    this.time = time;
+    this.ended = ended;
+    this.next = time.nanos();
+  }
+
+  void act() {
+    BackupHealth health = node.samples().backups();
+    Optional<Long> epoch = publishedEpoch();
+    if (time.nanos() - next < 0
+        || epoch.isEmpty()
+        || health
+            .found()
+            .flatMap(BackupHealth.Findings::trialDue)
+            .filter(time.now()::isAfter)
+            .isEmpty()) {
+      return;
+    }
+    Duration interval = health.settings().verifyEvery().orElse(LONGEST_PAUSE);
+    next = time.nanos() + Comparators.min(LONGEST_PAUSE, interval).toNanos();
+    if (runsAs(Role.REPLICA) || (runsAs(Role.PRIMARY) && isAlone())) {
+      runWhile(epoch);
+      ended.run();
+    }
+  }
+
+  private Optional<Long> publishedEpoch() {
+    return node.answers()
+        .record()
+        .filter(record -> record.state() == RoleState.PUBLISHED)
+        .map(RoleRecord::epoch);
+  }
+
+  private boolean runsAs(Role role) {
+    return node.answers().serverStatus().filter(status -> status.runsAs(role)).isPresent();
+  }
+
+  private boolean isAlone() {
+    return PoolMembers.read(engine.context(), engine.node()).others().isEmpty();
+  }
+
+  private void runWhile(Optional<Long> epoch) {
+    Thread trial = new Thread(this::run, engine.id() + " trial restore");
+    trial.start();
+    try {
+      while (trial.isAlive() && publishedEpoch().equals(epoch)) {
+        trial.join(POLL_MILLIS);
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    } finally {
+      trial.interrupt();
+      Uninterruptibles.joinUninterruptibly(trial);
+    }
+  }
+
+  private void run() {
+    Report report = engine.run(BackupOperations.scheduledTrial(engine.engine()));
+    report.notes().forEach(note -> log.info(SUBJECT + ": " + note));
+    if (report.outcome() == Outcome.DONE) {
+      log.clearWarning(SUBJECT);
+    } else if (report.outcome() == Outcome.INTERRUPTED) {
+      log.info(SUBJECT + ": ended early, and repeated later");
+    } else {
+      log.warn(SUBJECT, report.message());
+    }
+  }
+}

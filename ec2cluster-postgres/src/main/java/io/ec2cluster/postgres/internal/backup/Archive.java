@@ -1,0 +1,133 @@
+package io.ec2cluster.postgres.internal.backup;
+
+import com.google.common.collect.Lists;
+import io.ec2cluster.postgres.internal.server.PgBackRest;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TemporaryFolder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A stanza's folder of archived log. It also holds our notes: {@code archive-push} takes any file,
+ * and stores one that is no segment as it is, under its name (source, {@code archivePushFile}).
+ */
+final class Archive {
+  /** The note with a control file in Base64. {@code archive-get} identifies a cluster by one. */
+  static final String CONTROL = "control";
+
+  /** The note by which {@code doctor} tries to write. */
+  static final String PROBE = "doctor";
+
+  private static final String NOTE = "ec2cluster.";
+  private static final Pattern SEGMENT =
+      Pattern.compile("(?:^|/)([0-9A-F]{24})-[0-9a-f]{40}(?:\\.\\w+)?$");
+  private static final Pattern FOLDER = Pattern.compile("[0-9A-F]{16}");
+  private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
+
+  /** A quick look enters only the newest folders. Each holds 4 GB of log. */
+  private static final int QUICK_FOLDERS = 4;
+
+  private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(10);
+
+  private final Stanza stanza;
+  private final String path;
+  private final Map<String, PgBackRestJson> top;
+
+  Archive(Stanza stanza, String path) throws InterruptedException {
+    this.stanza = stanza;
+    this.path = path;
+    this.top = PgBackRestJson.parse(stanza.ask("--output=json", "repo-ls", path)).members();
+  }
+
+  /** Writes a note into {@code backup.to}. */
+  static void write(Server server, String name, String text) throws InterruptedException {
+    PgBackRest program = new PgBackRest(server);
+    try (TemporaryFolder folder = new TemporaryFolder(server)) {
+      Path file = folder.path().resolve(NOTE + name);
+      server.files().write(file, text);
+      server.programs().require(program.push(file), "writing to " + program.to());
+    }
+  }
+
+  boolean has(String note) {
+    return top.containsKey(NOTE + note);
+  }
+
+  Optional<String> read(String note) throws InterruptedException {
+    return has(note)
+        ? Optional.of(stanza.ask("repo-get", path + "/" + NOTE + note))
+        : Optional.empty();
+  }
+
+  /** The notes that core has written. */
+  Map<String, String> notes() throws InterruptedException {
+    Map<String, String> notes = new TreeMap<>();
+    for (String file : top.keySet()) {
+      String name =
+          file.matches(Pattern.quote(NOTE) + "[a-z]+") ? file.substring(NOTE.length()) : PROBE;
+      if (!name.equals(CONTROL) && !name.equals(PROBE)) {
+        notes.put(name, read(name).orElseThrow());
+      }
+    }
+    return notes;
+  }
+
+  /**
+   * Lists the log.
+   *
+   * @param whole whether older folders are entered too
+   */
+  ArchivedLog log(long segmentSize, boolean whole) throws InterruptedException {
+    ArchivedLog log = new ArchivedLog(segmentSize);
+    List<String> folders = names(FOLDER);
+    int assumed = whole ? 0 : Math.max(0, folders.size() - QUICK_FOLDERS);
+    folders.subList(0, assumed).forEach(log::assumeFolder);
+    for (String folder :
+        assumed == 0
+            ? List.of(path)
+            : Lists.transform(
+                folders.subList(assumed, folders.size()), name -> path + "/" + name)) {
+      PgBackRestJson.forEach(
+          stanza.ask(
+              whole ? LISTING_TIMEOUT : Stanza.TIMEOUT,
+              "--output=json",
+              "--recurse",
+              "repo-ls",
+              folder),
+          (name, file) -> {
+            Matcher segment = SEGMENT.matcher(name);
+            if (segment.find()) {
+              log.addSegment(segment.group(1), file.at("time").time());
+            }
+          });
+    }
+    for (String name : Lists.reverse(names(HISTORY))) {
+      int timeline = ArchivedLog.timeline(name);
+      log.addHistoryTime(timeline, Objects.requireNonNull(top.get(name)).at("time").time());
+      if (log.history(timeline).forks().isEmpty()) {
+        addHistory(log, name);
+      }
+    }
+    return log;
+  }
+
+  private void addHistory(ArchivedLog log, String name) throws InterruptedException {
+    String content = stanza.ask("repo-get", path + "/" + name);
+    try {
+      log.addHistory(ArchivedLog.timeline(name), content);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+      // Like a missing history: no recovery can follow it, and backups on that timeline need none.
+    }
+  }
+
+  private List<String> names(Pattern form) {
+    return top.keySet().stream().filter(form.asMatchPredicate()).sorted().toList();
+  }
+}

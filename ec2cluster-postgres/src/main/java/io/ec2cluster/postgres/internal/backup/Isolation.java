@@ -1,0 +1,62 @@
+package io.ec2cluster.postgres.internal.backup;
+
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.List;
+
+/** Keeps a copy of a cluster from doing what the original does to other systems. */
+final class Isolation {
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+  /**
+   * Each byte of a name is escaped as in a URI, so that psql takes none for syntax. The limit -2
+   * marks a database whose DROP has begun (documentation, "pg_database").
+   */
+  private static final String DATABASES =
+      """
+      SELECT regexp_replace(encode(convert_to(datname, 'SQL_ASCII'), 'hex'), '..', '%\\&', 'g')
+        FROM pg_database WHERE datallowconn AND datconnlimit <> -2;
+      """;
+
+  /**
+   * Prints the statements that undo it, then switches off. A subscription also forgets its slot, or
+   * dropping it would drop the original's (documentation, "DROP SUBSCRIPTION").
+   */
+  private static final String SWITCH_OFF =
+      """
+      SET search_path = pg_catalog;
+      SET session_replication_role = replica;
+      SET default_transaction_read_only = off;
+      CREATE TEMPORARY TABLE outward AS
+        SELECT format('ALTER SUBSCRIPTION %I DISABLE; ALTER SUBSCRIPTION %1$I SET (slot_name = NONE)', subname) AS stop,
+          format('the subscription %I (ALTER SUBSCRIPTION %1$I SET (slot_name = %L); ALTER SUBSCRIPTION %1$I ENABLE)', subname, subslotname) AS what
+          FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() AND subslotname IS NOT NULL
+        UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %I NO HANDLER', fdwname),
+          format('the foreign tables of %I (ALTER FOREIGN DATA WRAPPER %1$I HANDLER %s)', fdwname, fdwhandler::regproc)
+          FROM pg_foreign_data_wrapper WHERE fdwhandler <> 0;
+      SELECT to_regclass('cron.job') IS NOT NULL AS has_jobs \\gset
+      \\if :has_jobs
+      INSERT INTO pg_temp.outward SELECT 'UPDATE cron.job SET active = false',
+        format('the jobs of pg_cron (UPDATE cron.job SET active = true WHERE jobid IN (%s))', string_agg(jobid::text, ', '))
+        FROM cron.job WHERE active HAVING count(*) > 0;
+      \\endif
+      SELECT format('in the database %I, %s', current_database(), what) FROM pg_temp.outward;
+      SELECT stop FROM pg_temp.outward \\gexec
+      """;
+
+  private Isolation() {}
+
+  /** Changes every database of a running server, and notes how to undo each change. */
+  static void apply(Server copy, StepContext step) throws InterruptedException {
+    StringBuilder script = new StringBuilder();
+    for (List<String> row : copy.sql(TIMEOUT).rows(DATABASES)) {
+      script
+          .append("\\connect -reuse-previous=on postgresql:///" + row.get(0) + "\n")
+          .append(SWITCH_OFF);
+    }
+    for (List<String> row : copy.sql(TIMEOUT).rows(script.toString())) {
+      step.note("switched off, because this is a copy: " + String.join(" ", row));
+    }
+  }
+}

@@ -1,0 +1,292 @@
+package io.ec2cluster.postgres.internal.backup;
+
+import com.google.common.collect.Iterables;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Backups.DamageException;
+import io.ec2cluster.spi.Backups.Span;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.StepContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Brings a {@link ScratchServer} to a time or to the latest state, and checks that it got there.
+ */
+final class Recovery {
+  /** pgBackRest's codes for a wrong checksum, format or cipher, and a missing file (error.yaml). */
+  private static final Pattern DAMAGE = Pattern.compile("ERROR: \\[0(?:26|29|55|95)]");
+
+  private static final Pattern LAST_RECORD = Pattern.compile("redo done at ([0-9A-F]+/[0-9A-F]+)");
+
+  private static final DateTimeFormatter TARGET =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private static final String REACHED =
+      """
+      SELECT pg_last_wal_replay_lsn(), coalesce(pg_last_xact_replay_timestamp()::text, 'the backup'),
+        pg_walfile_name(pg_current_wal_lsn());
+      """;
+
+  /** DROP DATABASE marks a database and deletes its files before it commits (dbcommands.c). */
+  private static final String HALF_DROPPED =
+      """
+      SELECT quote_ident(datname) FROM pg_database d WHERE datconnlimit = -2
+        OR (dattablespace = 1663 AND pg_stat_file('base/' || d.oid, true) IS NULL);
+      """;
+
+  private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(10);
+  private static final int LINES_SHOWN = 5;
+
+  private final Server node;
+  private final Survey survey;
+  private final ScratchServer scratch;
+  private final Optional<Instant> time;
+  private final StepContext step;
+
+  Recovery(
+      Server node, Survey survey, ScratchServer scratch, Optional<Instant> time, StepContext step) {
+    this.node = node;
+    this.survey = survey;
+    this.scratch = scratch;
+    this.time = time;
+    this.step = step;
+  }
+
+  /**
+   * The routes to try.
+   *
+   * @param whole whether a hole before the latest state is a failure
+   */
+  List<Route> routes(boolean whole) {
+    List<Route> routes = Route.to(time, survey.routes());
+    if (routes.isEmpty()) {
+      throw notReached("");
+    }
+    Span span = routes.get(0).span();
+    if (time.isEmpty() && !span.latest()) {
+      String hole =
+          "nothing after %s can be restored, because %s"
+              .formatted(
+                  span.until(), span.obstacle().orElse("no backup leads to the newest timeline"));
+      if (whole) {
+        throw new EnvironmentException(hole + ". Run 'ec2cluster backup now' on the primary");
+      }
+      step.note(hole);
+    }
+    return routes;
+  }
+
+  /** Unpacks the first backup that is not damaged. */
+  Route unpack(List<Route> routes) throws InterruptedException {
+    for (Route route : routes.subList(0, routes.size() - 1)) {
+      try {
+        unpack(route.set());
+        return route;
+      } catch (DamageException damage) {
+        step.note("an earlier backup is used instead: " + damage.getMessage());
+      }
+    }
+    unpack(Iterables.getLast(routes).set());
+    return Iterables.getLast(routes);
+  }
+
+  private void unpack(BackupSet set) throws InterruptedException {
+    step.progress(
+        "restoring backup %s, %d MB".formatted(set.id(), set.backup().bytes() / 1_000_000));
+    CommandResult result = scratch.unpack(set);
+    if (!result.succeeded()) {
+      throw failure(
+          set,
+          "restoring backup %s failed: %s".formatted(set.id(), result.lastWords(LINES_SHOWN)),
+          DAMAGE.matcher(result.errors()).find());
+    }
+  }
+
+  private EnvironmentException failure(BackupSet set, String message, boolean damage) {
+    return damage
+        ? new DamageException(message, survey.chainOf(set))
+        : new EnvironmentException(message);
+  }
+
+  /** Lets the recovery read the segment that this node's stopped server was writing. */
+  void addUnfinishedSegment(Route route) throws InterruptedException {
+    Path segment =
+        node.data()
+            .path()
+            .resolve("pg_wal")
+            .resolve(survey.log().name(route.history(), route.end()));
+    if (route.span().latest() && Files.exists(segment)) {
+      node.programs()
+          .require(
+              node.programs()
+                  .as(
+                      List.of(
+                          "cp", segment.toString(), scratch.data().resolve("pg_wal").toString())),
+              "copying " + segment);
+    }
+  }
+
+  /** Replays the log over the unpacked backup, and leaves the server running. */
+  void replay(Route route) throws InterruptedException {
+    Optional<String> failed =
+        recover(
+            route,
+            time.map(at -> Map.of("recovery_target_time", TARGET.format(at))).orElse(Map.of()));
+    if (failed
+        .filter(log -> log.contains("recovery ended before configured recovery target"))
+        .isPresent()) {
+      // Only a later commit stops a recovery to a time.
+      Matcher last = LAST_RECORD.matcher(failed.get());
+      if (!route.proves(time.orElseThrow()) || !last.find()) {
+        throw notReached(lastWords(failed.get()));
+      }
+      failed = recover(route, Map.of("recovery_target_lsn", last.group(1)));
+    }
+    requireStarted(route, failed);
+    List<String> reached = query(REACHED).get(0);
+    requireEnd(route, reached);
+    if (time.isPresent() && !query(HALF_DROPPED).isEmpty()) {
+      stopAtLastCommit(route, Lsn.parse(reached.get(0)));
+    }
+    step.note(
+        "backup %s was restored, up to the commit of %s"
+            .formatted(route.set().id(), reached.get(1)));
+    if (route.set().hasDamagedPages()) {
+      step.note("pages in that backup have wrong checksums");
+    }
+  }
+
+  private Optional<String> recover(Route route, Map<String, String> target)
+      throws InterruptedException {
+    Map<String, String> settings = new HashMap<>(target);
+    int timeline = route.history().timeline();
+    // A number needs a history, which is missing if the timeline is older than the archive.
+    if (timeline != route.set().timeline()) {
+      settings.put("recovery_target_timeline", Integer.toString(timeline));
+    } else if (node.layout().hasStandbySignal()) {
+      settings.put("recovery_target_timeline", "current");
+    }
+    // The server takes the first number without a history (source, findNewestTimeLine).
+    List<Path> taken =
+        IntStream.rangeClosed(
+                timeline + 1, Math.max(survey.log().highestTimeline(), node.data().newestHistory()))
+            .mapToObj(scratch.server().data()::history)
+            .toList();
+    taken.forEach(history -> node.files().write(history, ""));
+    Optional<String> failed = scratch.recover(settings, step);
+    taken.forEach(OwnedFiles::deleteTree);
+    return failed;
+  }
+
+  private void requireStarted(Route route, Optional<String> failed) {
+    if (failed.isPresent()) {
+      throw failure(
+          route.set(),
+          "the restored server has failed: " + lastWords(failed.get()),
+          DAMAGE.matcher(failed.get()).find());
+    }
+  }
+
+  /** A recovery that cannot read on just ends there; up to version 12 even before its target. */
+  private void requireEnd(Route route, List<String> reached) {
+    // The last segment may hold nothing but the beginning of a record.
+    boolean atEnd = survey.log().segmentOf(Lsn.parse(reached.get(0))) + 2 >= route.end();
+    String history =
+        OwnedFiles.read(scratch.server().data().history(ArchivedLog.timeline(reached.get(2))));
+    if (time.isEmpty() && !atEnd) {
+      throw failure(
+          route.set(),
+          "the archived log is damaged: nothing can be restored after the commit of "
+              + reached.get(1),
+          true);
+    }
+    if (time.isPresent()
+        && !ArchivedLog.beganAtTarget(history)
+        && !(atEnd && route.proves(time.get()))) {
+      throw notReached("The last one is of " + reached.get(1));
+    }
+  }
+
+  /** A recovery to a time has replayed all up to the next commit, which cannot always be undone. */
+  private void stopAtLastCommit(Route route, Lsn reached) throws InterruptedException {
+    step.progress("restoring again, to stop before a DROP DATABASE");
+    BackupSet set = route.set();
+    ArchivedLog log = survey.log();
+    Optional<Lsn> commit =
+        survey
+            .commits()
+            .last(
+                route.history(),
+                log.segmentOf(set.stop()),
+                log.segmentOf(new Lsn(reached.position() - 1)),
+                Optional.of(reached))
+            .map(CommitFinder.Commit::position)
+            .filter(position -> !set.stop().isAfter(position));
+    unpack(set);
+    requireStarted(
+        route,
+        recover(
+            route,
+            commit
+                .map(at -> Map.of("recovery_target_lsn", at.toString()))
+                .orElse(Map.of("recovery_target", "immediate"))));
+    for (List<String> database : query(HALF_DROPPED)) {
+      step.notDone(
+          "the database %s is unusable, because its DROP had begun by then: to get it back, choose an earlier time"
+              .formatted(database.get(0)));
+    }
+  }
+
+  /** Reads every table. */
+  void readAll(BackupSet set) throws InterruptedException {
+    step.progress("reading every table");
+    CommandResult result = scratch.readAll();
+    if (!result.succeeded()) {
+      throw failure(
+          set,
+          "reading the tables of backup %s failed: %s"
+              .formatted(set.id(), result.lastWords(LINES_SHOWN)),
+          Stream.of("invalid page", "could not read block", "could not open file", "missing chunk")
+              .anyMatch(result.errors()::contains));
+    }
+    step.note("every table was read");
+  }
+
+  private List<List<String>> query(String sql) throws InterruptedException {
+    return scratch.server().sql(QUERY_TIMEOUT).rows(sql);
+  }
+
+  private static String lastWords(String log) {
+    List<String> lines =
+        log.lines().filter(line -> line.matches(".*(FATAL|PANIC|ERROR|last completed).*")).toList();
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
+  }
+
+  private RefusedException notReached(String details) {
+    return new RefusedException(
+        "the archived log in %s does not reach %s: it ends or has a hole before that. 'ec2cluster backup list' shows what can be restored. %s"
+            .formatted(
+                survey.stanza().location(),
+                time.map(Instant::toString).orElse("the end of any backup"),
+                details)
+            .strip());
+  }
+}

@@ -1,0 +1,75 @@
+package io.ec2cluster.postgres.internal.backup;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Backups.Catalog;
+import io.ec2cluster.spi.Backups.Span;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The backups of a stanza, and where its log leads from each. */
+record Survey(
+    Stanza stanza,
+    List<BackupSet> backups,
+    Archive archive,
+    ArchivedLog log,
+    CommitFinder commits,
+    List<Route> routes) {
+  /**
+   * Reads a stanza that has backups.
+   *
+   * @param exact whether the whole log is listed, and its ends are searched for commits
+   * @param own the primary's timeline, if that is known
+   */
+  static Survey of(Server server, Stanza stanza, boolean exact, OptionalInt own)
+      throws InterruptedException {
+    List<BackupSet> backups = stanza.backups();
+    Archive archive = stanza.archive();
+    ArchivedLog log = archive.log(stanza.segmentSize(), exact);
+    CommitFinder commits =
+        new CommitFinder(
+            server, stanza, log, exact ? archive.read(Archive.CONTROL) : Optional.empty());
+    return new Survey(
+        stanza, backups, archive, log, commits, Route.all(backups, log, own, commits::lastTime));
+  }
+
+  Catalog catalog() throws InterruptedException {
+    List<Span> spans = routes.stream().map(Route::span).toList();
+    Set<String> usable = spans.stream().map(Span::backup).collect(Collectors.toSet());
+    Map<String, String> flaws = new HashMap<>();
+    for (BackupSet set : backups) {
+      if (!usable.contains(set.id())) {
+        flaws.put(set.id(), "the archive lacks log that was written during this backup");
+      } else if (set.hasDamagedPages()) {
+        flaws.put(
+            set.id(),
+            "pages of the primary's data have wrong checksums. Hand the role to a replica and rebuild this node, or restore an earlier backup");
+      }
+    }
+    return new Catalog(
+        Lists.transform(backups, BackupSet::backup),
+        Stream.concat(
+                spans.stream().map(Span::until),
+                Stream.of(Iterables.getLast(backups).backup().finished()))
+            .max(Comparator.naturalOrder()),
+        spans,
+        flaws,
+        archive.notes());
+  }
+
+  /** The ids of the backups that may share files with one. */
+  Set<String> chainOf(BackupSet set) {
+    return backups.stream()
+        .filter(other -> other.full().equals(set.full()))
+        .map(BackupSet::id)
+        .collect(Collectors.toSet());
+  }
+}
