@@ -99,7 +99,7 @@ class BackupHistoriesIT {
       states.add(new State(began, began, "1"));
       for (int count = 0; count < EVENTS; count++) {
         write();
-        Event event = Event.values()[random.nextInt(Event.values().length)];
+        Event event = List.of(Event.values()).get(random.nextInt(Event.values().length));
         story.append(' ').append(event);
         System.out.println(story);
         happen(event);
@@ -191,7 +191,7 @@ class BackupHistoriesIT {
         Range<Instant> range =
             Range.closed(Instant.parse(period.group(1)), Instant.parse(period.group(2)));
         times.addAll(List.of(range.lowerEndpoint(), range.upperEndpoint()));
-        states.stream().map(State::latest).filter(range::contains).forEach(times::add);
+        states.stream().map(State::latest).filter(range).forEach(times::add);
       }
       assertThat(times).as(story.toString()).isNotEmpty();
       return times;

@@ -13,6 +13,7 @@ import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,6 +134,7 @@ class PostgresRecoveryIT {
   @Test
   @Tag("full")
   void theLogMayNeedMoreThanTheDefaultLimits() throws IOException {
+    configure(first, "--no-sync", "--no-sync, --wal-segsize=64");
     backed.found(first);
     configure(
         first,
@@ -158,7 +160,7 @@ class PostgresRecoveryIT {
     String time = backed.write(first, 2);
     nodes.sql(first, "DROP DATABASE shop");
 
-    backed.restore(first, time, ACCEPT).expect(0);
+    assertThat(backed.restore(first, time, ACCEPT).expect(0).output()).contains("restored twice");
 
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2");
     assertThat(
@@ -295,5 +297,44 @@ class PostgresRecoveryIT {
     nodes.start(second, "agent").awaitOutput("every table was read");
 
     assertThat(nodes.status(first).output()).containsPattern("\"lastVerified\" : \"2");
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @CsvSource({"zst, false", "none, true"})
+  void aDamagedLogFileCostsOnlyWhatComesAfterIt(String compression, boolean oneByte)
+      throws IOException {
+    configure(first, "backup: {", "backup: {options: {compress-type: %s}, ".formatted(compression));
+    backed.found(first);
+    nodes.sql(first, "SELECT pg_sleep(1)");
+    backed.write(first, 2);
+    backed.archive(first);
+    nodes.sql(
+        first,
+        "INSERT INTO kept VALUES (3); SELECT pg_logical_emit_message(true, 'test', 'marker')");
+    String name = backed.archive(first);
+    Path file =
+        Iterables.getOnlyElement(
+            backed.files().stream().filter(one -> one.toString().contains(name)).toList());
+    String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+    Files.writeString(
+        file,
+        oneByte ? bytes.replace("marker", "markeR") : bytes.substring(0, bytes.length() / 2),
+        StandardCharsets.ISO_8859_1);
+    nodes.kill(first);
+
+    String errors =
+        backed
+            .restore(second, "latest", "--into", backed.copy().data().toString())
+            .expect(5)
+            .errors();
+    assertThat(errors).contains(name + " is damaged");
+    assertThat(backed.rowsAt(second, errors.replaceAll("(?s).*before it is (\\S+Z).*", "$1")))
+        .isEqualTo("1,2");
+
+    nodes.run(first, "backup", "verify").expect(5);
+    assertThat(nodes.run(second, "backup", "list").expect(10).output())
+        .contains(name + " is damaged");
+    assertThat(backed.rowsAt(second, "latest")).isEqualTo("1,2");
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -10,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A stanza's folder of archived log. It also holds our notes: {@code archive-push} takes any file,
@@ -24,6 +28,9 @@ final class Archive {
 
   /** The note by which {@code doctor} tries to write. */
   static final String PROBE = "doctor";
+
+  /** The note with the name and the time of each damaged segment. A new file is not meant. */
+  private static final String DAMAGED = "damaged";
 
   private static final String NOTE = "ec2cluster.";
   private static final Pattern SEGMENT =
@@ -72,7 +79,7 @@ final class Archive {
     for (String file : top.keySet()) {
       String name =
           file.matches(Pattern.quote(NOTE) + "[a-z]+") ? file.substring(NOTE.length()) : PROBE;
-      if (!name.equals(CONTROL) && !name.equals(PROBE)) {
+      if (!Set.of(CONTROL, PROBE, DAMAGED).contains(name)) {
         notes.put(name, read(name).orElseThrow());
       }
     }
@@ -86,6 +93,7 @@ final class Archive {
    */
   ArchivedLog log(long segmentSize, boolean whole) throws InterruptedException {
     ArchivedLog log = new ArchivedLog(segmentSize);
+    Set<String> damaged = damaged();
     List<String> folders = names(FOLDER);
     int assumed = whole ? 0 : Math.max(0, folders.size() - QUICK_FOLDERS);
     folders.subList(0, assumed).forEach(log::assumeFolder);
@@ -103,7 +111,12 @@ final class Archive {
               folder),
           (name, file) -> {
             Matcher segment = SEGMENT.matcher(name);
-            if (segment.find()) {
+            if (!segment.find()) {
+              return;
+            }
+            if (damaged.contains(segment.group(1) + " " + file.at("time").text())) {
+              log.addDamaged(segment.group(1));
+            } else {
               log.addSegment(segment.group(1), file.at("time").time());
             }
           });
@@ -116,6 +129,31 @@ final class Archive {
       }
     }
     return log;
+  }
+
+  private Set<String> damaged() throws InterruptedException {
+    return read(DAMAGED)
+        .orElse("")
+        .lines()
+        .filter(line -> top.containsKey(folderOf(line)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static String folderOf(String segment) {
+    return Ascii.truncate(segment, 16, "");
+  }
+
+  /** Makes a segment count as missing from now on. */
+  void noteDamage(Server server, String segment) throws InterruptedException {
+    Set<String> lines = damaged();
+    PgBackRestJson.forEach(
+        stanza.ask(
+            "--output=json",
+            "--filter=^" + segment + "-",
+            "repo-ls",
+            path + "/" + folderOf(segment)),
+        (name, file) -> lines.add(segment + " " + file.at("time").text()));
+    write(server, DAMAGED, String.join("\n", lines) + "\n");
   }
 
   private void addHistory(ArchivedLog log, String name) throws InterruptedException {

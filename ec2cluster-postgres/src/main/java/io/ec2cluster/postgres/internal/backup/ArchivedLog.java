@@ -40,6 +40,7 @@ final class ArchivedLog {
   private final Map<Integer, TimelineHistory> histories = new TreeMap<>();
   private final Map<Integer, Instant> historyTimes = new TreeMap<>();
   private final Set<Integer> restored = new TreeSet<>();
+  private final Set<String> damaged = new TreeSet<>();
 
   ArchivedLog(long segmentSize) {
     this.segmentSize = segmentSize;
@@ -66,8 +67,21 @@ final class ArchivedLog {
     return "%08X%08X%08X".formatted(timeline, segment / perFolder(), segment % perFolder());
   }
 
+  long number(String name) {
+    return Long.parseLong(name, 8, 16, 16) * perFolder() + Long.parseLong(name, 16, 24, 16);
+  }
+
+  /** Adds a segment that is there, and counts as missing. */
+  void addDamaged(String name) {
+    damaged.add(name);
+  }
+
+  boolean isDamaged(String name) {
+    return damaged.contains(name);
+  }
+
   void addSegment(String name, Instant archived) {
-    long number = Long.parseLong(name, 8, 16, 16) * perFolder() + Long.parseLong(name, 16, 24, 16);
+    long number = number(name);
     add(timeline(name), number, 1);
     ends.remove(name(timeline(name), number - 1));
     ends.put(name.substring(0, 24), archived);

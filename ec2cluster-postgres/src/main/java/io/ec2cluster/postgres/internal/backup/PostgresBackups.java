@@ -11,6 +11,7 @@ import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
@@ -362,16 +363,27 @@ public final class PostgresBackups implements Backups {
         remove(folder);
       }
     }
+    // The sequences of a table that still exists must not be set back.
     return """
         the restored server runs in %1$s
-          connect:           %2$spsql -h %1$s -p %3$d DATABASE
-          copy a table back: %2$spg_dump -h %1$s -p %3$d --data-only -t TABLE DATABASE | %2$spsql -h PRIMARY DATABASE
-          remove it:         %2$s%4$s stop -D %1$s && sudo rm -r %1$s"""
+          connect:   %2$spsql -h %1$s -p %3$d DATABASE
+          remove it: %2$s%4$s stop -D %1$s && sudo rm -r %1$s
+        to copy a table back, save it if it was dropped, or else its rows if it has a primary key:
+          %2$spg_dump -h %1$s -p %3$d -t TABLE DATABASE >restored.sql
+          %2$spg_dump -h %1$s -p %3$d -t TABLE --data-only --inserts --on-conflict-do-nothing --exclude-table-data='*_seq' DATABASE >restored.sql
+        then add what is missing, on the primary:
+          %2$spsql %5$s-p %3$d -1 -v ON_ERROR_STOP=1 -q -f - DATABASE <restored.sql"""
         .formatted(
             folder,
             "sudo -u " + server.layout().user() + " ",
             server.layout().port(),
-            server.layout().binDirectory().resolve("pg_ctl"));
+            server.layout().binDirectory().resolve("pg_ctl"),
+            server
+                .processes()
+                .postmaster()
+                .flatMap(PostmasterPidFile::socketDirectory)
+                .map("-h %s "::formatted)
+                .orElse(""));
   }
 
   @Override
@@ -400,10 +412,26 @@ public final class PostgresBackups implements Backups {
         new ScratchServer(servers.get(), survey.stanza(), Purpose.TRIAL, beside())) {
       Recovery recovery = new Recovery(servers.get(), survey, scratch, Optional.empty(), step);
       Route route = recovery.routes(true).get(0);
-      recovery.replay(recovery.unpack(List.of(route)));
+      try {
+        recovery.replay(recovery.unpack(List.of(route)));
+      } catch (EnvironmentException failed) {
+        noteDamage(survey, recovery.damagedSegment(), step);
+        throw failed;
+      }
       recovery.readAll(route.set());
     } finally {
       discard();
+    }
+  }
+
+  private void noteDamage(Survey survey, Optional<String> segment, StepContext step)
+      throws InterruptedException {
+    try {
+      if (segment.isPresent()) {
+        survey.archive().noteDamage(servers.get(), segment.get());
+      }
+    } catch (EnvironmentException unwritable) {
+      step.note("the damage is not noted: " + unwritable.getMessage());
     }
   }
 

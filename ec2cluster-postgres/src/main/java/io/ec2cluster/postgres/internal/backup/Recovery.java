@@ -1,9 +1,11 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.backup.CommitFinder.Commit;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Backups.DamageException;
@@ -21,8 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -30,10 +30,8 @@ import java.util.stream.Stream;
  * Brings a {@link ScratchServer} to a time or to the latest state, and checks that it got there.
  */
 final class Recovery {
-  /** pgBackRest's codes for a wrong checksum, format or cipher, and a missing file (error.yaml). */
-  private static final Pattern DAMAGE = Pattern.compile("ERROR: \\[0(?:26|29|55|95)]");
-
-  private static final Pattern LAST_RECORD = Pattern.compile("redo done at ([0-9A-F]+/[0-9A-F]+)");
+  /** From this version on the server reads ahead, and may meet damage that lies past its target. */
+  private static final int READS_AHEAD = 15;
 
   private static final DateTimeFormatter TARGET =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
@@ -41,7 +39,7 @@ final class Recovery {
 
   private static final String REACHED =
       """
-      SELECT pg_last_wal_replay_lsn(), coalesce(pg_last_xact_replay_timestamp()::text, 'the backup'),
+      SELECT pg_last_wal_replay_lsn(), coalesce('the commit of ' || pg_last_xact_replay_timestamp(), 'its own end'),
         pg_walfile_name(pg_current_wal_lsn());
       """;
 
@@ -60,6 +58,7 @@ final class Recovery {
   private final ScratchServer scratch;
   private final Optional<Instant> time;
   private final StepContext step;
+  private Optional<String> damagedSegment = Optional.empty();
 
   Recovery(
       Server node, Survey survey, ScratchServer scratch, Optional<Instant> time, StepContext step) {
@@ -116,7 +115,7 @@ final class Recovery {
       throw failure(
           set,
           "restoring backup %s failed: %s".formatted(set.id(), result.lastWords(LINES_SHOWN)),
-          DAMAGE.matcher(result.errors()).find());
+          RecoveryLog.DAMAGE.matcher(result.errors()).find());
     }
   }
 
@@ -146,36 +145,40 @@ final class Recovery {
 
   /** Replays the log over the unpacked backup, and leaves the server running. */
   void replay(Route route) throws InterruptedException {
-    Optional<String> failed =
+    RecoveryLog log =
         recover(
             route,
             time.map(at -> Map.of("recovery_target_time", TARGET.format(at))).orElse(Map.of()));
-    if (failed
-        .filter(log -> log.contains("recovery ended before configured recovery target"))
-        .isPresent()) {
+    Optional<Long> damaged = log.damagedSegment(survey.log(), route.end());
+    if (damaged.isPresent()) {
+      stopBeforeDamage(route, damaged.get());
+    } else if (log.endedBeforeTarget()) {
       // Only a later commit stops a recovery to a time.
-      Matcher last = LAST_RECORD.matcher(failed.get());
-      if (!route.proves(time.orElseThrow()) || !last.find()) {
-        throw notReached(lastWords(failed.get()));
-      }
-      failed = recover(route, Map.of("recovery_target_lsn", last.group(1)));
+      Lsn last =
+          log.lastRecord()
+              .filter(any -> route.proves(time.orElseThrow()))
+              .orElseThrow(() -> notReached(log.lastWords()));
+      requireStarted(recover(route, Map.of("recovery_target_lsn", last.toString())));
+    } else {
+      requireStarted(log);
+      requireEnd(route);
     }
-    requireStarted(route, failed);
     List<String> reached = query(REACHED).get(0);
-    requireEnd(route, reached);
     if (time.isPresent() && !query(HALF_DROPPED).isEmpty()) {
-      stopAtLastCommit(route, Lsn.parse(reached.get(0)));
+      stopBeforeDrop(route, Lsn.parse(reached.get(0)));
     }
-    step.note(
-        "backup %s was restored, up to the commit of %s"
-            .formatted(route.set().id(), reached.get(1)));
+    step.note("backup %s was restored, up to %s".formatted(route.set().id(), reached.get(1)));
     if (route.set().hasDamagedPages()) {
       step.note("pages in that backup have wrong checksums");
     }
   }
 
-  private Optional<String> recover(Route route, Map<String, String> target)
-      throws InterruptedException {
+  /** The name of the segment, if its damage has made {@link #replay} fail. */
+  Optional<String> damagedSegment() {
+    return damagedSegment;
+  }
+
+  private RecoveryLog recover(Route route, Map<String, String> target) throws InterruptedException {
     Map<String, String> settings = new HashMap<>(target);
     int timeline = route.history().timeline();
     // A number needs a history, which is missing if the timeline is older than the archive.
@@ -184,6 +187,9 @@ final class Recovery {
     } else if (node.layout().hasStandbySignal()) {
       settings.put("recovery_target_timeline", "current");
     }
+    if (!target.isEmpty() && node.layout().version() >= READS_AHEAD) {
+      settings.put("recovery_prefetch", "off");
+    }
     // The server takes the first number without a history (source, findNewestTimeLine).
     List<Path> taken =
         IntStream.rangeClosed(
@@ -191,68 +197,95 @@ final class Recovery {
             .mapToObj(scratch.server().data()::history)
             .toList();
     taken.forEach(history -> node.files().write(history, ""));
-    Optional<String> failed = scratch.recover(settings, step);
+    RecoveryLog log = scratch.recover(settings, step);
     taken.forEach(OwnedFiles::deleteTree);
-    return failed;
+    return log;
   }
 
-  private void requireStarted(Route route, Optional<String> failed) {
-    if (failed.isPresent()) {
-      throw failure(
-          route.set(),
-          "the restored server has failed: " + lastWords(failed.get()),
-          DAMAGE.matcher(failed.get()).find());
+  private void requireStarted(RecoveryLog log) {
+    if (!scratch.isRunning()) {
+      throw new EnvironmentException("the restored server has failed: " + log.lastWords());
     }
   }
 
-  /** A recovery that cannot read on just ends there; up to version 12 even before its target. */
-  private void requireEnd(Route route, List<String> reached) {
-    // The last segment may hold nothing but the beginning of a record.
+  /** A recovery that lacks a segment just ends there; up to version 12 even before its target. */
+  private void requireEnd(Route route) throws InterruptedException {
+    List<String> reached = query(REACHED).get(0);
+    // The last segment may hold nothing but the middle of a record.
     boolean atEnd = survey.log().segmentOf(Lsn.parse(reached.get(0))) + 2 >= route.end();
     String history =
         OwnedFiles.read(scratch.server().data().history(ArchivedLog.timeline(reached.get(2))));
     if (time.isEmpty() && !atEnd) {
-      throw failure(
-          route.set(),
-          "the archived log is damaged: nothing can be restored after the commit of "
-              + reached.get(1),
-          true);
+      throw new EnvironmentException(
+          "the recovery has ended before the archived log does, at "
+              + reached.get(1)
+              + ". Run this again");
     }
     if (time.isPresent()
         && !ArchivedLog.beganAtTarget(history)
         && !(atEnd && route.proves(time.get()))) {
-      throw notReached("The last one is of " + reached.get(1));
+      throw notReached("It ends at " + reached.get(1));
     }
   }
 
-  /** A recovery to a time has replayed all up to the next commit, which cannot always be undone. */
-  private void stopAtLastCommit(Route route, Lsn reached) throws InterruptedException {
-    step.progress("restoring again, to stop before a DROP DATABASE");
-    BackupSet set = route.set();
+  /** Goes on only if no more is wanted than what comes before a damaged segment. */
+  private void stopBeforeDamage(Route route, long segment) throws InterruptedException {
     ArchivedLog log = survey.log();
-    Optional<Lsn> commit =
+    BackupSet set = route.set();
+    damagedSegment = Optional.of(log.name(route.history(), segment));
+    String damage = "the archived log file " + damagedSegment.get() + " is damaged";
+    if (segment <= log.segmentOf(new Lsn(set.stop().position() - 1))) {
+      throw failure(
+          set,
+          damage
+              + ", and backup %s needs it: choose a time before %s"
+                  .formatted(set.id(), set.backup().started()),
+          true);
+    }
+    Optional<Commit> commit =
+        survey
+            .commits()
+            .last(route.history(), log.segmentOf(set.stop()), segment - 1, Optional.empty());
+    Instant end =
+        Comparators.max(set.backup().finished(), commit.map(Commit::time).orElse(Instant.MIN));
+    if (time.map(end::isBefore).orElse(segment < route.end())) {
+      throw new EnvironmentException(
+          "%s: the last time that can be restored before it is %s".formatted(damage, end));
+    }
+    stopAt(route, commit);
+  }
+
+  /** A recovery to a time has replayed all up to the next commit, which cannot always be undone. */
+  private void stopBeforeDrop(Route route, Lsn reached) throws InterruptedException {
+    ArchivedLog log = survey.log();
+    stopAt(
+        route,
         survey
             .commits()
             .last(
                 route.history(),
-                log.segmentOf(set.stop()),
+                log.segmentOf(route.set().stop()),
                 log.segmentOf(new Lsn(reached.position() - 1)),
-                Optional.of(reached))
-            .map(CommitFinder.Commit::position)
-            .filter(position -> !set.stop().isAfter(position));
-    unpack(set);
-    requireStarted(
-        route,
-        recover(
-            route,
-            commit
-                .map(at -> Map.of("recovery_target_lsn", at.toString()))
-                .orElse(Map.of("recovery_target", "immediate"))));
+                Optional.of(reached)));
     for (List<String> database : query(HALF_DROPPED)) {
       step.notDone(
           "the database %s is unusable, because its DROP had begun by then: to get it back, choose an earlier time"
               .formatted(database.get(0)));
     }
+  }
+
+  /** Restores again, and stops right after a commit, or else at the backup's end. */
+  private void stopAt(Route route, Optional<Commit> commit) throws InterruptedException {
+    step.note("the backup was restored twice, to stop right at the last commit");
+    unpack(route.set());
+    requireStarted(
+        recover(
+            route,
+            commit
+                .map(Commit::position)
+                .filter(position -> !route.set().stop().isAfter(position))
+                .map(position -> Map.of("recovery_target_lsn", position.toString()))
+                .orElse(Map.of("recovery_target", "immediate"))));
   }
 
   /** Reads every table. */
@@ -272,12 +305,6 @@ final class Recovery {
 
   private List<List<String>> query(String sql) throws InterruptedException {
     return scratch.server().sql(QUERY_TIMEOUT).rows(sql);
-  }
-
-  private static String lastWords(String log) {
-    List<String> lines =
-        log.lines().filter(line -> line.matches(".*(FATAL|PANIC|ERROR|last completed).*")).toList();
-    return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
   }
 
   private RefusedException notReached(String details) {

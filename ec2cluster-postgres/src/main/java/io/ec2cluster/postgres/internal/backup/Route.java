@@ -90,6 +90,9 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
 
   private static Optional<String> hole(
       TimelineHistory history, long end, RangeSet<Long> segments, ArchivedLog log) {
+    if (log.isDamaged(log.name(history, end))) {
+      return Optional.of("the archived log file " + log.name(history, end) + " is damaged");
+    }
     return segments.subRangeSet(Range.atLeast(end)).asRanges().stream()
         .findFirst()
         .map(next -> next.lowerEndpoint() - 1)

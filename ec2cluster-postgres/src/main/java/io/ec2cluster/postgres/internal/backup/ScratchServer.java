@@ -175,20 +175,21 @@ final class ScratchServer implements AutoCloseable {
    * Replays the log, and leaves the server running as a primary if that works.
    *
    * @param target the settings that say how far
-   * @return the server's log if it has failed
    */
-  Optional<String> recover(Map<String, String> target, StepContext step)
-      throws InterruptedException {
+  RecoveryLog recover(Map<String, String> target, StepContext step) throws InterruptedException {
     Map<String, Integer> limits = server.data().control().limits();
-    Optional<String> failed = attempt(target, step);
+    RecoveryLog log = attempt(target, step);
     // A limit that the original has raised comes with the log (source, xlog_redo).
-    return failed.filter(log -> log.contains("maximum number of prepared transactions")).isPresent()
-            && !server.data().control().limits().equals(limits)
+    return log.lackedPreparedTransactions() && !server.data().control().limits().equals(limits)
         ? recover(target, step)
-        : failed;
+        : log;
   }
 
-  private Optional<String> attempt(Map<String, String> target, StepContext step)
+  boolean isRunning() {
+    return server.processes().postmaster().isPresent();
+  }
+
+  private RecoveryLog attempt(Map<String, String> target, StepContext step)
       throws InterruptedException {
     PgBackRest program = new PgBackRest(server);
     Map<String, String> recovery = new LinkedHashMap<>(target);
@@ -221,9 +222,7 @@ final class ScratchServer implements AutoCloseable {
               .filter(file -> !file.status().equals("ready"))
               .isEmpty();
         });
-    return server.processes().postmaster().isPresent()
-        ? Optional.empty()
-        : Optional.of(OwnedFiles.read(log));
+    return new RecoveryLog(OwnedFiles.read(log));
   }
 
   private void requireReserve() {
@@ -258,6 +257,9 @@ final class ScratchServer implements AutoCloseable {
     values.put("max_worker_processes", "0");
     values.put("max_logical_replication_workers", "0");
     values.put("lc_messages", "C");
+    // Both have to be twice a segment at least (source, ReadControlFile).
+    values.put("min_wal_size", 2 * (stanza.segmentSize() >> 20) + "MB");
+    values.put("max_wal_size", Math.max(1024, 4 * (stanza.segmentSize() >> 20)) + "MB");
     values.putAll(recovery);
     node.files().write(server.layout().postgresqlConf(), lines(values));
     node.files().write(folder.resolve("pg_hba.conf"), "local all all peer\n");

@@ -375,6 +375,8 @@ public final class PgBackRest {
                 .add(arguments)
                 .build())
         .withoutInherited("PG")
+        // A label has the local time, and must be later than the one before.
+        .withoutInherited("TZ")
         .withEnvironment(environment)
         .withWholeOutput();
   }
