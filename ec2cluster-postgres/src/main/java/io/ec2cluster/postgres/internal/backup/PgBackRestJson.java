@@ -53,12 +53,7 @@ record PgBackRestJson(String text, Map<String, PgBackRestJson> members) {
     boolean array = parser.isExpectedStartArrayToken();
     for (int index = 0; !parser.nextValue().isStructEnd(); index++) {
       String name = array ? Integer.toString(index) : parser.currentName();
-      // Each backup lists all that it builds on, which grows with the square of their number.
-      if (name.equals("reference")) {
-        parser.skipChildren();
-      } else {
-        reader.accept(name, read(parser));
-      }
+      reader.accept(name, read(parser));
     }
   }
 

@@ -25,14 +25,18 @@ final class Stanza {
   /** "missing stanza data": damage, unless the stanza's folder is empty. */
   private static final String NO_INFO = "3";
 
+  private static final String REFERENCES = "\"reference\":[";
+
   private final Server server;
   private final String location;
   private final PgBackRestJson info;
+  private final List<BackupSet> backups;
 
   private Stanza(Server server, String location, PgBackRestJson info) {
     this.server = server;
     this.location = location;
     this.info = info;
+    this.backups = info.at("backup").all().stream().map(BackupSet::of).toList();
   }
 
   /** Reads a location. Refuses one that is unreadable, or that this cluster must not write to. */
@@ -45,7 +49,9 @@ final class Stanza {
               .formatted(location, server.layout().user()));
     }
     List<PgBackRestJson> all =
-        PgBackRestJson.parse(ask(server, location, TIMEOUT, "--output=json", "info")).all();
+        PgBackRestJson.parse(
+                withoutReferences(ask(server, location, TIMEOUT, "--output=json", "info")))
+            .all();
     for (PgBackRestJson stanza : all) {
       String code = stanza.at("status", "code").text();
       if (!READABLE.contains(code)
@@ -69,6 +75,18 @@ final class Stanza {
     }
     return new Stanza(
         server, location, all.stream().findFirst().orElse(new PgBackRestJson("", Map.of())));
+  }
+
+  /** Each backup lists the labels of all that it builds on, which makes up most of the answer. */
+  private static String withoutReferences(String info) {
+    StringBuilder rest = new StringBuilder();
+    int from = 0;
+    for (int list = info.indexOf(REFERENCES); list >= 0; list = info.indexOf(REFERENCES, from)) {
+      rest.append(info, from, list + REFERENCES.length());
+      int end = info.indexOf(']', list);
+      from = end < 0 ? info.length() : end;
+    }
+    return rest.append(info, from, info.length()).toString();
   }
 
   private static String ask(Server server, String location, Duration timeout, String... arguments)
@@ -103,7 +121,7 @@ final class Stanza {
   }
 
   List<BackupSet> backups() {
-    return info.at("backup").all().stream().map(BackupSet::of).toList();
+    return backups;
   }
 
   /** The archive of the data that it takes. */

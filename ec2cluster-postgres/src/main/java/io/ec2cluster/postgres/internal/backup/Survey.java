@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -9,9 +10,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,7 +28,8 @@ record Survey(
     Archive archive,
     ArchivedLog log,
     CommitFinder commits,
-    List<Route> routes) {
+    List<Route> routes,
+    Map<String, String> notes) {
   /**
    * Reads a stanza that has backups.
    *
@@ -33,15 +40,32 @@ record Survey(
       throws InterruptedException {
     List<BackupSet> backups = stanza.backups();
     Archive archive = stanza.archive();
-    ArchivedLog log = archive.log(stanza.segmentSize(), exact);
-    CommitFinder commits =
-        new CommitFinder(
-            server, stanza, log, exact ? archive.read(Archive.CONTROL) : Optional.empty());
-    return new Survey(
-        stanza, backups, archive, log, commits, Route.all(backups, log, own, commits::lastTime));
+    // Each note costs a call of pgBackRest, and so does each part of the listing.
+    ExecutorService reader = Executors.newSingleThreadExecutor();
+    try {
+      Future<Optional<String>> control =
+          reader.submit(() -> exact ? archive.read(Archive.CONTROL) : Optional.empty());
+      Future<Map<String, String>> notes = reader.submit(archive::notes);
+      ArchivedLog log = archive.log(stanza.segmentSize(), exact);
+      CommitFinder commits = new CommitFinder(server, stanza, log, control.get());
+      return new Survey(
+          stanza,
+          backups,
+          archive,
+          log,
+          commits,
+          Route.all(backups, log, own, commits::lastTime),
+          notes.get());
+    } catch (ExecutionException failed) {
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      Throwables.throwIfUnchecked(cause);
+      throw new IllegalStateException(failed);
+    } finally {
+      reader.shutdownNow();
+    }
   }
 
-  Catalog catalog() throws InterruptedException {
+  Catalog catalog() {
     List<Span> spans = routes.stream().map(Route::span).toList();
     Set<String> usable = spans.stream().map(Span::backup).collect(Collectors.toSet());
     Map<String, String> flaws = new HashMap<>();
@@ -62,7 +86,7 @@ record Survey(
             .max(Comparator.naturalOrder()),
         spans,
         flaws,
-        archive.notes());
+        notes);
   }
 
   /** The ids of the backups that may share files with one. */
