@@ -68,7 +68,18 @@ class PostgresBackupsIT {
           () ->
               assertThat(second.run("curl -sS http://127.0.0.1:8008/overview"))
                   .contains("The last backup ended at"));
-      first.run("ec2cluster backup verify");
+      first.run(
+          "sed -i 's/verify-every: 7d/verify-every: 30s/' /etc/ec2cluster/config.yaml && systemctl restart ec2cluster-agent");
+      Await.until(
+          () ->
+              assertThat(first.run("curl -sS http://127.0.0.1:8008/metrics"))
+                  .containsPattern("ec2cluster_backup_verified_timestamp_seconds\\S+ \\d+"));
+      assertThat(first.log()).contains("every table was read");
+      first.run("ec2cluster restore --to latest --into /var/tmp/before");
+      assertThat(
+              first.run(
+                  "runuser -u postgres -- psql -XAt -h /var/tmp/before app -c '%s'".formatted(ALL)))
+          .isEqualTo(before);
 
       assertHave(replaceAll(vpc, stack, cluster), before);
     }

@@ -198,6 +198,9 @@ class PostgresBackupIT {
   @Tag("full")
   void aNewClusterOnlyReadsTheBackupsThatItStartsFrom() throws IOException {
     backed.found(first);
+    nodes.sql(first, "ALTER SYSTEM SET archive_command = 'cp %p /of/the/original'");
+    nodes.run(first, "backup", "now").expect(0);
+    nodes.sql(first, "ALTER SYSTEM RESET archive_command");
     backed.write(first, 2);
     backed.archive(first);
     nodes.stop(first);

@@ -337,4 +337,31 @@ class PostgresRecoveryIT {
         .contains(name + " is damaged");
     assertThat(backed.rowsAt(second, "latest")).isEqualTo("1,2");
   }
+
+  @Test
+  @Tag("full")
+  void aRepositoryThatIsReadOnlyRestoresAndTheLogKeepsItsVolume() throws IOException {
+    Path volume = backed.copy().folder();
+    configure(first, "--no-sync", "--no-sync, --waldir=" + volume.resolve("wal"));
+    configure(first, "backup: {", "backup: {options: {archive-timeout: 10}, ");
+    backed.found(first);
+    String time = backed.write(first, 2);
+    backed.write(first, 3);
+    backed.archive(first);
+    for (Path folder : backed.files().stream().filter(Files::isDirectory).toList()) {
+      BackedUpNodes.permit(folder, "r-xr-xr-x");
+    }
+    backed.write(first, 4);
+    nodes.sql(first, "SELECT pg_switch_wal()");
+    nodes.awaitSql(
+        first, "SELECT last_failed_time > last_archived_time FROM pg_stat_archiver", "t");
+
+    assertThat(backed.restore(first, time, ACCEPT).expect(0).output())
+        .contains("has no backup yet");
+
+    assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2");
+    assertThat(first.data().resolve("pg_wal").toRealPath())
+        .hasParent(volume)
+        .isNotEqualTo(volume.resolve("wal"));
+  }
 }

@@ -2,13 +2,17 @@ package io.ec2cluster.internal.agent;
 
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.backup.BackupHealth;
+import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.TrialRestore;
 import io.ec2cluster.internal.role.BackupOperations;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Role;
@@ -32,6 +36,7 @@ final class TrialScheduler {
   private final Time time;
   private final Runnable ended;
   private long next;
+  private boolean cleanedUp;
 
   TrialScheduler(
       ManagedEngine engine, Endpoints.Engine node, AgentLog log, Time time, Runnable ended) {
@@ -43,8 +48,12 @@ final class TrialScheduler {
     this.next = time.nanos();
   }
 
-  void act() {
+  void act() throws InterruptedException {
     BackupHealth health = node.samples().backups();
+    if (!cleanedUp && health.found().isPresent()) {
+      cleanedUp = true;
+      cleanUp();
+    }
     Optional<Long> epoch = publishedEpoch();
     if (time.nanos() - next < 0
         || epoch.isEmpty()
@@ -60,6 +69,15 @@ final class TrialScheduler {
     if (runsAs(Role.REPLICA) || (runsAs(Role.PRIMARY) && isAlone())) {
       runWhile(epoch);
       ended.run();
+    }
+  }
+
+  /** The server of a trial outlives an agent that is killed. */
+  private void cleanUp() throws InterruptedException {
+    try {
+      new TrialRestore(BackupRepository.of(engine.engine(), engine.context())).cleanUp();
+    } catch (RefusedException | EnvironmentException later) {
+      log.info(SUBJECT + ": leftovers stay until the next trial: " + later.getMessage());
     }
   }
 

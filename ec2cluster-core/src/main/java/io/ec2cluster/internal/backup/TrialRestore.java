@@ -108,6 +108,14 @@ public final class TrialRestore {
             });
   }
 
+  /** Ends and deletes what a killed process has left, unless a restore is under way. */
+  public void cleanUp() throws InterruptedException {
+    NodeLock lock = repository.lock(LOCK);
+    try (lock) {
+      repository.backups().discard();
+    }
+  }
+
   private void makeRoom(Inventory inventory, double reserve) throws InterruptedException {
     repository.backups().discard();
     BackupRepository.requireRoom(newest(inventory), repository.backups().folder(), reserve);

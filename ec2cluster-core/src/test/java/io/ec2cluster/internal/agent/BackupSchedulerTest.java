@@ -6,7 +6,10 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.backup.InMemoryBackups;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the primary's agent takes a backup, and how often it lists the repository. */
@@ -73,6 +76,42 @@ class BackupSchedulerTest {
     watch(10, MINUTE);
 
     assertThat(backups.taken).hasSize(1);
+  }
+
+  @Test
+  void aTrialRestoreFollowsAnHourAfterTheFirstBackupAndThenWeekly() throws InterruptedException {
+    TrialScheduler trials = nodes.trials(scheduler);
+    watch(10, MINUTE);
+    trials.act();
+    assertThat(backups.discards).as("what a killed agent has left").isOne();
+    assertThat(backups.trials.availablePermits()).isZero();
+
+    for (int hour = 0; hour < 8 * 24; hour++) {
+      watch(1, Duration.ofHours(1));
+      trials.act();
+    }
+
+    assertThat(backups.trials.availablePermits()).isEqualTo(2);
+  }
+
+  @Test
+  @Timeout(60)
+  void aTrialRestoreEndsWhenTheRoleMoves() throws InterruptedException, ExecutionException {
+    watch(12, MINUTE.multipliedBy(10));
+    backups.endlessTrials = true;
+    FutureTask<Boolean> trial =
+        new FutureTask<>(
+            () -> {
+              nodes.trials(scheduler).act();
+              return true;
+            });
+    new Thread(trial).start();
+    backups.trials.acquire();
+
+    nodes.promoteSecond();
+    nodes.watchFor30Seconds();
+
+    assertThat(trial.get()).isTrue();
   }
 
   private void watch(int rounds, Duration each) {

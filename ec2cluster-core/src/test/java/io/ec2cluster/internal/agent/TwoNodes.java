@@ -117,8 +117,23 @@ final class TwoNodes {
   /** The schedule of backups for the agent of i-1. */
   BackupScheduler backUpTo(Backups repository) {
     first.backups = Optional.of(repository);
-    backups = BackupSettings.of("/backups");
+    backups =
+        new BackupSettings(
+            Optional.of("/backups"),
+            Optional.empty(),
+            Duration.ofDays(1),
+            Duration.ofDays(7),
+            Map.of(),
+            Map.of(),
+            Optional.empty(),
+            Optional.of(Duration.ofDays(7)));
     return new BackupScheduler(part(), agent.endPoints(), new AgentLog(listener()), time);
+  }
+
+  /** Its schedule of trial restores, after {@link #backUpTo}. */
+  TrialScheduler trials(BackupScheduler scheduler) {
+    return new TrialScheduler(
+        part(), agent.endPoints(), new AgentLog(listener()), time, scheduler::refresh);
   }
 
   Samples samples() {

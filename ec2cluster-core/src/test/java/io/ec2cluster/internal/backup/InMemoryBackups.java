@@ -14,12 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 
 /** A repository that only knows which backups it has, and restores nothing. */
 public final class InMemoryBackups implements Backups {
   public final List<Backup> taken = new ArrayList<>();
   public int listings;
   public int failures;
+  public int discards;
+  public final Semaphore trials = new Semaphore(0);
+  public volatile boolean endlessTrials;
   final Map<String, String> notes = new HashMap<>();
   final Set<String> damaged = new HashSet<>();
   final List<Request> requests = new ArrayList<>();
@@ -74,10 +79,16 @@ public final class InMemoryBackups implements Backups {
   public void install(StepContext step) {}
 
   @Override
-  public void discard() {}
+  public void discard() {
+    discards++;
+  }
 
   @Override
-  public void verify(StepContext step) {
+  public void verify(StepContext step) throws InterruptedException {
+    trials.release();
+    if (endlessTrials) {
+      new CountDownLatch(1).await();
+    }
     if (damaged.contains(Iterables.getLast(taken).id())) {
       throw new DamageException("a wrong checksum", damaged);
     }

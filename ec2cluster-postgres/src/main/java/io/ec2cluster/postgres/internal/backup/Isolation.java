@@ -1,9 +1,13 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Keeps a copy of a cluster from doing what the original does to other systems. */
 final class Isolation {
@@ -45,6 +49,9 @@ final class Isolation {
       SELECT stop FROM pg_temp.outward \\gexec
       """;
 
+  private static final Pattern ARCHIVE =
+      Pattern.compile("(?im)^[ \\t]*archive_(?:command|library|cleanup_command)\\b");
+
   private Isolation() {}
 
   /** Changes every database of a running server, and notes how to undo each change. */
@@ -57,6 +64,17 @@ final class Isolation {
     }
     for (List<String> row : copy.sql(TIMEOUT).rows(script.toString())) {
       step.note("switched off, because this is a copy: " + String.join(" ", row));
+    }
+  }
+
+  /** Takes the original's archive out of the settings that have come with stopped data. */
+  static void applyToSettings(Server node, Path data, StepContext step) {
+    for (String name : List.of("postgresql.conf", "postgresql.auto.conf")) {
+      Matcher archive = ARCHIVE.matcher(OwnedFiles.readVerbatim(data.resolve(name)));
+      if (archive.find()) {
+        node.files().rewrite(data.resolve(name), archive.replaceAll("#$0"));
+        step.note("switched off, because this is a copy: the original's archive in " + name);
+      }
     }
   }
 }

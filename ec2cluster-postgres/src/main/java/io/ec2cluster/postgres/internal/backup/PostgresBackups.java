@@ -309,10 +309,14 @@ public final class PostgresBackups implements Backups {
         recovery.addUnfinishedSegment(route);
       }
       recovery.replay(route);
-      if (!location.equals(program().to())) {
+      boolean copy = !location.equals(program().to());
+      if (copy) {
         Isolation.apply(scratch.server(), step);
       }
       scratch.finish();
+      if (copy) {
+        Isolation.applyToSettings(server, scratch.data(), step);
+      }
       fetched = Optional.of(scratch.data());
     }
   }
@@ -335,12 +339,7 @@ public final class PostgresBackups implements Backups {
 
   @Override
   public void install(StepContext step) throws InterruptedException {
-    Path log = servers.get().data().path().resolve("pg_wal");
-    if (Files.isSymbolicLink(log)) {
-      step.note(
-          log
-              + " was a link, and is a folder now: to use the other volume again, move it there while the server is stopped");
-    }
+    LogVolume.keep(servers.get(), fetched.orElseThrow(), step);
     new StagedDataDirectory(servers.get()).replaceWith(fetched.orElseThrow(), step);
     OwnedFiles.deleteTree(prepared());
   }

@@ -42,12 +42,15 @@ final class ScratchServer implements AutoCloseable {
   private static final String FETCH =
       "%s --no-config --stanza=%s archive-get %%f \"%%p\"; code=$?; [ $code -le 1 ] || code=126; exit $code";
 
-  /** Gives way to the node's server: for the processor, and when memory runs out (proc(5)). */
+  /**
+   * Gives way to the node's server when memory runs out (proc(5)), and has the lowest priority
+   * whatever ours is.
+   */
   private static final List<String> YIELDING =
       List.of(
           "/bin/sh",
           "-c",
-          "{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; exec nice -n 19 \"$@\"",
+          "{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; exec nice -n 39 \"$@\"",
           "sh");
 
   /** The control file does not say how many replication origins the original allowed. */
