@@ -87,7 +87,7 @@ public record Inventory(String location, Catalog catalog, Verification verificat
           "--to: found %s, expected latest, or a time from %s to %s: see 'ec2cluster backup list'"
               .formatted(time.get(), from, until));
     }
-    return before(time).orElseThrow();
+    return before(time).orElse(backups().get(0));
   }
 
   /** What is known to be wrong with a backup. */

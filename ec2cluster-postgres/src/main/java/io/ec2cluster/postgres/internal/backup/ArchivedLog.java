@@ -1,6 +1,9 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
@@ -9,6 +12,7 @@ import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.format.TimelineHistory.Fork;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -113,11 +117,30 @@ final class ArchivedLog {
             .collect(Collectors.toSet());
     for (int count = 1; count <= forks.size(); count++) {
       int child = count < forks.size() ? forks.get(count).timeline() : timeline;
-      histories.put(child, new TimelineHistory(child, forks.subList(0, count)));
+      histories.put(child, new TimelineHistory(child, effective(forks.subList(0, count))));
       if (leftByRestore.contains(forks.get(count - 1).timeline())) {
         restored.add(child);
       }
     }
+  }
+
+  /**
+   * A recovery names its target timeline as the parent even if it has stopped before that began
+   * (source, StartupXLOG). The earlier position then counts for all ancestors.
+   */
+  private static List<Fork> effective(List<Fork> forks) {
+    List<Fork> reversed = new ArrayList<>();
+    Lsn limit = Iterables.getLast(forks).end();
+    for (Fork fork : Lists.reverse(forks)) {
+      limit = Comparators.min(limit, fork.end());
+      reversed.add(new Fork(fork.timeline(), limit));
+    }
+    return Lists.reverse(reversed);
+  }
+
+  /** Whether a timeline has segments after the one with a position. */
+  boolean goesOnAfter(int timeline, Lsn position) {
+    return of(timeline).intersects(Range.atLeast(segmentOf(position) + 1));
   }
 
   /** One without ancestors if the archive does not have it. */

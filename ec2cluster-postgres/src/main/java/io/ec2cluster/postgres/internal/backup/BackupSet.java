@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.spi.Backups.Backup;
+import java.time.Instant;
 
 /**
  * A backup, and where it lies in the log.
@@ -27,6 +28,11 @@ record BackupSet(Backup backup, int timeline, Lsn start, Lsn stop, boolean hasDa
         Lsn.parse(entry.at("lsn", "start").text()),
         Lsn.parse(entry.at("lsn", "stop").text()),
         entry.at("error").text().equals("true"));
+  }
+
+  /** A time up to which it has every commit. Later ones of that second may be in later log. */
+  Instant covers() {
+    return backup.finished().minusSeconds(1);
   }
 
   String id() {

@@ -53,7 +53,7 @@ record Era(TimelineHistory history, Instant began) {
 
   private static boolean continues(
       TimelineHistory history, int before, List<BackupSet> backups, ArchivedLog log) {
-    return history.endOf(before).isPresent()
+    return history.endOf(before).filter(fork -> !log.goesOnAfter(before, fork)).isPresent()
         && Stream.concat(
                 history.forks().stream().map(Fork::timeline), Stream.of(history.timeline()))
             .noneMatch(timeline -> timeline > before && log.beganByRestore(timeline))

@@ -245,9 +245,8 @@ final class Recovery {
     Optional<Commit> commit =
         survey
             .commits()
-            .last(route.history(), log.segmentOf(set.stop()), segment - 1, Optional.empty());
-    Instant end =
-        Comparators.max(set.backup().finished(), commit.map(Commit::time).orElse(Instant.MIN));
+            .last(route.history(), log.segmentOf(set.start()), segment - 1, Optional.empty());
+    Instant end = Comparators.max(set.covers(), commit.map(Commit::time).orElse(Instant.MIN));
     if (time.map(end::isBefore).orElse(segment < route.end())) {
       throw new EnvironmentException(
           "%s: the last time that can be restored before it is %s".formatted(damage, end));

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * How far a backup leads in an era.
@@ -47,10 +48,10 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
         long end = series.getKey();
         BackupSet newest = Iterables.getLast(series.getValue());
         Optional<Instant> commit =
-            dating.lastCommit(era.history(), log.segmentOf(newest.stop()), end - 1);
+            dating.lastCommit(era.history(), log.segmentOf(newest.start()), end - 1);
         Instant reached =
             Comparators.max(
-                newest.backup().finished(),
+                commit.isPresent() ? newest.covers() : newest.backup().finished(),
                 commit
                     .or(() -> log.archivedAt(log.name(era.history(), end - 1)))
                     .orElse(Instant.MIN));
@@ -61,7 +62,8 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
                 hole.isEmpty() ? Comparators.max(reached, era.began()) : reached,
                 over.minusNanos(1000));
         for (BackupSet set : series.getValue()) {
-          Instant from = Comparators.max(set.backup().finished(), era.began());
+          Instant from =
+              Comparators.max(Comparators.min(set.backup().finished(), reached), era.began());
           if (!from.isAfter(until)) {
             Span span =
                 new Span(set.id(), from, until, hole.isEmpty() && over.equals(Instant.MAX), hole);
@@ -110,9 +112,11 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
    * damaged, its full backup may be sound, or an earlier one.
    */
   static List<Route> to(Optional<Instant> time, List<Route> all) {
+    // A backup's last second was offered while it had no log after it. Another route is surer.
     List<Route> usable =
-        Lists.reverse(all).stream()
-            .filter(route -> time.map(route::mayReach).orElse(true))
+        Stream.concat(
+                Lists.reverse(all).stream().filter(route -> time.map(route::mayReach).orElse(true)),
+                all.stream().filter(route -> time.filter(route::endsItsBackup).isPresent()))
             .toList();
     Set<String> chains = new HashSet<>();
     return usable.stream()
@@ -122,6 +126,12 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
                     && route.end() == usable.get(0).end())
         .filter(route -> chains.add(route.set().full()) || route.set().isFull())
         .toList();
+  }
+
+  private boolean endsItsBackup(Instant time) {
+    return !time.isBefore(set.covers())
+        && time.isBefore(span.from())
+        && !span.from().isAfter(set.backup().finished());
   }
 
   private boolean mayReach(Instant time) {

@@ -84,6 +84,43 @@ class RouteTest {
         .containsExactly("b1", "a1");
   }
 
+  @Test
+  void aRestoreToBeforeATakeoverLeavesTheLaterTimelinesBehind() throws InterruptedException {
+    backup("a", 1, 2);
+    segments(1, 1, 4);
+    history(2, 55, line(1, 5, PROMOTED));
+    segments(2, 5, 6);
+    history(3, 75, line(1, 5, PROMOTED) + line(2, 3, RESTORED));
+    segments(3, 3, 9);
+
+    assertThat(spans()).containsExactly("a 21-60", "a 75-90 latest");
+    assertThat(log.name(log.history(3), 4)).startsWith("00000003");
+  }
+
+  @Test
+  void theTimesBehindAHoleStayAGapOnceItsLossIsAccepted() throws InterruptedException {
+    backup("a", 1, 2);
+    segments(1, 1, 3);
+    segments(1, 5, 6);
+    history(2, 75, line(1, 4, PROMOTED));
+    segments(2, 4, 9);
+
+    assertThat(spans())
+        .containsExactly(
+            "a 21-30 the archived log has a hole at 000000010000000000000004", "a 75-90 latest");
+  }
+
+  @Test
+  void aBackupWithoutLaterLogOffersNoTimeAfterItsLastCommit() throws InterruptedException {
+    backup("a", 1, 2);
+    segments(1, 2, 2);
+    assertThat(spans()).containsExactly("a 20-20 latest");
+
+    segments(1, 3, 3);
+    assertThat(Route.to(Optional.of(Instant.ofEpochSecond(20)), routes(OptionalInt.empty())))
+        .hasSize(1);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {45, 9999})
   void aReplicaThatWasPromotedByHandIsPassedOverEvenInACopiedRepository(int archived)
