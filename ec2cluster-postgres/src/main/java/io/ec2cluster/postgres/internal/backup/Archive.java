@@ -7,6 +7,7 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,12 +46,27 @@ final class Archive {
 
   private final Stanza stanza;
   private final String path;
-  private final Map<String, PgBackRestJson> top;
+  private final Map<String, PgBackRestJson> top = new HashMap<>();
 
-  Archive(Stanza stanza, String path) throws InterruptedException {
+  /** The listing of all files, if that was asked for. */
+  private final Optional<String> all;
+
+  /** Lists the top folder, or with {@code whole} every folder. */
+  Archive(Stanza stanza, String path, boolean whole) throws InterruptedException {
     this.stanza = stanza;
     this.path = path;
-    this.top = PgBackRestJson.parse(stanza.ask("--output=json", "repo-ls", path)).members();
+    String listing =
+        whole
+            ? stanza.ask(LISTING_TIMEOUT, "--output=json", "--recurse", "repo-ls", path)
+            : stanza.ask("--output=json", "repo-ls", path);
+    this.all = Optional.of(listing).filter(any -> whole);
+    PgBackRestJson.forEach(
+        listing,
+        (name, file) -> {
+          if (!name.contains("/")) {
+            top.put(name, file);
+          }
+        });
   }
 
   /** Writes a note into {@code backup.to}. */
@@ -86,16 +102,12 @@ final class Archive {
     return notes;
   }
 
-  /**
-   * Lists the log.
-   *
-   * @param whole whether older folders are entered too
-   */
-  ArchivedLog log(long segmentSize, boolean whole) throws InterruptedException {
+  /** Lists the log. */
+  ArchivedLog log(long segmentSize) throws InterruptedException {
     ArchivedLog log = new ArchivedLog(segmentSize);
     Set<String> damaged = damaged();
     List<String> folders = names(FOLDER);
-    int assumed = whole ? 0 : Math.max(0, folders.size() - QUICK_FOLDERS);
+    int assumed = all.isPresent() ? 0 : Math.max(0, folders.size() - QUICK_FOLDERS);
     folders.subList(0, assumed).forEach(log::assumeFolder);
     for (String folder :
         assumed == 0
@@ -103,12 +115,7 @@ final class Archive {
             : Lists.transform(
                 folders.subList(assumed, folders.size()), name -> path + "/" + name)) {
       PgBackRestJson.forEach(
-          stanza.ask(
-              whole ? LISTING_TIMEOUT : Stanza.TIMEOUT,
-              "--output=json",
-              "--recurse",
-              "repo-ls",
-              folder),
+          all.isPresent() ? all.get() : stanza.ask("--output=json", "--recurse", "repo-ls", folder),
           (name, file) -> {
             Matcher segment = SEGMENT.matcher(name);
             if (!segment.find()) {

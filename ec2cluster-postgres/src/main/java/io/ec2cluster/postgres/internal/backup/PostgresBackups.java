@@ -204,7 +204,7 @@ public final class PostgresBackups implements Backups {
           "the data of this node is damaged, and so is the backup: "
               + result.lastWords(WARNINGS_SHOWN));
     }
-    if (full || !after.archive().has(Archive.CONTROL)) {
+    if (full || !after.archive(false).has(Archive.CONTROL)) {
       Command encode =
           server
               .programs()

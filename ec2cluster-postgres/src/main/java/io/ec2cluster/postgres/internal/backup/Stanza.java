@@ -125,10 +125,11 @@ final class Stanza {
   }
 
   /** The archive of the data that it takes. */
-  Archive archive() throws InterruptedException {
+  Archive archive(boolean whole) throws InterruptedException {
     return new Archive(
         this,
-        "archive/%s/%s".formatted(name(), last(info.at("archive")).orElseThrow().at("id").text()));
+        "archive/%s/%s".formatted(name(), last(info.at("archive")).orElseThrow().at("id").text()),
+        whole);
   }
 
   /**

@@ -39,14 +39,14 @@ record Survey(
   static Survey of(Server server, Stanza stanza, boolean exact, OptionalInt own)
       throws InterruptedException {
     List<BackupSet> backups = stanza.backups();
-    Archive archive = stanza.archive();
+    Archive archive = stanza.archive(exact);
     // Each note costs a call of pgBackRest, and so does each part of the listing.
     ExecutorService reader = Executors.newSingleThreadExecutor();
     try {
       Future<Optional<String>> control =
           reader.submit(() -> exact ? archive.read(Archive.CONTROL) : Optional.empty());
       Future<Map<String, String>> notes = reader.submit(archive::notes);
-      ArchivedLog log = archive.log(stanza.segmentSize(), exact);
+      ArchivedLog log = archive.log(stanza.segmentSize());
       CommitFinder commits = new CommitFinder(server, stanza, log, control.get());
       return new Survey(
           stanza,
