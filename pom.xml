@@ -33,27 +33,29 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <aws-sdk.version>2.40.2</aws-sdk.version>
-    <jackson.version>2.20.0</jackson.version>
-    <guava.version>33.4.8-jre</guava.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <!-- The client of Classic Load Balancers, which works with the newer rest of the SDK. -->
+    <aws-classic-elb.version>2.41.18</aws-classic-elb.version>
+    <jackson.version>2.23.0</jackson.version>
+    <guava.version>33.8.0-jre</guava.version>
     <mustache.version>0.9.14</mustache.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <picocli.version>4.7.7</picocli.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <pgjdbc.version>42.7.8</pgjdbc.version>
-    <jedis.version>7.0.0</jedis.version>
-    <checker-qual.version>3.49.5</checker-qual.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
+    <!-- Jedis 8 negotiates RESP3 unless a method is called that the Jedis of Spring Boot 3 lacks. -->
+    <jedis.version>7.5.3</jedis.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
 
-    <junit.version>5.13.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <archunit.version>1.4.1</archunit.version>
-    <testcontainers.version>2.0.3</testcontainers.version>
-    <lettuce.version>7.0.0.RELEASE</lettuce.version>
-    <asm.version>9.8</asm.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
-    <jna.version>5.18.1</jna.version>
+    <archunit.version>1.5.0</archunit.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <jna.version>5.19.1</jna.version>
     <dynamodb-local.version>2.6.1</dynamodb-local.version>
     <sqlite4java.version>1.0.392</sqlite4java.version>
     <embedded-redis-old.version>1.4.3</embedded-redis-old.version>
@@ -67,6 +69,7 @@
     <maven-compiler.version>3.14.1</maven-compiler.version>
     <maven-surefire.version>3.5.4</maven-surefire.version>
     <maven-jar.version>3.4.2</maven-jar.version>
+    <maven-shade.version>3.6.2</maven-shade.version>
     <maven-resources.version>3.3.1</maven-resources.version>
     <maven-clean.version>3.5.0</maven-clean.version>
     <maven-install.version>3.1.4</maven-install.version>
@@ -155,6 +158,11 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>elasticloadbalancing</artifactId>
+        <version>${aws-classic-elb.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
@@ -234,11 +242,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
-        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>io.lettuce</groupId>
@@ -340,6 +343,11 @@
           </executions>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>${maven-shade.version}</version>
+        </plugin>
+        <plugin>
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
           <version>${jdeb.version}</version>
@@ -382,8 +390,6 @@
             <proc>none</proc>
             <compilerArgs>
               <arg>-parameters</arg>
-              <!-- Joins of strings without invokedynamic, whose first use costs a start some 15 ms. -->
-              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -461,8 +467,8 @@
 
   <profiles>
     <profile>
-      <!-- -Dmaven.test.skip leaves the libraries of the tests away too, which are half of all: for who installs
-           the libraries for projects of their own. -->
+      <!-- -Dmaven.test.skip leaves the libraries of the tests away too, which are half of all: for the first use,
+           and for who installs the libraries for projects of their own. -->
       <id>no-tests</id>
       <activation>
         <property>
@@ -504,13 +510,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- What the launcher asks for on first use in a checkout. -->
-      <id>libraries</id>
-      <modules>
-        <module>ec2cluster-cli/src/packaging</module>
-      </modules>
     </profile>
     <profile>
       <!-- The short tests, and the long ones that run for every commit. -->

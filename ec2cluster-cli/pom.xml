@@ -16,6 +16,8 @@
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
     <invoker.skip>${skipTests}</invoker.skip>
+    <runnable-jar.file>${project.build.directory}/ec2cluster.jar</runnable-jar.file>
+    <runnable-jar.skip>false</runnable-jar.skip>
     <!-- The packages are built under -Ppackages, and under -Pci for the test hosts. -->
     <deb.phase>none</deb.phase>
     <package.usr>${project.build.directory}/packaging/usr</package.usr>
@@ -66,6 +68,30 @@
       <artifactId>ec2cluster-elb</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The command line needs only the JDK's HTTP client. Unlike an exclusion, this scope keeps the SDK's other
+         clients out of the runnable jar without taking them from anybody who depends on this module. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>netty-nio-client</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <!-- The tests' Lettuce needs a later one. -->
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
@@ -108,43 +134,115 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes><include>LICENSE</include><include>NOTICE</include></includes>
+      </resource>
+      <resource>
+        <directory>src/packaging</directory>
+        <targetPath>META-INF</targetPath>
+        <includes><include>THIRD-PARTY.txt</include><include>licenses/**</include></includes>
+      </resource>
+      <!-- What the packages have beside the jar, and the script that puts it in place. -->
+      <resource>
+        <directory>src/packaging</directory>
+        <targetPath>META-INF/ec2cluster</targetPath>
+        <includes><include>install</include><include>lib/*</include></includes>
+      </resource>
+      <resource>
+        <directory>src/packaging/deb</directory>
+        <targetPath>META-INF/ec2cluster</targetPath>
+        <includes><include>config.yaml</include></includes>
+      </resource>
+      <resource>
+        <directory>src/packaging/deb/control</directory>
+        <targetPath>META-INF/ec2cluster</targetPath>
+        <includes><include>postinst</include></includes>
+      </resource>
+      <resource>
+        <directory>bin</directory>
+        <targetPath>META-INF/ec2cluster/bin</targetPath>
+      </resource>
+      <resource>
+        <directory>deploy/alarms</directory>
+        <targetPath>META-INF/ec2cluster</targetPath>
+        <includes><include>rules.yaml</include></includes>
+      </resource>
+      <resource>
+        <directory>deploy/iam</directory>
+        <targetPath>META-INF/ec2cluster/iam</targetPath>
+      </resource>
+      <resource>
+        <directory>deploy/systemd</directory>
+        <targetPath>META-INF/ec2cluster/systemd</targetPath>
+        <includes><include>*.service</include><include>*.timer</include></includes>
+      </resource>
+      <resource>
+        <directory>deploy/systemd</directory>
+        <targetPath>META-INF/ec2cluster/lib</targetPath>
+        <excludes><exclude>*.service</exclude><exclude>*.timer</exclude></excludes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <dependencies>
-          <dependency>
-            <groupId>org.ow2.asm</groupId>
-            <artifactId>asm</artifactId>
-            <version>${asm.version}</version>
-          </dependency>
-        </dependencies>
+        <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
             <id>runnable-jar</id>
-            <phase>package</phase>
             <goals>
-              <goal>run</goal>
+              <goal>shade</goal>
             </goals>
             <configuration>
-              <target>
-                <pathconvert property="tools" refid="maven.plugin.classpath"/>
-                <pathconvert property="libraries" refid="maven.runtime.classpath"/>
-                <exec executable="${java.home}/bin/java" failonerror="true">
-                  <arg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="-cp"/>
-                  <arg value="${tools}"/>
-                  <arg value="${project.basedir}/src/packaging/java/io/ec2cluster/packaging/RunnableJar.java"/>
-                  <arg value="${project.build.directory}/ec2cluster.jar"/>
-                  <arg value="${project.basedir}/.."/>
-                  <arg value="${libraries}"/>
-                </exec>
-              </target>
+              <skip>${runnable-jar.skip}</skip>
+              <outputFile>${runnable-jar.file}</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <!-- These describe a single library's jar. -->
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>**/module-info.class</exclude>
+                    <!-- Every other licence than ours is in META-INF/licenses. -->
+                    <exclude>META-INF/LICENSE.txt</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <mainClass>io.ec2cluster.cli.Main</mainClass>
+                  <manifestEntries>
+                    <Implementation-Title>ec2cluster</Implementation-Title>
+                    <Multi-Release>true</Multi-Release>
+                  </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
           <execution>
-            <!-- The tests start the command thousands of times. Elsewhere the launcher has them made in the background. -->
-            <id>archives-of-classes</id>
+            <!-- The tests start the command thousands of times. Elsewhere the launcher has it made in the background. -->
+            <id>class-archive</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>run</goal>

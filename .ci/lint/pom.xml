@@ -98,10 +98,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
       <scope>provided</scope>
@@ -165,7 +161,6 @@
                 <source>../../ec2cluster-etcd/src/main/java</source>
                 <source>../../ec2cluster-elb/src/main/java</source>
                 <source>../../ec2cluster-cli/src/main/java</source>
-                <source>../../ec2cluster-cli/src/packaging/java</source>
               </sources>
             </configuration>
           </execution>

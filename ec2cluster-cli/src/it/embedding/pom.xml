@@ -44,6 +44,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The application's own use of the SDK, declared after ec2cluster. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>dynamodb-enhanced</artifactId>
+      <version>@aws-sdk.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ec2cluster</groupId>
+      <artifactId>ec2cluster-redis</artifactId>
+      <version>@project.version@</version>
+    </dependency>
+    <dependency>
       <!-- The application's own logging. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -3,7 +3,6 @@ package io.ec2cluster.cli;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.ec2cluster.cli.internal.cds.ClassPreloader;
 import io.ec2cluster.cli.internal.cds.StubAwsService;
 import io.ec2cluster.cli.internal.cds.StubCertificateAuthority;
 import io.ec2cluster.cli.plugin.PluginFolder;
@@ -44,32 +43,24 @@ final class CdsTrainingRun {
   /**
    * Runs all commands.
    *
-   * @param args {@code start} for an archive with the classes that every start needs; anything else
-   *     also adds the classes for changing the primary and for querying other nodes
    * @throws IllegalStateException if a node could not be set up, because the archive would then be
    *     incomplete
    */
-  static void runAll(String[] args) throws IOException, InterruptedException {
-    boolean changes = !List.of(args).equals(List.of("start"));
+  static void runAll() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("ec2cluster-rehearsal");
     try (StubAwsService zone =
         StubAwsService.open(
             StubCertificateAuthority.trusted(directory, Main.javaHome(), Main::set))) {
-      BigDecimalWarmUp.begin(CHANGES);
       EVERYWHERE.forEach(command -> Main.run(command, Main.core(command, NO_PLUGINS)));
-      new CdsTrainingRun(directory, zone).runNodes(changes);
-      if (changes) {
-        new ClassPreloader(Main.jar()).load();
-      }
+      new CdsTrainingRun(directory, zone).runNodes();
     } finally {
       MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 
   /** Sets up a first and a second node with each of the two back ends. */
-  private void runNodes(boolean changes) throws IOException {
-    List<String> commands =
-        changes ? List.of("config check", "init", "status") : List.of("config check", "init");
+  private void runNodes() throws IOException {
+    List<String> commands = List.of("config check", "init", "status");
     Map<String, String> first = elsewhere("1");
     Map<String, String> second = onEc2("2");
     for (Map<String, String> environment : List.of(first, elsewhere("2"))) {
@@ -78,10 +69,8 @@ final class CdsTrainingRun {
     for (Map<String, String> environment : List.of(first, second)) {
       commands.forEach(command -> run("aws", environment, command));
     }
-    if (changes) {
-      // The stand-in for EC2 reports the first instance as stopped.
-      run("aws", second, "promote");
-    }
+    // The stand-in for EC2 reports the first instance as stopped.
+    run("aws", second, "promote");
   }
 
   private static void run(String cloud, Map<String, String> environment, String command) {

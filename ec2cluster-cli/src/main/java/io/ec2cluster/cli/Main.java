@@ -30,7 +30,6 @@ public final class Main {
   public static void main(String[] args) {
     surviveJavaUpdates();
     List<String> arguments = List.of(args);
-    BigDecimalWarmUp.begin(arguments);
     System.exit(run(arguments, core(arguments, System.getenv())));
   }
 
@@ -127,11 +126,6 @@ public final class Main {
   /** The version in the jar's manifest; empty if the classes are not in a jar. */
   private static Optional<String> coreVersion() {
     return Optional.ofNullable(Main.class.getPackage().getImplementationVersion());
-  }
-
-  /** The program's jar. If the program does not run from a single jar, the path is not a file. */
-  static Path jar() {
-    return Path.of(System.getProperty("java.class.path"));
   }
 
   /** The home of the running Java. */

@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 @Tag("ci")
@@ -42,10 +40,9 @@ class RehearsalIT {
     this.folder = folder;
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"start", "changes"})
-  void firstAndSecondNodeAreSetUpAndTheSecondIsLikeOneOnEc2(String part) throws Exception {
-    Process process = rehearsal(part);
+  @Test
+  void firstAndSecondNodeAreSetUpAndTheSecondIsLikeOneOnEc2() throws Exception {
+    Process process = rehearsal();
 
     assertThat(process.waitFor()).as(output()).isZero();
     assertThat(loaded()).containsAll(OF_HTTPS).containsAll(OF_THE_INSTANCE);
@@ -59,7 +56,7 @@ class RehearsalIT {
             folder.resolve("security"),
             "jdk.tls.disabledAlgorithms=TLSv1.3, TLSv1.2, TLSv1.1, TLSv1\n");
 
-    Process process = rehearsal("start", "-Djava.security.properties=" + security);
+    Process process = rehearsal("-Djava.security.properties=" + security);
 
     assertThat(process.waitFor()).as(output()).isZero();
     assertThat(loaded())
@@ -67,11 +64,11 @@ class RehearsalIT {
         .doesNotContain("sun.security.ssl.CertificateVerify$T13CertificateVerifyMessage");
   }
 
-  private Process rehearsal(String part, String... options) throws IOException {
+  private Process rehearsal(String... options) throws IOException {
     List<String> more = new ArrayList<>(List.of(options));
     more.add("-Djava.io.tmpdir=" + Files.createDirectory(folder.resolve("tmp")));
     more.add("-Xlog:class+load:file=" + folder.resolve("loaded") + ":none");
-    List<String> command = TestJvm.vector(Rehearsal.class, part);
+    List<String> command = TestJvm.vector(Rehearsal.class);
     command.addAll(1, more);
     ProcessBuilder builder =
         new ProcessBuilder(command)

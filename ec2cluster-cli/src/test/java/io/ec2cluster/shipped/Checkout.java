@@ -44,24 +44,11 @@ record Checkout(Path root, String name) {
     return this;
   }
 
-  /** The same with a source, and a program that copies the jar instead of making it. */
+  /** The same with a source. */
   Checkout withSources() throws IOException {
     Files.writeString(module().resolve("pom.xml"), "<project/>");
     Files.createDirectories(source().getParent());
     Files.writeString(source(), "class Source {}");
-    Path program = module().resolve("src/packaging/java/io/ec2cluster/packaging/RunnableJar.java");
-    Files.createDirectories(program.getParent());
-    Files.writeString(
-        program,
-        """
-        class RunnableJar {
-          public static void main(String[] args) throws Exception {
-            java.nio.file.Files.copy(java.nio.file.Path.of("%s"), java.nio.file.Path.of(args[0]));
-            System.err.println("made of " + args[2]);
-          }
-        }
-        """
-            .formatted(Shipped.jar()));
     return this;
   }
 

@@ -142,7 +142,7 @@ class LauncherIT {
               "AWS_EC2_METADATA_SERVICE_ENDPOINT",
               metadata.endpoint().toString());
 
-      // The build has made archives beside its jar.
+      // The build has made an archive beside its jar.
       ended =
           processes.run(
               onEc2,
@@ -154,6 +154,8 @@ class LauncherIT {
     // JDK's events are in no archive; a start without TLS and role in it loads a thousand more.
     assertThat(Files.readAllLines(loaded))
         .filteredOn(line -> line.contains(" source: jrt:") || line.contains(" source: file:"))
+        // Nor are picocli's classes, which are compiled for Java 5.
+        .filteredOn(line -> !line.contains(" picocli."))
         .hasSizeLessThan(60);
   }
 
@@ -173,39 +175,28 @@ class LauncherIT {
   @Test
   @Tag("ci")
   @Tag("full")
-  void archivesAreMadeOnRequestAndReplacedWhereTheyDoNotFit() throws Exception {
+  void archiveIsMadeOnRequestAndReplacedWhereItDoesNotFit() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
 
     ProcessResult ended = run(checkout, with("EC2CLUSTER_ARCHIVE", "make"));
     ProcessResult version = run(checkout, loading("version.txt"), "--version");
-    ProcessResult promote = run(checkout, loading("promote.txt"), "promote", "--help");
 
     assertThat(ended).isEqualTo(new ProcessResult(0, "", ""));
-    assertThat(checkout.archives()).hasSize(2);
+    assertThat(checkout.archives()).hasSize(1);
     assertThat(version.err()).isEmpty();
     assertThat(version.out())
         .contains("\nec2cluster ")
-        .containsPattern(USED_ARCHIVE + "\\.start\\.");
-    assertThat(promote.out())
-        .contains("Usage: ec2cluster promote")
-        .containsPattern(USED_ARCHIVE + "\\.changes\\.");
-    for (String loaded : List.of("version.txt", "promote.txt")) {
-      assertThat(Files.readAllLines(folder.resolve(loaded)))
-          .as("the parser's classes come from the archive")
-          .anyMatch(line -> line.contains(" picocli.CommandLine source: shared objects file"))
-          .noneMatch(line -> line.contains(" picocli.CommandLine source: file:"));
-    }
-    Path archive = start(checkout);
+        .containsPattern(USED_ARCHIVE);
+    assertThat(Files.readAllLines(folder.resolve("version.txt")))
+        .anyMatch(line -> line.contains(" io.ec2cluster.cli.Main source: shared objects file"));
+    Path archive = checkout.archives().get(0);
     Path jar = checkout.jar();
 
     // Another build of the jar, under the name of the archive that fits it.
     Files.delete(jar);
     Files.copy(Shipped.jar(), jar);
     Files.setLastModifiedTime(jar, FileTime.from(Instant.ofEpochSecond(1_000_000_000)));
-    for (Path made : checkout.archives()) {
-      Files.copy(made, misplaced(made));
-    }
-    Path misplaced = misplaced(archive);
+    Path misplaced = Files.copy(archive, misplaced(archive));
     ProcessResult ofAnotherJar = run(checkout, with("EC2CLUSTER_ARCHIVE", "auto"), "--version");
     Files.delete(misplaced);
     Files.writeString(misplaced, "garbage");
@@ -219,19 +210,12 @@ class LauncherIT {
               assertThat(one.exitCode()).isZero();
               assertThat(one.out()).startsWith("ec2cluster ").hasLineCount(1);
             });
-    assertThat(start(checkout)).isEqualTo(misplaced);
-    assertThat(checkout.archives()).hasSize(2);
+    assertThat(checkout.archives()).containsExactly(misplaced);
   }
 
   private static Path misplaced(Path archive) {
     return archive.resolveSibling(
         archive.getFileName().toString().replaceFirst("-\\d+-(\\d+\\.)", "-1000000000-$1"));
-  }
-
-  private static Path start(Checkout checkout) throws IOException {
-    return checkout.archives().stream()
-        .filter(archive -> archive.toString().contains(".start."))
-        .collect(MoreCollectors.onlyElement());
   }
 
   /** The shell's trace tells at once what would else show in the background, at some time. */
@@ -381,11 +365,12 @@ class LauncherIT {
             """
             echo "$PWD $*" >>'%s'
             echo talk
+            echo '[INFO] Building ec2cluster-core 1.0    [2/8]'
             for argument in "$@"; do
-              case $argument in -Dlibraries.file=*) echo classes:tool:library >"${argument#*=}" ;; esac
+              case $argument in -Drunnable-jar.file=*) cp '%s' "${argument#*=}" ;; esac
             done
             """
-                .formatted(calls));
+                .formatted(calls, Shipped.jar()));
     // Left by a build that was killed.
     Files.createSymbolicLink(checkout.lock(), Path.of("999999999"));
 
@@ -401,12 +386,12 @@ class LauncherIT {
               assertThat(ended.out()).startsWith("ec2cluster ").doesNotContain("talk");
             });
     assertThat(first.err() + second.err())
-        .contains("first use in this checkout", "1 of 3", "made of library\n");
+        .contains("first use in this checkout", "compiling ec2cluster-core\n");
     assertThat(Files.readAllLines(calls))
         .singleElement()
         .asString()
         .startsWith(checkout.root() + " -B ")
-        .endsWith(" validate");
+        .endsWith(" package");
     assertThat(checkout.jar().getParent())
         .isDirectoryNotContaining("glob:**/{build.lock,making-*}");
   }
@@ -414,7 +399,7 @@ class LauncherIT {
   @Test
   void failingBuildIsExplained() throws Exception {
     Checkout checkout = Checkout.in(folder).withSources();
-    Map<String, String> withMaven = withMaven("echo '[ERROR] no network'\nexit 1\n");
+    Map<String, String> withMaven = withMaven("echo '[ERROR] Could not transfer: no network'\nexit 1\n");
 
     ProcessResult ended = run(checkout, withMaven, "--version");
 

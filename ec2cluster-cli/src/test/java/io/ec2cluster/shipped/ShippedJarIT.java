@@ -25,8 +25,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import software.amazon.awssdk.regions.GeneratedServiceMetadataProvider;
-import software.amazon.awssdk.regions.ServiceMetadata;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.route53.Route53Client;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import com.fasterxml.jackson.core.JsonParser;
 
 /** {@code java -jar ec2cluster.jar}. */
 @Timeout(180)
@@ -64,20 +69,21 @@ class ShippedJarIT {
     assertThat(ended).isEqualTo(new ProcessResult(0, "ec2cluster " + version + "\n", ""));
   }
 
-  @Test
-  void rewrittenTableOfAwsServicesHasTheEntriesOfTheSdk() throws Exception {
-    URL[] jar = {Shipped.jar().toUri().toURL()};
-    try (URLClassLoader shipped = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-      Class<?> table = shipped.loadClass(GeneratedServiceMetadataProvider.class.getName());
-      Method lookUp =
-          shipped.loadClass(ServiceMetadata.class.getName()).getMethod("of", String.class);
-
-      assertThat(table.getDeclaredFields()).as("what it keeps").isEmpty();
-      for (String service :
-          List.of("access-analyzer", "dynamodb", "ec2", "route53", "s3", "xray", "unheard-of")) {
-        assertThat(lookUp.invoke(null, service).getClass().getName())
-            .isEqualTo(ServiceMetadata.of(service).getClass().getName());
-      }
+  @ParameterizedTest
+  @ValueSource(classes = {CommandLine.class, Region.class, Route53Client.class, JsonParser.class})
+  void librariesAreUnchangedAndKeepWhatScannersRead(Class<?> ofLibrary) throws Exception {
+    File file = new File(ofLibrary.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (ZipFile library = new ZipFile(file);
+        ZipFile shipped = new ZipFile(Shipped.jar().toFile())) {
+      assertThat(library.stream())
+          .filteredOn(entry -> entry.getName().matches(".*(\\.class|/pom\\.properties)"))
+          .filteredOn(entry -> !entry.getName().endsWith("module-info.class"))
+          .isNotEmpty()
+          .allSatisfy(
+              entry ->
+                  assertThat(shipped.getEntry(entry.getName()))
+                      .as(entry.getName())
+                      .returns(entry.getCrc(), ZipEntry::getCrc));
     }
   }
 

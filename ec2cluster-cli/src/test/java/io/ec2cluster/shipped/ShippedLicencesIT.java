@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ShippedLicencesIT {
   /** {@code (LICENCE) NAME (GROUP:ARTIFACT:VERSION - URL)}. */
   private static final Pattern LIBRARY =
-      Pattern.compile("\\((?<licence>[^)]+)\\) .* \\([^:()]+:(?<file>[^: ]+:[^: ]+) - .*\\)");
+      Pattern.compile("\\((?<licence>[^)]+)\\) .* \\([^:()]+:(?<artifact>[^: ]+):[^: ]+ - .*\\)");
 
   @Test
   void librariesUnderOtherLicencesThanOursComeWithTheirTexts() throws Exception {
@@ -31,13 +31,13 @@ class ShippedLicencesIT {
       jar.stream().map(ZipEntry::getName).forEach(names::add);
       for (String line : text(jar, "META-INF/THIRD-PARTY.txt").lines().toList()) {
         Matcher library = LIBRARY.matcher(line.strip());
-        if (library.matches() && !library.group("licence").equals("Apache-2.0")) {
-          others.add(library.group("file").replace(':', '-'));
+        if (library.matches() && !library.group("licence").matches("Apache-2.0|Public Domain")) {
+          others.add(library.group("artifact"));
         }
       }
     }
 
-    assertThat(others).contains("slf4j-api-2.0.17", "jedis-7.0.0", "postgresql-42.7.8");
+    assertThat(others).contains("slf4j-api", "jedis", "postgresql");
     assertThat(others)
         .allSatisfy(
             library ->
@@ -54,7 +54,7 @@ class ShippedLicencesIT {
           .isEqualTo(Files.readString(Path.of("..", "LICENSE")));
       assertThat(text(jar, "META-INF/NOTICE")).contains("ec2cluster", "Jackson");
       assertThat(listed).contains(":picocli:", ":route53:", ":jackson-core:", ":snakeyaml:");
-      assertThat(listed).doesNotContain(":junit", ":assertj", ":testcontainers:", ":dnsjava:");
+      assertThat(listed).doesNotContain(":junit", ":assertj", ":testcontainers:", ":dnsjava:", ":netty");
     }
   }
 

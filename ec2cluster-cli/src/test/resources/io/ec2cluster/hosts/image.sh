@@ -1,20 +1,22 @@
-# image.sh FOLDER: makes the root that all test hosts start from, unless it exists. This is the only
-# step that uses the network: this machine's package sources. Like Debian's image for EC2 it has
-# systemd and the AWS CLI. The servers are not installed, but apt finds them in a folder.
+# image.sh FOLDER RELEASE: makes the root that test hosts with this release of Debian start from, unless
+# it exists. This is the only step that uses the network: this machine's mirror of Debian. Like Debian's
+# image for EC2 it has systemd and the AWS CLI. The servers are not installed, but apt finds them in a folder.
 image=$1
+case $2 in
+  12) suite=bookworm java=openjdk-17-jre-headless llvm=libllvm14 valkey='' ;;
+  13) suite=trixie java=openjdk-21-jre-headless llvm=libllvm19 valkey=valkey-server ;;
+esac
 mkdir -p "${image%/*}"
 exec 9>"$image.lock"
 flock 9
 [ ! -d "$image" ] || exit 0
 
-. /etc/os-release
 # The release's own Java, so that the one of the security archive is an update.
-java=$(apt-cache depends default-jre-headless | sed -n 's/.*Depends: \(openjdk.*\)/\1/p')
-installed="systemd systemd-sysv dbus sudo procps iproute2 curl unzip awscli default-jre-headless $java/$VERSION_CODENAME"
+installed="systemd systemd-sysv dbus sudo procps iproute2 curl unzip awscli default-jre-headless $java/$suite"
 installed="$installed postgresql-client redis-tools python3-psycopg2 python3-redis"
 # These only make the installation of the servers quick.
-installed="$installed libllvm14 libxslt1.1 locales ssl-cert ucf"
-offered="postgresql pgbackrest pgbouncer redis-server etcd-server etcd-client $java"
+installed="$installed $llvm libxslt1.1 locales ssl-cert ucf"
+offered="postgresql pgbackrest pgbouncer redis-server $valkey etcd-server etcd-client $java"
 # For the benchmarks.
 offered="$offered haproxy patroni python3-etcd redis-sentinel"
 # Units that would act on the shared kernel, or at a time of their own.
@@ -26,16 +28,17 @@ masked="systemd-sysctl.service systemd-binfmt.service proc-sys-fs-binfmt_misc.au
 
 root=$image.making
 rm -rf "$root"
-set --
-for sources in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
-  [ ! -s "$sources" ] || set -- "$@" "$sources"
-done
+. /etc/os-release
+# shellcheck disable=SC2016 # apt's own placeholders
+apt-get indextargets --format 'deb $(REPO_URI) $(CODENAME) main' 'Origin: Debian' 'Component: main' |
+  sed "s/ $VERSION_CODENAME/ $suite/" | sort -u >"$image.list"
+[ -s "$image.list" ] || { echo "apt knows no mirror of Debian: run 'apt-get update'" >&2; exit 1; }
 unshare --mount mmdebstrap --quiet --variant=minbase --include="$installed" --dpkgopt=force-unsafe-io \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*/*' \
   --customize-hook='mkdir -p "$1/srv/debs/partial"
     APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get -qq install --download-only --reinstall \
       -o Dir::Cache::archives="$1/srv/debs" '"$offered" \
-  "$VERSION_CODENAME" "$root" "$@"
+  "$suite" "$root" "$image.list"
 
 cd "$root/srv/debs"
 # Each host unpacks them, so they are stored without compression.

@@ -7,20 +7,19 @@ import io.ec2cluster.internal.aws.client.AwsCredentialsResolver;
 import io.ec2cluster.internal.aws.client.AwsEndpoints;
 import io.ec2cluster.internal.aws.client.AwsLibraries;
 import io.ec2cluster.internal.aws.client.AwsRegions;
-import io.ec2cluster.internal.aws.client.AwsTransports;
-import io.ec2cluster.internal.aws.client.AwsWarmUp;
-import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkClient;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -40,12 +39,15 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
  * know what a lost answer means. Thread-safe.
  */
 public final class AwsClients implements AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
+
   private final AwsRegions regions;
   private final AwsEndpoints endpoints;
   private final Supplier<Optional<String>> metadataRegion;
   private final Supplier<ProfileFile> profiles;
   private final Supplier<AwsCredentialsProvider> credentials;
-  private final AwsTransports transports;
+  private final Supplier<SdkHttpClient> http = Suppliers.memoize(AwsClients::httpClient);
   private final Supplier<Route53Client> route53;
   private final Supplier<Ec2Client> ec2;
   private final Deque<SdkAutoCloseable> opened = new ArrayDeque<>();
@@ -61,7 +63,6 @@ public final class AwsClients implements AutoCloseable {
             .credentials
             .<Supplier<AwsCredentialsProvider>>map(own -> () -> own)
             .orElseGet(() -> Suppliers.memoize(() -> opened(choose(builder, profiles))));
-    transports = new AwsTransports(builder.environment);
     route53 = orMade(builder.route53, () -> global("Route 53", Route53Client.builder()));
     ec2 = orMade(builder.ec2, () -> regional("EC2", Ec2Client.builder()));
   }
@@ -71,23 +72,8 @@ public final class AwsClients implements AutoCloseable {
     return new Builder(settings);
   }
 
-  /**
-   * Starts a thread that loads the classes for the first client, which takes most of the time of a
-   * short command. Call it when the process starts, before reading the configuration. A failure
-   * only shows when a client is first used.
-   */
-  public static void preload() {
-    AwsWarmUp.begin(
-        "preload",
-        () -> {
-          try (AwsClients clients =
-              builder(ClusterSettings.Aws.defaults())
-                  .credentials(AnonymousCredentialsProvider.create())
-                  .build()) {
-            clients.route53();
-          }
-        });
-  }
+  /** Does nothing: clients are created on first use. */
+  public static void preload() {}
 
   /** The Route 53 client. The service is global and needs no region. */
   public Route53Client route53() {
@@ -166,9 +152,16 @@ public final class AwsClients implements AutoCloseable {
                 options
                     .retryStrategy(AwsRetryStrategy.doNotRetry())
                     .defaultProfileFileSupplier(profiles));
-    Optional<URI> endpoint = endpoints.find(serviceId);
-    endpoint.ifPresent(builder::endpointOverride);
-    return opened(builder.httpClient(transports.to(endpoint)).build());
+    endpoints.find(serviceId).ifPresent(builder::endpointOverride);
+    return opened(builder.httpClient(http.get()).build());
+  }
+
+  /** It need not be closed, because the JVM manages its idle connections. */
+  private static SdkHttpClient httpClient() {
+    return UrlConnectionHttpClient.builder()
+        .connectionTimeout(CONNECT_TIMEOUT)
+        .socketTimeout(ANSWER_TIMEOUT)
+        .build();
   }
 
   /** Closes the clients created here, in reverse order, but none that were passed in. */

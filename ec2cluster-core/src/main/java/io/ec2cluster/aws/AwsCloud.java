@@ -13,7 +13,6 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.aws.client.AwsLibraries;
-import io.ec2cluster.internal.aws.client.AwsWarmUp;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.metadata.MetadataSource;
 import io.ec2cluster.role.OwnerLiveness;
@@ -259,15 +258,8 @@ public final class AwsCloud implements Cloud {
         : Map.of();
   }
 
-  /**
-   * Starts threads that create the Route 53 client, which is the slowest part of a start. Call it
-   * before reading the metadata ({@link AwsClients#preload} before reading the configuration). A
-   * failure only shows when the client is first used.
-   */
-  public void warmUp() {
-    AwsWarmUp.begin("client", clients::route53);
-    AwsWarmUp.begin("surroundings", AwsWarmUp::loadEnvironment);
-  }
+  /** Does nothing: clients are created on first use. */
+  public void warmUp() {}
 
   private HostedZone configuredZone() {
     return HostedZoneResolver.of(settings.dns(), clients.route53(), retry);

@@ -32,8 +32,6 @@ class AwsCloudIT {
     String zoneId = route53.createZone("example.com").id();
 
     try (AwsCloud cloud = cloud(Optional.of(zoneId), Optional.empty())) {
-      cloud.warmUp();
-
       assertThat(cloud.metadata().instanceId()).isEqualTo("i-1");
       assertThat(cloud.clients().region()).isEqualTo("eu-west-1");
       assertThat(cloud.zone().list(DnsName.of("primary.example.com"))).isEmpty();
@@ -76,8 +74,6 @@ class AwsCloudIT {
                 Duration.ofMinutes(2),
                 Duration.ofMinutes(10)));
     try (AwsCloud cloud = AwsCloud.builder(settings).build()) {
-      cloud.warmUp();
-
       assertThatThrownBy(cloud::zone)
           .isInstanceOf(UsageException.class)
           .hasMessageContaining("no AWS profile 'there-is-no-such-profile'");

@@ -108,8 +108,6 @@ public final class Tool implements AutoCloseable {
                 "-Xmx96m",
                 // One that does not fit this Java is ignored.
                 "-Xlog:disable",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:ArchiveRelocationMode=0",
                 "-XX:SharedArchiveFile=" + archive(),
                 "-cp",
                 JAR + File.pathSeparator + testClasses(),
@@ -161,7 +159,6 @@ public final class Tool implements AutoCloseable {
       return files
           .map(Path::toString)
           .filter(name -> name.endsWith(".jsa"))
-          .sorted()
           .findFirst()
           .orElse("none");
     } catch (IOException e) {

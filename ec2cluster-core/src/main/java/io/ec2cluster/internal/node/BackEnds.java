@@ -37,16 +37,13 @@ public final class BackEnds {
     // Created only when the metadata is read, so that operations without metadata also run where
     // requests to the service are forbidden.
     MetadataSource source = metadata.orElse(() -> ImdsMetadata.of(environment).read());
-    AwsCloud cloud =
-        AwsCloud.builder(settings)
+    return AwsCloud.builder(settings)
             .environment(environment)
             .metadata(new CachedMetadata(source))
             .time(inputs.time())
             .random(inputs.random())
             .listener(inputs.listener())
             .build();
-    cloud.warmUp();
-    return cloud;
   }
 
   private static Cloud local(
