@@ -93,7 +93,12 @@ cd /
 rm -r "$work"
 ## postgres
 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-apt_get install postgresql-${PostgresVersion} pgbackrest
+server=postgresql-${PostgresVersion}
+if ! apt_get install --simulate "$server" >/dev/null 2>&1; then
+  echo "this image has no $server: installing the version of its distribution" >&2
+  server=postgresql
+fi
+apt_get install "$server" pgbackrest
 ## redis
 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
 apt_get install redis-server
@@ -123,7 +128,6 @@ dns:
   target: local-ipv4
 ## group postgres
 postgres:
-  data-directory: /var/lib/postgresql/${PostgresVersion}/main
   # The package makes a cluster of its own, which is moved aside while it is untouched.
   adopt-package-cluster: true
   password-file: /etc/ec2cluster/postgres.password

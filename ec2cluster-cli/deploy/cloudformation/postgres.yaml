@@ -25,9 +25,10 @@ Parameters:
     Default: t3.small
     Description: Of the architecture of ImageId.
   ImageId:
-    Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
-    Default: /aws/service/debian/release/12/latest/amd64
-    Description: Debian 12 or newer.
+    Type: String
+    Default: /aws/service/debian/release/13/latest/amd64
+    AllowedPattern: "[A-Za-z0-9_./:-]+"
+    Description: The SSM parameter that names an image of Debian 12 or 13. Keep the release when you update a stack.
   KeyName:
     Type: String
     Default: ""
@@ -44,9 +45,9 @@ Parameters:
     Description: GiB of the data's volume, encrypted.
   PostgresVersion:
     Type: Number
-    Default: 15
+    Default: 17
     AllowedValues: [15, 17]
-    Description: That of the distribution of ImageId, 15 for Debian 12, 17 for Debian 13.
+    Description: 15 makes Debian 12 the default image. An image that lacks this version gets its own. Changing it upgrades no data.
   ProgramUrl:
     Type: String
     AllowedPattern: (https|s3)://[A-Za-z0-9./_~+-]+
@@ -103,6 +104,7 @@ Parameters:
     Description: yes, those clients also reach port 8008, where the agents tell them who the primary is. It has no password.
 
 Conditions:
+  NeedsDebian12: !And [!Equals [!Ref PostgresVersion, 15], !Equals [!Ref ImageId, /aws/service/debian/release/13/latest/amd64]]
   HasKey: !Not [!Equals [!Ref KeyName, ""]]
   HasSsmAgent: !Equals [!Ref SsmAgent, install]
   MakesBackupBucket: !Equals [!Ref BackupBucket, ""]
@@ -405,7 +407,7 @@ Resources:
     Type: AWS::EC2::LaunchTemplate
     Properties:
       LaunchTemplateData:
-        ImageId: !Ref ImageId
+        ImageId: !If [NeedsDebian12, "{{resolve:ssm:/aws/service/debian/release/12/latest/amd64}}", !Sub "{{resolve:ssm:${ImageId}}}"]
         InstanceType: !Ref InstanceType
         KeyName: !If [HasKey, !Ref KeyName, !Ref AWS::NoValue]
         IamInstanceProfile:
@@ -506,7 +508,12 @@ Resources:
                 cd /
                 rm -r "$work"
                 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-                apt_get install postgresql-${PostgresVersion} pgbackrest
+                server=postgresql-${PostgresVersion}
+                if ! apt_get install --simulate "$server" >/dev/null 2>&1; then
+                  echo "this image has no $server: installing the version of its distribution" >&2
+                  server=postgresql
+                fi
+                apt_get install "$server" pgbackrest
                 password=$(aws ssm get-parameter --region '${AWS::Region}' --name '${PasswordParameter}' --with-decryption --query Parameter.Value --output text)
                 echo "$password" | install -m 600 -o postgres /dev/stdin /etc/ec2cluster/postgres.password
                 password=$(aws secretsmanager get-secret-value --secret-id '${AWS::StackName}/app' --query SecretString --output text)
@@ -527,7 +534,6 @@ Resources:
                   primary-ttl: 5s
                   target: local-ipv4
                 postgres:
-                  data-directory: /var/lib/postgresql/${PostgresVersion}/main
                   # The package makes a cluster of its own, which is moved aside while it is untouched.
                   adopt-package-cluster: true
                   password-file: /etc/ec2cluster/postgres.password

@@ -25,9 +25,10 @@ Parameters:
     Default: t3.small
     Description: Of the architecture of ImageId.
   ImageId:
-    Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
-    Default: /aws/service/debian/release/12/latest/amd64
-    Description: Debian 12 or newer.
+    Type: String
+    Default: /aws/service/debian/release/13/latest/amd64
+    AllowedPattern: "[A-Za-z0-9_./:-]+"
+    Description: The SSM parameter that names an image of Debian 12 or 13. Keep the release when you update a stack.
   KeyName:
     Type: String
     Default: ""
@@ -407,7 +408,7 @@ Resources:
     Type: AWS::EC2::LaunchTemplate
     Properties:
       LaunchTemplateData:
-        ImageId: !Ref ImageId
+        ImageId: !Sub "{{resolve:ssm:${ImageId}}}"
         InstanceType: !Ref InstanceType
         KeyName: !If [HasKey, !Ref KeyName, !Ref AWS::NoValue]
         IamInstanceProfile:

@@ -2,9 +2,32 @@ data "aws_caller_identity" "current" {}
 data "aws_partition" "current" {}
 data "aws_region" "current" {}
 
+data "aws_autoscaling_groups" "existing" {
+  filter {
+    name   = "tag:ec2cluster:group"
+    values = [var.name]
+  }
+}
+
+# A cluster stays on the release of Debian that it began with, whatever the default becomes. This is created before the
+# group, so a group that exists without it was made by a version of this module whose default was Debian 12.
+resource "terraform_data" "first_debian" {
+  input            = coalesce(local.chosen_debian, contains(data.aws_autoscaling_groups.existing.names, var.name) ? 12 : 13)
+  triggers_replace = var.name
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
+locals {
+  chosen_debian = var.postgres_version == null ? null : var.postgres_version == 15 ? 12 : 13
+  debian        = coalesce(local.chosen_debian, terraform_data.first_debian.input)
+}
+
 data "aws_ssm_parameter" "debian" {
   count = var.image_id == null ? 1 : 0
-  name  = "/aws/service/debian/release/12/latest/amd64"
+  name  = "/aws/service/debian/release/${local.debian}/latest/amd64"
 }
 
 locals {
@@ -31,7 +54,7 @@ locals {
     HostedZone        = local.zone
     HostedZoneId      = var.hosted_zone.zone_id
     PasswordParameter = aws_ssm_parameter.members.name
-    PostgresVersion   = var.postgres_version
+    PostgresVersion   = local.debian == 12 ? 15 : 17
     ProgramChecksum   = var.program.sha256
     ProgramUrl        = var.program.url
     Region            = local.region

@@ -155,7 +155,7 @@ variable "instance_type" {
 }
 
 variable "image_id" {
-  description = "An image of Debian 12 or newer. By default the latest Debian 12 for amd64."
+  description = "An image of Debian 12 or 13. By default the latest for amd64 of the release that the cluster began with; 13 for a new one."
   type        = string
   default     = null
 
@@ -166,14 +166,13 @@ variable "image_id" {
 }
 
 variable "postgres_version" {
-  description = "The version that the image's distribution has: 15 for Debian 12, 17 for Debian 13. Changing it upgrades no data."
+  description = "15 on Debian 12, or 17 on Debian 13. By default what the cluster began with; 17 for a new one. An image_id that lacks it gets its own. Changing it upgrades no data."
   type        = number
-  default     = 15
-  nullable    = false
+  default     = null
 
   validation {
-    condition     = var.postgres_version == 15 || (var.postgres_version == 17 && var.image_id != null)
-    error_message = "Expected 15, or 17 with an image_id of Debian 13."
+    condition     = contains([15, 17], coalesce(var.postgres_version, 17))
+    error_message = "Expected 15 or 17."
   }
 }
 

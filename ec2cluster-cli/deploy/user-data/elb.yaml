@@ -1,5 +1,5 @@
 #cloud-config
-# A web node on Debian 12 behind a target group: put back after a restart that was cut short.
+# A web node on Debian 12 or 13 behind a target group: put back after a restart that was cut short.
 # The role needs deploy/iam/elb.json. supervisor runs the service "web".
 # Replace URL (of the package or of ec2cluster.jar), SUM (its SHA-256) and TABLE.
 package_update: true

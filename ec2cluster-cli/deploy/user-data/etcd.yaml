@@ -1,5 +1,5 @@
 #cloud-config
-# An etcd member on Debian 12, of the Auto Scaling group GROUP.
+# An etcd member on Debian 12 or 13, of the Auto Scaling group GROUP.
 # The role needs deploy/iam/etcd.json; TABLE is made by "ec2cluster etcd coordination create".
 # The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
 # If a step fails, the later ones are left out, and 'cloud-init status' says "error".

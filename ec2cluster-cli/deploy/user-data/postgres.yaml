@@ -1,5 +1,5 @@
 #cloud-config
-# A Postgres node on Debian 12: the primary or a replica of the cluster "maindb". Applications connect as the user app.
+# A Postgres node on Debian 12 or 13: the primary or a replica of the cluster "maindb". Applications connect as the user app.
 # The role needs deploy/iam/postgres.json, deploy/iam/failover.json and ssm:GetParameter on two SecureStrings: PARAMETER, the members' password,
 # and APPLICATION, that of app. Make the table once, by 'ec2cluster coordination create', and let only the nodes reach port 8008.
 # The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
@@ -22,7 +22,6 @@ write_files:
       primary-ttl: 5s
       target: local-ipv4
     postgres:
-      data-directory: /var/lib/postgresql/15/main
       adopt-package-cluster: true
       password-file: /etc/ec2cluster/postgres.password
       hba: ["host app app 10.0.0.0/8 scram-sha-256", "host app app 172.16.0.0/12 scram-sha-256"]
@@ -57,7 +56,12 @@ runcmd:
     exit 1
   fi
   /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-  apt_get install postgresql-15 pgbackrest
+  server=postgresql-17
+  if ! apt_get install --simulate "$server" >/dev/null 2>&1; then
+    echo "this image has no $server: installing the version of its distribution" >&2
+    server=postgresql
+  fi
+  apt_get install "$server" pgbackrest
   password=$(aws ssm get-parameter --region 'REGION' --name 'PARAMETER' --with-decryption --query Parameter.Value --output text)
   echo "$password" | install -m 600 -o postgres /dev/stdin /etc/ec2cluster/postgres.password
   # End of the generated lines.

@@ -1,5 +1,5 @@
 #cloud-config
-# A Redis node on Debian 12: the primary or a replica of the cluster "maindb". Applications connect as the user app.
+# A Redis node on Debian 12 or 13: the primary or a replica of the cluster "maindb". Applications connect as the user app.
 # The role needs deploy/iam/redis.json, deploy/iam/failover.json and ssm:GetParameter on two SecureStrings: PARAMETER, the members' password,
 # and APPLICATION, that of app. Make the table once, by 'ec2cluster coordination create', and let only the nodes reach port 8008.
 # The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.

@@ -85,7 +85,7 @@ run "defaults_are_safe" {
     error_message = "By default clients use the DNS names."
   }
   assert {
-    condition     = strcontains(local.user_data, "install postgresql-15") && length(regexall("redis|etcd|cloudformation|##", local.user_data)) == 0
+    condition     = strcontains(local.user_data, "server=postgresql-17") && length(regexall("redis|etcd|cloudformation|##", local.user_data)) == 0
     error_message = "The user data must have the parts for Postgres, and no others."
   }
 }
@@ -200,8 +200,35 @@ run "wrong_combinations_are_refused" {
 
   variables {
     load_balancer    = true
-    postgres_version = 17
+    postgres_version = 16
   }
 
   expect_failures = [var.load_balancer, var.postgres_version]
+}
+
+run "a_chosen_version_gets_its_image" {
+  command = plan
+
+  variables {
+    postgres_version = 15
+  }
+
+  assert {
+    condition     = strcontains(data.aws_ssm_parameter.debian[0].name, "/12/") && strcontains(local.user_data, "server=postgresql-15")
+    error_message = "Postgres 15 must run on Debian 12."
+  }
+}
+
+run "an_existing_cluster_keeps_its_version" {
+  command = plan
+
+  override_data {
+    target = data.aws_autoscaling_groups.existing
+    values = { names = ["maindb"] }
+  }
+
+  assert {
+    condition     = strcontains(data.aws_ssm_parameter.debian[0].name, "/12/") && strcontains(local.user_data, "server=postgresql-15")
+    error_message = "A cluster from before Debian 13 was the default must stay on 12."
+  }
 }

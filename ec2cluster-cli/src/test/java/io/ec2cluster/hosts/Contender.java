@@ -78,7 +78,7 @@ record Contender(
 
   private static void startPatroni(Host node, Host etcd) {
     node.run(
-        "apt-get -qq update; apt-get -qq install postgresql python3-etcd patroni; pg_dropcluster --stop 15 main");
+        "apt-get -qq update; apt-get -qq install postgresql python3-etcd patroni; pg_dropcluster --stop " + Debian.CHOSEN.postgres + " main");
     String wheel = System.getProperty("ec2cluster.test.patroni", "");
     if (!wheel.isEmpty()) {
       node.upload(Path.of(wheel), "/root/patroni.zip");
@@ -99,13 +99,13 @@ record Contender(
           listen: "0.0.0.0:5432"
           connect_address: "%2$s:5432"
           data_dir: /var/lib/postgresql/patroni
-          bin_dir: /usr/lib/postgresql/15/bin
+          bin_dir: /usr/lib/postgresql/%4$s/bin
           pg_hba: [local all all peer, host all all all scram-sha-256, host replication all all scram-sha-256]
           authentication:
             superuser: {username: postgres, password: of-members}
             replication: {username: replicator, password: of-members}
         """
-            .formatted(node, node.address(), etcd.address()));
+            .formatted(node, node.address(), etcd.address(), Debian.CHOSEN.postgres));
     node.run("systemctl enable --now patroni.service");
   }
 

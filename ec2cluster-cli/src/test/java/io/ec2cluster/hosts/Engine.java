@@ -6,7 +6,7 @@ enum Engine {
       "postgres",
       "Postgres",
       "/var/lib/postgresql",
-      "postgresql@15-main",
+      "postgresql@" + Debian.CHOSEN.postgres + "-main",
       "PGPASSWORD=$(cat %s) psql -XAtq -h %s -U app -c '%s'",
       "CREATE TABLE written (number bigint)",
       "SELECT number FROM written"),

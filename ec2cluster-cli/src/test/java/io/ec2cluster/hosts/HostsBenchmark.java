@@ -171,7 +171,7 @@ class HostsBenchmark {
   private static Instant streamsSince(Host replica, Instant moment) {
     return replica
         .run(
-            "sed -n 's/ /T/; s/ UTC .*started streaming WAL.*/Z/p' /var/log/postgresql/postgresql-15-main.log")
+            "sed -n 's/ /T/; s/ UTC .*started streaming WAL.*/Z/p' /var/log/postgresql/postgresql-*-main.log")
         .lines()
         .map(Instant::parse)
         .filter(moment::isBefore)

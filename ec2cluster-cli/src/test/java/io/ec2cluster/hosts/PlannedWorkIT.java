@@ -75,7 +75,7 @@ class PlannedWorkIT {
     cluster.nodesBut(primary).get(0).run("ec2cluster restart --all --pending");
     cluster.nodes().forEach(node -> assertThat(show(node, "shared_buffers")).isEqualTo("48MB"));
     // As a package replaces it.
-    primary.run("cd /usr/lib/postgresql/15/bin; cp -p postgres new; mv new postgres");
+    primary.run("cd /usr/lib/postgresql/*/bin; cp -p postgres new; mv new postgres");
     assertThat(primary.run("ec2cluster status")).contains("waits for a restart: upgrade");
     primary.run("ec2cluster restart --pending");
     assertThat(primary.run("ec2cluster status")).doesNotContain("waits for a restart");

@@ -65,6 +65,8 @@ class RpmLayoutsIT {
   private static void run(Engine engine, String oneRpm, String otherRpm, Client client)
       throws IOException {
     try (Vpc vpc = new Vpc(engine.id + "-rpm-layouts")) {
+      // The layouts are made of its Postgres 15.
+      vpc.use(Debian.BOOKWORM);
       List<Node> nodes =
           List.of(new Node(vpc.launch("node1"), oneRpm), new Node(vpc.launch("node2"), otherRpm));
       List<Host> hosts = nodes.stream().map(Node::host).toList();

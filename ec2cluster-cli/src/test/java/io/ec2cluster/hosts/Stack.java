@@ -44,15 +44,10 @@ final class Stack {
     all.put("ProgramChecksum", Shell.run("sha256sum \"$1\" | cut -c -64", program));
     all.putAll(parameters);
     String text = Files.readString(Path.of("deploy", "cloudformation", template + ".yaml"));
-    // moto knows the parameters of Amazon's images, not of Debian's.
-    String known =
-        text.replace(
-            "/aws/service/debian/release/12/latest/amd64",
-            "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64");
     if (template.equals(Engine.POSTGRES.id)) {
-      known = known.replace("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ");
+      text = text.replace("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ");
     }
-    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, known, all);
+    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, text, all);
   }
 
   /** The stack of Postgres or Redis, with only the parameters that have no default. */

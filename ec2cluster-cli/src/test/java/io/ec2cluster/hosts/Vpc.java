@@ -42,13 +42,13 @@ final class Vpc implements AutoCloseable {
   private final List<Host> hosts = new CopyOnWriteArrayList<>();
   private final Map<Host, ImdsStandIn> metadata = new ConcurrentHashMap<>();
   private final Path logs;
-  private final Path image = image();
   private final Network network = new Network();
   private final MotoServer moto = MotoServer.start();
   private final Route53StandIn route53 = Route53StandIn.start();
   private final Route53Zone zone = route53.createZone(ZONE_ID, ZONE, true);
   private final AwsGateway gateway = new AwsGateway(network, moto.endpoint(), route53.endpoint());
   private final Ec2Client ec2 = client(Ec2Client.builder());
+  private Debian debian = Debian.CHOSEN;
 
   /** Makes one without hosts; the name is that of its folder of logs. */
   Vpc(String name) {
@@ -61,17 +61,9 @@ final class Vpc implements AutoCloseable {
     parts.register(new Resolver(network, this::addresses)::close);
   }
 
-  /** The root that hosts start from. It is made once for each recipe, in the user's cache. */
-  private static Path image() {
-    String recipe = Shell.resource("image.sh");
-    String hash = Hashing.sha256().hashString(recipe, UTF_8).toString().substring(0, 12);
-    Path cache =
-        Path.of(
-            System.getenv()
-                .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"));
-    Path image = cache.resolve("ec2cluster").resolve("hosts-" + hash);
-    Shell.attempt(Shell.script(recipe, image), Duration.ofMinutes(20)).orFail("image.sh");
-    return image;
+  /** The hosts that are made from now on boot this release. */
+  void use(Debian release) {
+    debian = release;
   }
 
   /** A client of one of moto's services, which the caller closes. */
@@ -128,7 +120,7 @@ final class Vpc implements AutoCloseable {
             .instances()
             .get(0);
     try {
-      Host host = new Host(name, instanceId, instance.privateIpAddress(), network, image);
+      Host host = new Host(name, instanceId, instance.privateIpAddress(), network, debian.image());
       hosts.add(host);
       gateway.serveMetadata(host.address(), metadata(host).endpoint());
       return host;

@@ -33,7 +33,7 @@ class TemplateIT extends GroupTemplateContract {
   @Override
   protected void checkSection(Record section) {
     PostgresSettings settings = (PostgresSettings) section;
-    assertThat(settings.dataDirectory()).contains(Path.of("/var/lib/postgresql/15/main"));
+    assertThat(settings.dataDirectory()).as("that of the package").isEmpty();
     assertThat(settings.adoptPackageCluster()).isTrue();
     assertThat(settings.passwordFile()).contains(Path.of("/etc/ec2cluster/postgres.password"));
   }

@@ -59,13 +59,7 @@ final class TryStage implements AutoCloseable {
     environment.put("AWS_EC2_METADATA_DISABLED", "true");
     environment.put("TRY_PAUSE", "1");
     Files.copy(SCRIPTS.resolve("try"), directory.resolve("try"));
-    // moto knows the parameters of Amazon's images, not of Debian's.
-    Files.writeString(
-        directory.resolve("postgres.yaml"),
-        Files.readString(SCRIPTS.resolve("postgres.yaml"))
-            .replace(
-                "/aws/service/debian/release/12/latest/amd64",
-                "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64"));
+    Files.copy(SCRIPTS.resolve("postgres.yaml"), directory.resolve("postgres.yaml"));
     Files.writeString(directory.resolve("ec2cluster.jar"), "a program");
     writeProgram(
         Files.createDirectory(directory.resolve("bin")).resolve("aws"),

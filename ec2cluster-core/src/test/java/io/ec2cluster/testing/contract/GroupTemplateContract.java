@@ -33,9 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class GroupTemplateContract {
   private static final String REGION = "eu-west-1";
   private static final String PASSWORD = "/ec2cluster/maindb/password";
-  private static final String DEBIAN = "/aws/service/debian/release/12/latest/amd64";
-  private static final String AMAZON_LINUX =
-      "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64";
   private static final String SECRET = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:app";
   private static final String AGENT = "8008";
   private static final Path DEPLOY = Path.of("..", "ec2cluster-cli", "deploy");
@@ -73,10 +70,8 @@ public abstract class GroupTemplateContract {
     parameters.put("ProgramUrl", "https://example.org/ec2cluster.jar");
     parameters.put("ProgramChecksum", "0".repeat(64));
     parameters.putAll(more);
-    // moto knows the parameters of Amazon's images, not of Debian's.
-    String known = Files.readString(template()).replace(DEBIAN, AMAZON_LINUX);
-    // Nor does it make the secrets of a template.
-    known = known.replace("!Ref ApplicationSecret", SECRET);
+    // moto does not make the secrets of a template.
+    String known = Files.readString(template()).replace("!Ref ApplicationSecret", SECRET);
     return TemplateStack.create(moto, REGION, stack, known, parameters);
   }
 
