@@ -33,7 +33,7 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.status.MemberResponse;
-import io.ec2cluster.internal.role.transfer.ClientPause;
+import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -103,7 +103,7 @@ final class RoleAgent {
     this.work = new MaintenanceWorker(engine, samples, log);
     this.poolers =
         Optional.of(engine.node())
-            .filter(ClientPause::isConfigured)
+            .filter(PoolerPause::isConfigured)
             .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
     HandoverActions handovers = new HandoverActions(engine, samples, calls, server, time, log);
     this.runner =

@@ -53,8 +53,8 @@ record PreparedCommand(
       throw new EnvironmentException(
           "cannot run " + command.arguments() + " in " + directory + ": no such directory");
     }
-    ProgramSearch search =
-        new ProgramSearch(environment.getOrDefault("PATH", ProgramSearch.DEFAULT_PATH), directory);
+    PathLookup search =
+        new PathLookup(environment.getOrDefault("PATH", PathLookup.DEFAULT_PATH), directory);
     ImmutableList.Builder<String> arguments = ImmutableList.builder();
     // Runs the program in a new session. Ctrl-C in a terminal then reaches only this process, a
     // server that the program leaves behind outlives the terminal, and nothing can ask for a
@@ -95,7 +95,7 @@ record PreparedCommand(
    */
   private static List<String> switchTo(OsUser user) {
     Path setpriv =
-        ProgramSearch.standard()
+        PathLookup.standard()
             .find("setpriv")
             .orElseThrow(
                 () ->
@@ -103,7 +103,7 @@ record PreparedCommand(
                         "cannot become user '"
                             + user.name()
                             + "': program setpriv (package util-linux) was not found in "
-                            + ProgramSearch.DEFAULT_PATH));
+                            + PathLookup.DEFAULT_PATH));
     return List.of(
         setpriv.toString(),
         "--reuid=" + user.uid(),
@@ -115,7 +115,7 @@ record PreparedCommand(
   /** The variables that another user may inherit. They contain no secrets. */
   private static Map<String, String> reduced(Map<String, String> inherited, OsUser user) {
     ImmutableMap.Builder<String, String> kept = ImmutableMap.builder();
-    kept.put("PATH", inherited.getOrDefault("PATH", ProgramSearch.DEFAULT_PATH));
+    kept.put("PATH", inherited.getOrDefault("PATH", PathLookup.DEFAULT_PATH));
     inherited.forEach(
         (name, value) -> {
           if (name.startsWith("LC_") || name.equals("LANG") || name.equals("TZ")) {

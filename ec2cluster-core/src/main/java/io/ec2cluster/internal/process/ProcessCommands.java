@@ -116,7 +116,7 @@ public final class ProcessCommands implements Commands {
    * Finds users that come from a directory service: getent(1) queries all sources in nsswitch.conf.
    */
   private Optional<OsUser> findElsewhere(String user) throws InterruptedException {
-    if (ProgramSearch.standard().find("getent").isEmpty()) {
+    if (PathLookup.standard().find("getent").isEmpty()) {
       return Optional.empty();
     }
     Command getent = Command.of(List.of("getent", "passwd", "--", user)).within(LOOKUP_TIMEOUT);

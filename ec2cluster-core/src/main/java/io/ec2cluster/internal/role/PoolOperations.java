@@ -3,7 +3,7 @@ package io.ec2cluster.internal.role;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.internal.role.steps.PoolExclusion;
+import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -26,14 +26,14 @@ final class PoolOperations {
   private final OperationContext context;
   private final EngineNode node;
   private final ReaderPool pool;
-  private final PoolExclusion absence;
+  private final ManualPoolExclusion absence;
   private final String self;
 
   PoolOperations(OperationContext context, EngineNode node) {
     this.context = context;
     this.node = node;
     this.pool = ReaderPool.get(context, node);
-    this.absence = new PoolExclusion(context);
+    this.absence = new ManualPoolExclusion(context);
     this.self = context.cloud().metadata().instanceId();
   }
 

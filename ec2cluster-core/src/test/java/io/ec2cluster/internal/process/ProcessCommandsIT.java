@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 class ProcessCommandsIT {
   private static final Map<String, String> ENVIRONMENT =
-      Map.of("PATH", ProgramSearch.DEFAULT_PATH, "OUR_SECRET", "hunter2", "LANG", "C.UTF-8");
+      Map.of("PATH", PathLookup.DEFAULT_PATH, "OUR_SECRET", "hunter2", "LANG", "C.UTF-8");
 
   private final Path folder;
   private final ProcessCommands commands =
@@ -205,7 +205,7 @@ class ProcessCommandsIT {
     assertThatExceptionOfType(EnvironmentException.class)
         .isThrownBy(() -> commands.run(Command.of(List.of("no-such-program", "--x"))))
         .withMessageContaining("'no-such-program'")
-        .withMessageContaining(ProgramSearch.DEFAULT_PATH);
+        .withMessageContaining(PathLookup.DEFAULT_PATH);
     assertThatExceptionOfType(EnvironmentException.class)
         .isThrownBy(() -> commands.run(Command.of(List.of("./gone")).in(folder)))
         .withMessageContaining(folder.resolve("gone").toString());

@@ -7,7 +7,7 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.internal.role.steps.PoolExclusion;
+import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.OwnerLife;
@@ -370,7 +370,7 @@ class LeavePlanTest {
           node.engine.following,
           node.engine.acts.contains("i-2 forgotten by i-1"),
           node.cloud.members("maindb"),
-          new PoolExclusion(node.context()).isByHand());
+          new ManualPoolExclusion(node.context()).isByHand());
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * How much of a fleet stays in service, in exact arithmetic: 0.67 of three is three, 2/3 of three
- * is two.
+ * is two. {@link TurnRules} decides with it whether an instance may leave its balancer.
  *
  * @param share the part that stays, above 0 and below 1: {@code 2/3}, {@code 0.67} or {@code 67%}
  * @param minInstances how many stay at least, 1 or more

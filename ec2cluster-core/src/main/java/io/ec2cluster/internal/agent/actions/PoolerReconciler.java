@@ -16,8 +16,8 @@ import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
-import io.ec2cluster.internal.role.transfer.ClientPause;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -81,7 +81,7 @@ public final class PoolerReconciler {
     this.log = log;
     this.time = context.time();
     this.announced = time.nanos();
-    this.paused = ClientPause.note(context);
+    this.paused = PoolerPause.note(context);
     this.stopped = PlannedStop.note(context);
     this.node = Suppliers.memoize(engine::node);
   }
@@ -217,7 +217,7 @@ public final class PoolerReconciler {
   /** Until the deadline, clients are better off waiting for a server that is being brought back. */
   private void endPause() throws InterruptedException {
     OperationContext context = engine.context();
-    ClientPause clients = new ClientPause(context, engine.id(), node.get());
+    PoolerPause clients = new PoolerPause(context, engine.id(), node.get());
     boolean served =
         stopped.find().isEmpty()
             || samples

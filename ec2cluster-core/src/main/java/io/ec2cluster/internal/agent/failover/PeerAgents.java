@@ -11,9 +11,9 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.ConnectedReplicas;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
+import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -138,7 +138,7 @@ final class PeerAgents implements Peers {
     return samples.term().map(term -> term.candidatesAmong(fit)).orElse(Set.of());
   }
 
-  private Optional<ConnectedReplicas> replicas() {
+  private Optional<ReplicaSample> replicas() {
     return samples.term().flatMap(PrimaryTerm::replicas);
   }
 
@@ -211,7 +211,7 @@ final class PeerAgents implements Peers {
 
   @Override
   public Optional<Position> floor() {
-    return replicas().flatMap(ConnectedReplicas::floor);
+    return replicas().flatMap(ReplicaSample::floor);
   }
 
   @Override

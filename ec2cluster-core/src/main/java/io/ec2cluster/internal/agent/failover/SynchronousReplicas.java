@@ -7,9 +7,9 @@ import io.ec2cluster.Time;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.ConnectedReplicas;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
+import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.failover.SynchronousCommits;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -98,7 +98,7 @@ final class SynchronousReplicas implements SynchronousCommits {
 
   private static Optional<Set<String>> connected(PrimaryTerm term, Optional<Set<String>> alive) {
     return term.replicas()
-        .map(ConnectedReplicas::caughtUp)
+        .map(ReplicaSample::caughtUp)
         .flatMap(
             caughtUp ->
                 caughtUp.isEmpty()

@@ -126,7 +126,7 @@ public final class Endpoints {
     OptionalLong lag = OptionalLong.empty();
     Optional<String> asked = lag(query);
     if (asked.isPresent()) {
-      lag = LagLimit.parse(asked.get());
+      lag = LagParameter.parse(asked.get());
       if (lag.isEmpty()) {
         return HttpResponse.problem(
             HttpResponse.BAD_REQUEST, "lag: expected bytes, such as 1048576, 16kB or 64MB");

@@ -14,7 +14,7 @@ import java.util.Set;
 public final class PrimaryTerm {
   private final Member self;
   private final long begun;
-  private volatile Optional<ConnectedReplicas> replicas = Optional.empty();
+  private volatile Optional<ReplicaSample> replicas = Optional.empty();
   private volatile boolean unreported;
   private volatile Optional<Long> unanswered = Optional.empty();
   private final DiskStallDetector disk = new DiskStallDetector();
@@ -37,7 +37,7 @@ public final class PrimaryTerm {
   }
 
   /** The replicas; empty until the engine has reported it. */
-  public Optional<ConnectedReplicas> replicas() {
+  public Optional<ReplicaSample> replicas() {
     return replicas;
   }
 
@@ -47,12 +47,12 @@ public final class PrimaryTerm {
   public Optional<Set<String>> caughtUp() {
     return unreported
         ? Optional.empty()
-        : Optional.of(replicas.orElse(ConnectedReplicas.NONE).caughtUp());
+        : Optional.of(replicas.orElse(ReplicaSample.NONE).caughtUp());
   }
 
   /** Those of the fit members that may take over, as far as the server's replicas show it. */
   public Set<String> candidatesAmong(Set<String> fit) {
-    ConnectedReplicas known = replicas.orElse(ConnectedReplicas.NONE);
+    ReplicaSample known = replicas.orElse(ReplicaSample.NONE);
     return unreported
         ? fit
         : Sets.intersection(fit, Sets.union(known.caughtUp(), known.slipping()));
@@ -90,7 +90,7 @@ public final class PrimaryTerm {
   }
 
   /** A server that is dying has no followers either, so only the second such answer counts. */
-  void updateReplicas(ConnectedReplicas now) {
+  void updateReplicas(ReplicaSample now) {
     if (!now.caughtUp().isEmpty() || (alone && !leaving)) {
       replicas = Optional.of(now);
     }
@@ -113,6 +113,6 @@ public final class PrimaryTerm {
   /** Somebody has stopped the server, and nobody shall take over because of that. */
   void markStopped() {
     unreported = false;
-    replicas = Optional.of(ConnectedReplicas.NONE);
+    replicas = Optional.of(ReplicaSample.NONE);
   }
 }

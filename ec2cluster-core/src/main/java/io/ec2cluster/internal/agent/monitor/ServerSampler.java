@@ -199,10 +199,10 @@ public final class ServerSampler {
     Set<String> before = term.caughtUp().orElse(Set.of());
     try {
       List<Follower> followers = own.isPrimary() ? node.followers() : List.of();
-      ConnectedReplicas now =
+      ReplicaSample now =
           own.isPrimary()
-              ? term.replicas().orElse(ConnectedReplicas.NONE).next(own.position(), followers, most)
-              : ConnectedReplicas.NONE;
+              ? term.replicas().orElse(ReplicaSample.NONE).next(own.position(), followers, most)
+              : ReplicaSample.NONE;
       quiet = now.floor().isPresent() && term.replicas().equals(Optional.of(now));
       term.updateReplicas(now);
       Set<String> caughtUp = term.caughtUp().orElse(Set.of());

@@ -9,14 +9,14 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
-import io.ec2cluster.internal.role.steps.PoolExclusion;
+import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
-import io.ec2cluster.internal.role.transfer.ClientPause;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Departure;
@@ -181,7 +181,7 @@ public final class NodeRestart {
 
   /** The agent names no candidate for a server that has stopped in order, so nobody takes over. */
   private void addPrimaryRestart(Plan.Builder plan) {
-    ClientPause clients = new ClientPause(context, engine, node);
+    PoolerPause clients = new PoolerPause(context, engine, node);
     plan.steps(node.prepareHandover()).steps(hooks.beforeStop());
     clients.addTo(plan, self, () -> PoolMembers.read(context, node), true);
     stopAndStart(plan);
@@ -195,7 +195,7 @@ public final class NodeRestart {
             context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
         .ifPresent(context.progress()::note);
     Optional<ReaderPool> pool =
-        ReaderPool.find(context, node).filter(any -> !new PoolExclusion(context).isByHand());
+        ReaderPool.find(context, node).filter(any -> !new ManualPoolExclusion(context).isByHand());
     pool.ifPresent(
         members -> plan.steps(hooks.around(HookPhase.LEAVE_POOL, List.of(leaving(members)))));
     stopAndStart(plan);

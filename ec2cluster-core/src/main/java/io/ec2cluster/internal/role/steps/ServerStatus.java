@@ -39,7 +39,7 @@ public record ServerStatus(Probe probe, Optional<Role> role, Optional<String> un
   }
 
   private static Optional<String> unfit(OperationContext context, EngineNode node) {
-    if (new PoolExclusion(context).isByHand()) {
+    if (new ManualPoolExclusion(context).isByHand()) {
       return Optional.of("taken out of the replica pool by hand ('ec2cluster pool leave')");
     }
     try {

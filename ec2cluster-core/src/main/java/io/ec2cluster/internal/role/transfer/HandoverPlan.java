@@ -55,7 +55,7 @@ public final class HandoverPlan {
   private final HandoverRollback wayBack;
   private final Afterwards afterwards;
   private final UnfinishedHandover unfinished;
-  private final ClientPause clients;
+  private final PoolerPause clients;
   private final PlannedStop stop;
   private final Supplier<PoolMembers> pool;
   private boolean leaves;
@@ -95,7 +95,7 @@ public final class HandoverPlan {
     this.steps = new RoleSteps(context, engine, "handover", node, candidate, this::assigned);
     this.wayBack =
         new HandoverRollback(context, node, candidate, election, steps, options.deadline());
-    this.clients = new ClientPause(context, engine, node);
+    this.clients = new PoolerPause(context, engine, node);
     this.stop = new PlannedStop(context, node, steps);
   }
 
@@ -181,7 +181,7 @@ public final class HandoverPlan {
       // Paused clients would wait for two checks of the same thing.
       BooleanSupplier leftToCandidate =
           () ->
-              ClientPause.isConfigured(node)
+              PoolerPause.isConfigured(node)
                   && remote.filter(CandidateCall::checksItself).isPresent();
       plan.step(last.received(invitation::chosen, leftToCandidate));
       plan.step(offer(invitation, last, remote));

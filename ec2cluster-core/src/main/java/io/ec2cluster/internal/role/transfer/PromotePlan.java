@@ -432,9 +432,9 @@ public final class PromotePlan {
                           : transfer.take(seen.view(), seen.verdict()));
               context.reportRole(Role.PRIMARY, seen.verdict().next().epoch());
               step.note("primary, epoch " + seen.verdict().next().epoch());
-              if (agent.isPresent() && ClientPause.isConfigured(node)) {
+              if (agent.isPresent() && PoolerPause.isConfigured(node)) {
                 // Their agents read the record during the promotion, and then wait for its end.
-                ClientPause.wake(context, engine, others());
+                PoolerPause.wake(context, engine, others());
               }
             });
   }

@@ -10,8 +10,8 @@ import io.ec2cluster.etcd.internal.node.LeaveRequest;
 import io.ec2cluster.etcd.internal.node.LeaveRules;
 import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.server.InterruptingTimeout;
 import io.ec2cluster.etcd.internal.server.RunLock;
-import io.ec2cluster.etcd.internal.server.TimeLimiter;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -133,7 +133,8 @@ public final class LeaveCommand {
       TimeLimit limit = TimeLimit.of(step.time(), longest, "etcd.stop-timeout");
       GracefulLeave departure =
           new GracefulLeave(node, message -> step.progress(limit.words(message)));
-      GracefulLeave.Result result = TimeLimiter.run(longest, () -> departure.leaveWithin(longest));
+      GracefulLeave.Result result =
+          InterruptingTimeout.run(longest, () -> departure.leaveWithin(longest));
       if (result == GracefulLeave.Result.LEFT) {
         node.server().stop();
       }

@@ -5,7 +5,7 @@ import io.ec2cluster.etcd.internal.node.GracefulLeave;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
 import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.node.NodeLifecycle;
-import io.ec2cluster.etcd.internal.server.TimeLimiter;
+import io.ec2cluster.etcd.internal.server.InterruptingTimeout;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings.OnStop;
 import io.ec2cluster.host.ServiceNotice;
@@ -114,7 +114,7 @@ final class Shutdown {
   private GracefulLeave.Result within(Callable<GracefulLeave.Result> work)
       throws InterruptedException {
     try {
-      return TimeLimiter.run(longest, work);
+      return InterruptingTimeout.run(longest, work);
     } catch (TimeoutException late) {
       reporter.accept(
           "not done within stop-timeout, %s: it is left as it is"

@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
  * Runs work with a time limit, whatever its calls wait for. The work runs on another thread, which
  * is interrupted when the time is over.
  */
-public final class TimeLimiter {
+public final class InterruptingTimeout {
   /** How long an interrupted call may take to end. */
   private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(TimeLimiter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(InterruptingTimeout.class);
 
-  private TimeLimiter() {}
+  private InterruptingTimeout() {}
 
   /**
    * Runs the work and returns its result.

@@ -11,12 +11,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ConnectedReplicasTest {
+class ReplicaSampleTest {
   private static final long MOST_LAG = 100;
 
   @Test
   void theFloorIsWhatTheSlowestOfTheCaughtUpReplicasHas() {
-    ConnectedReplicas replicas =
+    ReplicaSample replicas =
         of(follower("i-2", false, 10), follower("i-3", false, 40), follower("i-4", false, 101));
 
     assertThat(replicas.caughtUp()).containsExactly("i-2", "i-3");
@@ -25,7 +25,7 @@ class ConnectedReplicasTest {
 
   @Test
   void aSynchronousReplicaStaysCaughtUpHoweverFarItsReplayIsBehind() {
-    ConnectedReplicas replicas = of(follower("i-2", true, 900));
+    ReplicaSample replicas = of(follower("i-2", true, 900));
 
     assertThat(replicas.caughtUp()).containsExactly("i-2");
     assertThat(replicas.floor()).isEqualTo(at(900));
@@ -33,7 +33,7 @@ class ConnectedReplicasTest {
 
   @Test
   void replicasThatCannotBeListedStayAndTheFloorFollowsThePrimary() {
-    ConnectedReplicas known = of(follower("i-2", false, 10));
+    ReplicaSample known = of(follower("i-2", false, 10));
 
     assertThat(known.behind(at(1050), MOST_LAG)).isEqualTo(known);
     assertThat(known.behind(Optional.empty(), MOST_LAG)).isEqualTo(known);
@@ -42,14 +42,14 @@ class ConnectedReplicasTest {
 
   @Test
   void aReplicaThatFallsBehindHasOneSampleToCatchUpAndStillNeedsTheFloor() {
-    ConnectedReplicas known = of(follower("i-2", false, 0), follower("i-3", false, 0));
+    ReplicaSample known = of(follower("i-2", false, 0), follower("i-3", false, 0));
     List<Follower> behind = List.of(follower("i-2", false, 0), follower("i-3", false, 200));
 
-    ConnectedReplicas first = known.next(at(1200), behind, MOST_LAG);
-    ConnectedReplicas second = first.next(at(1200), behind, MOST_LAG);
+    ReplicaSample first = known.next(at(1200), behind, MOST_LAG);
+    ReplicaSample second = first.next(at(1200), behind, MOST_LAG);
 
-    assertThat(first).isEqualTo(new ConnectedReplicas(Set.of("i-2"), Set.of("i-3"), at(1100)));
-    assertThat(second).isEqualTo(new ConnectedReplicas(Set.of("i-2"), Set.of(), at(1200)));
+    assertThat(first).isEqualTo(new ReplicaSample(Set.of("i-2"), Set.of("i-3"), at(1100)));
+    assertThat(second).isEqualTo(new ReplicaSample(Set.of("i-2"), Set.of(), at(1200)));
     assertThat(known.next(Optional.empty(), behind, MOST_LAG).slipping())
         .as("without a floor")
         .isEmpty();
@@ -59,14 +59,14 @@ class ConnectedReplicasTest {
   void aSlippingReplicaRemainsACandidateWhileItIsFit() {
     PrimaryTerm term = new PrimaryTerm(new Member("i-1", "10.0.0.1", 5432), 0);
 
-    term.updateReplicas(new ConnectedReplicas(Set.of("i-2"), Set.of("i-3", "i-4"), at(1100)));
+    term.updateReplicas(new ReplicaSample(Set.of("i-2"), Set.of("i-3", "i-4"), at(1100)));
 
     assertThat(term.candidatesAmong(Set.of("i-2", "i-3", "i-5"))).containsOnly("i-2", "i-3");
     assertThat(term.caughtUp()).contains(Set.of("i-2"));
   }
 
-  private static ConnectedReplicas of(Follower... followers) {
-    return ConnectedReplicas.NONE.next(at(1000), List.of(followers), MOST_LAG);
+  private static ReplicaSample of(Follower... followers) {
+    return ReplicaSample.NONE.next(at(1000), List.of(followers), MOST_LAG);
   }
 
   private static Optional<Position> at(long offset) {

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
  * Holds the clients of the poolers while the primary stops. The pause is noted first, with its
  * deadline, so that the agent can end one whose command has died or hangs.
  */
-public final class ClientPause {
+public final class PoolerPause {
   /** Agents point a pooler at the new primary as soon as they hear of it. */
   private static final Duration REPOINTING = Duration.ofSeconds(25);
 
@@ -58,7 +58,7 @@ public final class ClientPause {
   private final EngineNode node;
   private final StateFile file;
 
-  public ClientPause(OperationContext context, String engine, EngineNode node) {
+  public PoolerPause(OperationContext context, String engine, EngineNode node) {
     this.context = context;
     this.engine = engine;
     this.node = node;

@@ -6,11 +6,11 @@ import io.ec2cluster.spi.OperationContext;
  * Remembers that this node was taken out of the replica pool by hand, so that the periodic check
  * does not put it back.
  */
-public final class PoolExclusion {
+public final class ManualPoolExclusion {
   private final OperationContext context;
   private final StateFile file;
 
-  public PoolExclusion(OperationContext context) {
+  public ManualPoolExclusion(OperationContext context) {
     this.context = context;
     this.file = new StateFile(context, "out-of-pool");
   }

@@ -14,13 +14,13 @@ import java.util.Optional;
  * @param path the value of {@code PATH}
  * @param directory the program's working directory, for relative paths
  */
-record ProgramSearch(String path, Path directory) {
+record PathLookup(String path, Path directory) {
   /** The search path if {@code PATH} is not set, which is the usual default of a shell. */
   static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /** Searches the default folders, whatever the environment says. */
-  static ProgramSearch standard() {
-    return new ProgramSearch(DEFAULT_PATH, Path.of("/"));
+  static PathLookup standard() {
+    return new PathLookup(DEFAULT_PATH, Path.of("/"));
   }
 
   /** The program's file. If it is not found, the exception says where it was searched for. */
@@ -51,7 +51,7 @@ record ProgramSearch(String path, Path directory) {
     List<String> folders = Splitter.on(':').omitEmptyStrings().splitToList(path);
     return folders.stream()
         .map(folder -> Path.of(folder, program))
-        .filter(ProgramSearch::isProgram)
+        .filter(PathLookup::isProgram)
         .map(Path::toAbsolutePath)
         .findFirst();
   }

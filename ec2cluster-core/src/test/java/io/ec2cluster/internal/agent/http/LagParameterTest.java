@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LagLimitTest {
+class LagParameterTest {
   @ParameterizedTest
   @CsvSource({
     "0, 0",
@@ -19,17 +19,17 @@ class LagLimitTest {
     "1 GB, 1073741824"
   })
   void readsBytesAsPatroniDoes(String text, long bytes) {
-    assertThat(LagLimit.parse(text)).hasValue(bytes);
+    assertThat(LagParameter.parse(text)).hasValue(bytes);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-1", "1.5MB", "MB", "1XB", "0x10", "99999999999999999999", "1MBB"})
   void refusesWhatIsNone(String text) {
-    assertThat(LagLimit.parse(text)).isEmpty();
+    assertThat(LagParameter.parse(text)).isEmpty();
   }
 
   @Test
   void refusesWhatNoNumberHolds() {
-    assertThat(LagLimit.parse("999999999999999GB")).isEqualTo(OptionalLong.empty());
+    assertThat(LagParameter.parse("999999999999999GB")).isEqualTo(OptionalLong.empty());
   }
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * The largest accepted lag, as written in Patroni's health checks: {@code 1048576}, {@code 16MB}.
  */
-final class LagLimit {
+final class LagParameter {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,15}) ?([A-Za-z]{0,3})");
 
   /** Powers of 1024, as in Postgres's settings; our own spelling is accepted too. */
@@ -26,7 +26,7 @@ final class LagLimit {
           .put("GiB", 30)
           .buildOrThrow();
 
-  private LagLimit() {}
+  private LagParameter() {}
 
   /** The number of bytes; empty if the text is invalid. */
   static OptionalLong parse(String text) {

@@ -20,23 +20,22 @@ import java.util.function.Predicate;
  * @param floor a position that each of them has to have. One that lacks it has fallen behind since,
  *     or has lost data in a restart
  */
-public record ConnectedReplicas(
-    Set<String> caughtUp, Set<String> slipping, Optional<Position> floor) {
-  static final ConnectedReplicas NONE = new ConnectedReplicas(Set.of(), Set.of(), Optional.empty());
+public record ReplicaSample(Set<String> caughtUp, Set<String> slipping, Optional<Position> floor) {
+  static final ReplicaSample NONE = new ReplicaSample(Set.of(), Set.of(), Optional.empty());
 
   /**
    * Evaluates the primary's next answers.
    *
    * @param primary its position, read before its followers
    */
-  ConnectedReplicas next(Optional<Position> primary, List<Follower> followers, long mostLag) {
+  ReplicaSample next(Optional<Position> primary, List<Follower> followers, long mostLag) {
     Predicate<Follower> within = follower -> follower.synchronous() || lag(follower) <= mostLag;
     Predicate<Follower> was =
         follower -> primary.isPresent() && caughtUp.contains(follower.instanceId());
     List<Follower> candidates =
         followers.stream().filter(Follower::connected).filter(within.or(was)).toList();
-    long lag = candidates.stream().mapToLong(ConnectedReplicas::lag).max().orElse(mostLag);
-    return new ConnectedReplicas(
+    long lag = candidates.stream().mapToLong(ReplicaSample::lag).max().orElse(mostLag);
+    return new ReplicaSample(
         ids(candidates, within),
         ids(candidates, within.negate()),
         primary.map(at -> less(at, Math.min(lag, mostLag))));
@@ -50,8 +49,8 @@ public record ConnectedReplicas(
   }
 
   /** The same replicas, of which nothing new is known, after the primary has gone on. */
-  ConnectedReplicas behind(Optional<Position> primary, long mostLag) {
-    return new ConnectedReplicas(
+  ReplicaSample behind(Optional<Position> primary, long mostLag) {
+    return new ReplicaSample(
         caughtUp,
         slipping,
         primary
