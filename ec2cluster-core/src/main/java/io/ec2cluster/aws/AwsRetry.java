@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.internal.util.Durations;
 import java.time.Duration;
 import java.util.function.Function;
@@ -155,10 +156,9 @@ public final class AwsRetry {
 
   /** Full jitter: a random pause up to a ceiling that doubles with each failure. */
   private Duration pause(int failures) {
-    long ceiling = FIRST_CEILING.toMillis() << Math.min(failures - 1, 10);
-    long limited = Math.min(ceiling, LAST_CEILING.toMillis());
+    long ceiling = Backoff.delay(FIRST_CEILING, LAST_CEILING, failures).toMillis();
     synchronized (random) {
-      return SHORTEST.plusMillis(random.nextLong(limited));
+      return SHORTEST.plusMillis(random.nextLong(ceiling));
     }
   }
 }

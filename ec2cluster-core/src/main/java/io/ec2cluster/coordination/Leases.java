@@ -1,7 +1,7 @@
 package io.ec2cluster.coordination;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.internal.util.Nonces;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,8 +66,7 @@ public final class Leases {
     }
     long begin = time.nanos();
     Optional<SeenRecord> seen = Optional.empty();
-    Duration pause = FIRST_PAUSE;
-    while (true) {
+    for (int attempt = 1; ; attempt++) {
       Optional<StoredRecord> found = store.read(key);
       seen = found.map(new Observation(seen, time.nanos())::at);
       if (found.isEmpty() || seen.filter(this::isOver).isPresent()) {
@@ -80,8 +79,7 @@ public final class Leases {
       if (left.isNegative() || left.isZero()) {
         return Optional.empty();
       }
-      time.sleep(shortest(jittered(pause), left, seen));
-      pause = Comparators.min(pause.multipliedBy(2), longestPause);
+      time.sleep(shortest(jittered(Backoff.delay(FIRST_PAUSE, longestPause, attempt)), left, seen));
     }
   }
 

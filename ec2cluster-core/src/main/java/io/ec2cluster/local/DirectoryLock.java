@@ -4,6 +4,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.file.LockFile;
+import io.ec2cluster.internal.util.Backoff;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -95,14 +96,12 @@ final class DirectoryLock {
   }
 
   private FileLock acquire(FileChannel channel, long end) throws IOException, InterruptedException {
-    Duration pause = FIRST_PAUSE;
     FileLock lock = channel.tryLock();
-    while (lock == null) {
+    for (int attempt = 1; lock == null; attempt++) {
       if (time.nanos() - end >= 0) {
         throw busy("another process");
       }
-      time.sleep(pause);
-      pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : LONGEST_PAUSE;
+      time.sleep(Backoff.delay(FIRST_PAUSE, LONGEST_PAUSE, attempt));
       lock = channel.tryLock();
     }
     return lock;

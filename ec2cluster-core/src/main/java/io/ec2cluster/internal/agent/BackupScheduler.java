@@ -14,6 +14,7 @@ import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.role.BackupOperations;
 import io.ec2cluster.internal.role.steps.DataEpoch;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -52,7 +53,7 @@ final class BackupScheduler {
   /** Whether the last run has left nothing to do. */
   private boolean settled;
 
-  private Duration retry = FIRST_RETRY;
+  private int failures;
 
   BackupScheduler(ManagedEngine engine, Endpoints.Engine node, AgentLog log, Time time) {
     this.engine = engine;
@@ -134,7 +135,7 @@ final class BackupScheduler {
     if (record.epoch() != epoch) {
       epoch = record.epoch();
       settled = false;
-      retry = FIRST_RETRY;
+      failures = 0;
       next = time.nanos() + AFTER_ROLE_CHANGE.toNanos();
       return;
     }
@@ -161,9 +162,9 @@ final class BackupScheduler {
     } else if (report.outcome() != Outcome.INTERRUPTED) {
       log.warn(change.id(), "not done, tried again: " + report.message());
     }
-    boolean backsOff = report.outcome() == Outcome.ENVIRONMENT_FAILED;
-    Duration wait = backsOff && record.epoch() == epoch ? retry : FIRST_RETRY;
-    retry = backsOff ? Comparators.min(LAST_RETRY, wait.multipliedBy(2)) : FIRST_RETRY;
+    int earlier = record.epoch() == epoch ? failures : 0;
+    failures = report.outcome() == Outcome.ENVIRONMENT_FAILED ? earlier + 1 : 0;
+    Duration wait = Backoff.delay(FIRST_RETRY, LAST_RETRY, failures);
     epoch = record.epoch();
     settled = done;
     next = time.nanos() + (done ? pause : wait).toNanos();

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.api;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
@@ -10,6 +9,7 @@ import io.ec2cluster.coordination.Lease;
 import io.ec2cluster.coordination.Leases;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,8 +38,8 @@ public final class ElectionCampaign {
   private volatile long ended;
   private final Time time;
   private boolean published;
-  private Duration publishPause = Duration.ZERO;
-  private long publishTried;
+  private int publishAttempts;
+  private long publishDue;
   private String warned = "";
 
   /**
@@ -87,16 +87,14 @@ public final class ElectionCampaign {
       } else {
         // A lease that ran out is not released: its work may still be stopping.
         published = false;
-        publishPause = Duration.ZERO;
-        publishTried = time.nanos();
+        publishAttempts = 0;
+        publishDue = time.nanos();
         lease = leases.acquire(key, holder, length, wait, POLL_INTERVAL);
       }
       Optional<Term> term = term();
-      if (term.isPresent() && !published && time.nanos() - publishTried >= publishPause.toNanos()) {
-        publishTried = time.nanos();
-        publishPause =
-            Comparators.min(
-                publishPause.multipliedBy(2).plus(POLL_INTERVAL), LONGEST_PUBLISH_PAUSE);
+      if (term.isPresent() && !published && time.nanos() - publishDue >= 0) {
+        publishAttempts++;
+        publishDue = time.nanos() + publishPause().toNanos();
         name.ifPresent(own -> own.publish(term.get().token()));
         published = true;
       }
@@ -123,5 +121,11 @@ public final class ElectionCampaign {
   public void release() {
     endTerm();
     lease.ifPresent(Lease::close);
+  }
+
+  /** Lasts 1, 3, 7 and so on poll intervals. */
+  private Duration publishPause() {
+    Duration longest = LONGEST_PUBLISH_PAUSE.plus(POLL_INTERVAL);
+    return Backoff.delay(POLL_INTERVAL, longest, publishAttempts + 1).minus(POLL_INTERVAL);
   }
 }

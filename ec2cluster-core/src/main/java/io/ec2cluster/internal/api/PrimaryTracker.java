@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.api;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
@@ -9,6 +8,7 @@ import io.ec2cluster.api.Replica;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -118,13 +118,13 @@ final class PrimaryTracker {
   }
 
   private void followZone() throws InterruptedException {
-    Duration pause = Duration.ofSeconds(1);
-    while (true) {
+    boolean found = false;
+    for (int round = 1; ; round++) {
       if (!isVouchedFor()) {
         readZone();
       }
-      pause =
-          latest().isPresent() ? ZONE_PAUSE : Comparators.min(pause.multipliedBy(2), ZONE_PAUSE);
+      found = found || latest().isPresent();
+      Duration pause = found ? ZONE_PAUSE : Backoff.delay(Duration.ofSeconds(2), ZONE_PAUSE, round);
       // The pause runs on while agents answer, or all applications would read at the same moment.
       time.sleep(pause.dividedBy(2).plusNanos(context.random().nextLong(pause.toNanos())));
     }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.util;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.Time;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -56,8 +57,19 @@ public final class Backoff {
     }
     long jittered = next.toNanos() / 2 + random.nextLong(next.toNanos());
     time.sleep(Duration.ofNanos(Math.min(left, jittered)));
-    Duration grown = next.multipliedBy(100 + growth).dividedBy(100);
-    next = grown.compareTo(longest) < 0 ? grown : longest;
+    next = Comparators.min(next.multipliedBy(100 + growth).dividedBy(100), longest);
     return true;
+  }
+
+  /**
+   * The pause after so many failures in a row: {@code first} after one or none, then twice as long
+   * each time, up to {@code longest}. It neither sleeps nor adds jitter.
+   */
+  public static Duration delay(Duration first, Duration longest, int failures) {
+    Duration delay = first;
+    for (int i = 1; i < failures && !delay.equals(longest); i++) {
+      delay = Comparators.min(delay.multipliedBy(2), longest);
+    }
+    return delay;
   }
 }

@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd.records;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.util.GrowingPause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
  */
 public final class Publication {
   private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(60);
-  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
+  private static final GrowingPause RETRY =
+      new GrowingPause(Duration.ofSeconds(1), RECONCILE_INTERVAL);
 
   private final RecordNames names;
   private final RecordsOwner owner;
@@ -30,7 +31,7 @@ public final class Publication {
   private final RandomGenerator random;
   private final Consumer<String> reporter;
   private Optional<Subject> last = Optional.empty();
-  private Duration pause = FIRST_RETRY_DELAY;
+  private Duration pause = RETRY.first();
   private long next;
 
   /**
@@ -69,7 +70,7 @@ public final class Publication {
       return;
     }
     if (!subject.equals(last)) {
-      pause = FIRST_RETRY_DELAY;
+      pause = RETRY.first();
     }
     last = subject;
     try {
@@ -107,12 +108,12 @@ public final class Publication {
   }
 
   private void scheduleRegular() {
-    pause = FIRST_RETRY_DELAY;
+    pause = RETRY.first();
     next = time.nanos() + RECONCILE_INTERVAL.toNanos();
   }
 
   private void scheduleRetry() {
     next = time.nanos() + pause.toNanos() + random.nextLong(pause.toNanos());
-    pause = Comparators.min(pause.multipliedBy(2), RECONCILE_INTERVAL);
+    pause = RETRY.after(pause);
   }
 }

@@ -7,6 +7,7 @@ import io.ec2cluster.agent.Task;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.role.Role;
 import java.time.Duration;
 import java.time.Instant;
@@ -154,9 +155,7 @@ public final class TaskScheduler {
   private Duration pause(Entry entry) {
     Duration pause = entry.task.every();
     long jitter = random.nextLong(pause.toNanos() / JITTER + 1);
-    for (int i = 1; i < entry.failures && pause.compareTo(LONGEST_PAUSE) < 0; i++) {
-      pause = Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE);
-    }
-    return pause.plusNanos(jitter);
+    Duration longest = Comparators.max(pause, LONGEST_PAUSE);
+    return Backoff.delay(pause, longest, entry.failures).plusNanos(jitter);
   }
 }

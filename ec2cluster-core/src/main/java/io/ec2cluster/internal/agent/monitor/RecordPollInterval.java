@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.monitor;
 
+import io.ec2cluster.internal.util.Backoff;
 import java.time.Duration;
 
 /**
@@ -11,7 +12,7 @@ import java.time.Duration;
 final class RecordPollInterval {
   private final Duration calm;
   private final Duration soonest;
-  private Duration pause;
+  private int disagreements;
 
   /**
    * Creates it with two intervals.
@@ -22,7 +23,6 @@ final class RecordPollInterval {
   RecordPollInterval(Duration calm, Duration soonest) {
     this.calm = calm;
     this.soonest = soonest.compareTo(calm) < 0 ? soonest : calm;
-    this.pause = this.soonest;
   }
 
   /**
@@ -32,7 +32,7 @@ final class RecordPollInterval {
    * @param differs whether engine and record disagree
    */
   boolean isDue(Duration since, boolean differs) {
-    return since.compareTo(differs ? pause : calm) >= 0;
+    return since.compareTo(differs ? Backoff.delay(soonest, calm, disagreements + 1) : calm) >= 0;
   }
 
   /** The interval while engine and record agree. */
@@ -42,12 +42,11 @@ final class RecordPollInterval {
 
   /** The engine's role has changed. */
   void onRoleChanged() {
-    pause = soonest;
+    disagreements = 0;
   }
 
   /** The record was read, successfully or not. */
   void read(boolean differs) {
-    Duration longer = pause.multipliedBy(2);
-    pause = differs ? (longer.compareTo(calm) < 0 ? longer : calm) : soonest;
+    disagreements = differs ? disagreements + 1 : 0;
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.rules;
 
+import io.ec2cluster.internal.util.Backoff;
 import java.time.Duration;
 
 /** What the agent can do, with the first and the longest pause before it tries the same again. */
@@ -52,7 +53,6 @@ public enum NodeAction {
   RUN_TASK(0.1, 30);
 
   private static final double MILLIS = 1000;
-  private static final int MOST_DOUBLINGS = 20;
 
   private final long firstMillis;
   private final long longestMillis;
@@ -74,8 +74,8 @@ public enum NodeAction {
 
   /** The pause after so many attempts, which doubles with each. */
   Duration pause(int attempts) {
-    int doublings = Math.min(Math.max(attempts - 1, 0), MOST_DOUBLINGS);
-    return Duration.ofMillis(Math.min(firstMillis << doublings, longestMillis));
+    return Backoff.delay(
+        Duration.ofMillis(firstMillis), Duration.ofMillis(longestMillis), attempts);
   }
 
   /** The action whose attempts this one counts as. */

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.aws.imds;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.util.Backoff;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -102,7 +103,6 @@ public final class ImdsSession implements AutoCloseable {
   }
 
   private ImdsResponse exchange(String method, String path, Map<String, String> headers) {
-    Duration pause = FIRST_PAUSE;
     for (int attempt = 1; ; attempt++) {
       IOException failure;
       try {
@@ -114,11 +114,11 @@ public final class ImdsSession implements AutoCloseable {
       } catch (IOException e) {
         failure = e;
       }
+      Duration pause = Backoff.delay(FIRST_PAUSE, deadline, attempt);
       if (attempt == ATTEMPTS || remaining().compareTo(pause) <= 0) {
         throw unreachable(failure);
       }
       sleep(pause);
-      pause = pause.multipliedBy(2);
     }
   }
 
