@@ -2,11 +2,10 @@ package io.ec2cluster.host;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.json.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -116,12 +115,14 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
 
   private static Map<String, String> read(Path file) throws IOException {
     Map<String, String> facts = new HashMap<>();
-    try (JsonParser json = new JsonFactory().createParser(file.toFile())) {
-      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        if (token.isScalarValue()) {
-          facts.put(json.currentName(), json.getText());
-        }
+    String text = Files.readString(file);
+    try {
+      // A crash can leave the file empty.
+      if (!text.isBlank() && JsonTree.parse(text) instanceof JsonTree.Members object) {
+        object.members().forEach((key, value) -> value.scalar().ifPresent(v -> facts.put(key, v)));
       }
+    } catch (UsageException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
     }
     return facts;
   }

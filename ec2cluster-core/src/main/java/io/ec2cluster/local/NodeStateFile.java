@@ -2,9 +2,9 @@ package io.ec2cluster.local;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.local.ProcessTable.Epoch;
 import io.ec2cluster.local.ProcessTable.ProcessIdentity;
 import java.io.IOException;
@@ -12,7 +12,6 @@ import java.io.StringWriter;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +94,10 @@ final class NodeStateFile {
 
   private NodeState parsed(String text) {
     try {
-      Map<String, String> members = members(text);
+      if (!(JsonTree.parse(text) instanceof JsonTree.Members object)) {
+        throw new IllegalArgumentException("expected a JSON object");
+      }
+      Map<String, JsonTree> members = object.members();
       Epoch epoch =
           new Epoch(
               required(members, "boot-id"),
@@ -106,8 +108,8 @@ final class NodeStateFile {
           phase(required(members, "phase")),
           process(members, "tool"),
           process(members, "engine"),
-          Optional.ofNullable(members.get(ADDRESS)));
-    } catch (IOException | IllegalArgumentException e) {
+          object.find(ADDRESS).flatMap(JsonTree::scalar));
+    } catch (UsageException | IllegalArgumentException e) {
       throw new EnvironmentException(
           directory.file(name)
               + " is damaged: "
@@ -115,27 +117,6 @@ final class NodeStateFile {
               + "; if nothing of the node runs, remove the file (nothing is proven by its absence)",
           e);
     }
-  }
-
-  private static Map<String, String> members(String text) throws IOException {
-    Map<String, String> members = new HashMap<>();
-    try (JsonParser json = JSON.createParser(text)) {
-      if (json.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("expected a JSON object");
-      }
-      String key = json.nextFieldName();
-      while (key != null) {
-        if (!json.nextToken().isScalarValue()) {
-          throw new IllegalArgumentException("'" + key + "' should be a text or a number");
-        }
-        members.put(key, json.getText());
-        key = json.nextFieldName();
-      }
-      if (json.currentToken() != JsonToken.END_OBJECT) {
-        throw new IllegalArgumentException("expected the end of the object");
-      }
-    }
-    return members;
   }
 
   private static NodeState.Phase phase(String label) {
@@ -147,7 +128,7 @@ final class NodeStateFile {
     throw new IllegalArgumentException("unknown phase '" + label + "'");
   }
 
-  private static Optional<ProcessIdentity> process(Map<String, String> members, String key) {
+  private static Optional<ProcessIdentity> process(Map<String, JsonTree> members, String key) {
     return members.containsKey(key + "-pid")
         ? Optional.of(
             new ProcessIdentity(
@@ -156,11 +137,14 @@ final class NodeStateFile {
         : Optional.empty();
   }
 
-  private static String required(Map<String, String> members, String key) {
-    String value = members.get(key);
+  private static String required(Map<String, JsonTree> members, String key) {
+    JsonTree value = members.get(key);
     if (value == null) {
       throw new IllegalArgumentException("'" + key + "' is missing");
     }
-    return value;
+    return value
+        .scalar()
+        .orElseThrow(
+            () -> new IllegalArgumentException("'" + key + "' should be a text or a number"));
   }
 }
