@@ -3,6 +3,7 @@ package io.ec2cluster.rds.internal.settings;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.config.InvalidSettingException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,23 @@ public final class InstanceNaming {
     return Ascii.toLowerCase(id);
   }
 
+  /** What is wrong with the settings that masters and replicas share, in a list that may grow. */
+  static List<InvalidSettingException> check(
+      String idKey,
+      String id,
+      Optional<String> instanceClass,
+      Optional<Integer> port,
+      Map<String, String> tags,
+      List<String> securityGroups) {
+    List<InvalidSettingException> found = new ArrayList<>();
+    checkId(idKey, id).ifPresent(found::add);
+    instanceClass.flatMap(given -> checkClass("instance-class", given)).ifPresent(found::add);
+    port.flatMap(InstanceNaming::checkPort).ifPresent(found::add);
+    checkTags(tags).ifPresent(found::add);
+    checkSecurityGroups(securityGroups).ifPresent(found::add);
+    return found;
+  }
+
   /** What is wrong with an id. */
   public static Optional<InvalidSettingException> checkId(String key, String id) {
     return id.length() <= LONGEST && ID.matcher(id).matches()
@@ -57,7 +75,7 @@ public final class InstanceNaming {
   }
 
   /** What is wrong with a port. */
-  static Optional<InvalidSettingException> checkPort(int port) {
+  private static Optional<InvalidSettingException> checkPort(int port) {
     return port >= LOWEST_PORT && port <= HIGHEST_PORT
         ? Optional.empty()
         : Optional.of(
@@ -66,7 +84,7 @@ public final class InstanceNaming {
   }
 
   /** What is wrong with the ids of security groups. RDS does not accept names. */
-  static Optional<InvalidSettingException> checkSecurityGroups(List<String> ids) {
+  private static Optional<InvalidSettingException> checkSecurityGroups(List<String> ids) {
     return ids.stream()
         .filter(id -> !SECURITY_GROUP.matcher(id).matches())
         .findFirst()
@@ -79,7 +97,7 @@ public final class InstanceNaming {
   }
 
   /** What is wrong with tags. */
-  static Optional<InvalidSettingException> checkTags(Map<String, String> tags) {
+  private static Optional<InvalidSettingException> checkTags(Map<String, String> tags) {
     return tags.keySet().stream()
         .filter(tag -> tag.isEmpty() || RESERVED.stream().anyMatch(tag::startsWith))
         .findFirst()

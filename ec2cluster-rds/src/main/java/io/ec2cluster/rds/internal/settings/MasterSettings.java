@@ -3,7 +3,6 @@ package io.ec2cluster.rds.internal.settings;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,14 +53,8 @@ public record MasterSettings(
   public MasterSettings {
     tags = ImmutableMap.copyOf(tags);
     securityGroups = List.copyOf(securityGroups);
-    List<InvalidSettingException> found = new ArrayList<>();
-    InstanceNaming.checkId("instance-id", instanceId).ifPresent(found::add);
-    instanceClass
-        .flatMap(given -> InstanceNaming.checkClass("instance-class", given))
-        .ifPresent(found::add);
-    port.flatMap(InstanceNaming::checkPort).ifPresent(found::add);
-    InstanceNaming.checkTags(tags).ifPresent(found::add);
-    InstanceNaming.checkSecurityGroups(securityGroups).ifPresent(found::add);
+    List<InvalidSettingException> found =
+        InstanceNaming.check("instance-id", instanceId, instanceClass, port, tags, securityGroups);
     if (multiAz.orElse(false) && zone.isPresent()) {
       found.add(
           new InvalidSettingException(

@@ -3,7 +3,6 @@ package io.ec2cluster.rds.internal.settings;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,15 +32,8 @@ public record ReplicaSettings(
   public ReplicaSettings {
     tags = ImmutableMap.copyOf(tags);
     securityGroups = List.copyOf(securityGroups);
-    List<InvalidSettingException> found = new ArrayList<>();
-    InstanceNaming.checkId("id", id).ifPresent(found::add);
-    instanceClass
-        .flatMap(given -> InstanceNaming.checkClass("instance-class", given))
-        .ifPresent(found::add);
-    port.flatMap(InstanceNaming::checkPort).ifPresent(found::add);
-    InstanceNaming.checkTags(tags).ifPresent(found::add);
-    InstanceNaming.checkSecurityGroups(securityGroups).ifPresent(found::add);
-    InvalidSettingException.throwAll(found);
+    InvalidSettingException.throwAll(
+        InstanceNaming.check("id", id, instanceClass, port, tags, securityGroups));
     id = InstanceNaming.canonical(id);
   }
 
