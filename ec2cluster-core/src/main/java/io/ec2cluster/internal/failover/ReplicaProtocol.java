@@ -28,19 +28,15 @@ class ReplicaProtocol {
   private final PrimaryProtocol primary;
   private final Takeover takeover;
   private final LeaseExpiryTimer expiry = new LeaseExpiryTimer();
-  private Optional<Long> promisedUntil = Optional.empty();
-  private Optional<Long> suspendedUntil = Optional.empty();
-  private Optional<Long> readAt = Optional.empty();
+  private Deadline promised = Deadline.NONE;
+  private Deadline suspended = Deadline.NONE;
+  private Deadline lastRead = Deadline.NONE;
   private boolean taking;
 
   /** What was read in advance, once for each silence. */
   private Optional<Prepared> known = Optional.empty();
 
-  private record Prepared(Heartbeat lease, Optional<RoleRecord> record) {
-    boolean isFor(Heartbeat now) {
-      return now.isSameWrite(lease);
-    }
-  }
+  private record Prepared(Heartbeat lease, Optional<RoleRecord> record) {}
 
   /** How many times in a row this node was not the one to take over. */
   private int refused;
@@ -63,7 +59,7 @@ class ReplicaProtocol {
 
   /** Keeps this node from taking the role for a while, because its engine has failed. */
   void suspend(Duration length) {
-    suspendedUntil = Optional.of(context.clock().nanos() + length.toNanos());
+    suspended = Deadline.at(context.clock().nanos()).plus(length);
   }
 
   /**
@@ -81,27 +77,26 @@ class ReplicaProtocol {
 
   private CompletableFuture<Boolean> evaluate(Optional<Heartbeat> lease) {
     long now = context.clock().nanos();
-    lease.ifPresent(found -> expiry.onHeartbeat(found, now));
-    if (lease.filter(found -> isInherited(found, now)).isPresent()) {
-      return nameNobody(lease.get());
+    if (lease.isPresent()) {
+      Heartbeat found = lease.get();
+      expiry.onHeartbeat(found, now);
+      if (isInherited(found, now)) {
+        return nameNobody(found);
+      }
+      if (isNamed(found) && endsSoon(now) && !isPreparedFor(found)) {
+        return prepare(found);
+      }
     }
-    Optional<Heartbeat> silent =
-        lease.filter(found -> isNamed(found) && expiry.left(now).filter(this::isShort).isPresent());
-    if (silent.isPresent() && known.filter(prepared -> prepared.isFor(silent.get())).isEmpty()) {
-      return prepare(silent.get());
-    }
-    boolean over = lease.filter(found -> isOver(expiry, found, now)).isPresent();
+    boolean over = lease.isPresent() && isOver(expiry, lease.get(), now);
     boolean mayTake = over && isNamed(lease.get()) && isFreeOfPromises(now);
     boolean doubtful = over && isOld(lease.get().after(), now);
-    if (!(mayTake || mustReadRecord || doubtful)
-        || suspendedUntil.filter(end -> now - end < 0).isPresent()) {
+    if (!(mayTake || mustReadRecord || doubtful) || suspended.isAhead(now)) {
       return NOT_DONE;
     }
-    readAt = Optional.of(now);
-    return record(lease.filter(any -> mayTake && !mustReadRecord))
-        .thenCompose(
-            record ->
-                record.isPresent() ? decide(record.get(), lease.filter(any -> mayTake)) : NOT_DONE);
+    lastRead = Deadline.at(now);
+    Optional<Heartbeat> free = mayTake ? lease : Optional.empty();
+    return record(mayTake && !mustReadRecord && isPreparedFor(lease.get()))
+        .thenCompose(record -> record.isPresent() ? decide(record.get(), free) : NOT_DONE);
   }
 
   /** Whether an agent before this one has left a write lease that is running out. */
@@ -131,8 +126,13 @@ class ReplicaProtocol {
             record -> record.isPresent() ? decide(record.get(), Optional.empty()) : NOT_DONE);
   }
 
-  private boolean isShort(Duration left) {
-    return left.compareTo(PREPARATION) < 0;
+  private boolean endsSoon(long now) {
+    Optional<Duration> left = expiry.left(now);
+    return left.isPresent() && left.get().compareTo(PREPARATION) < 0;
+  }
+
+  private boolean isPreparedFor(Heartbeat lease) {
+    return known.isPresent() && lease.isSameWrite(known.get().lease());
   }
 
   /**
@@ -157,11 +157,8 @@ class ReplicaProtocol {
    * The role record: as this node has read it a moment ago, if it may take over now. Whoever has
    * changed it since is noticed when it is replaced.
    */
-  private CompletableFuture<Optional<RoleRecord>> record(Optional<Heartbeat> free) {
-    Optional<RoleRecord> read =
-        known
-            .filter(prepared -> free.filter(prepared::isFor).isPresent())
-            .flatMap(Prepared::record);
+  private CompletableFuture<Optional<RoleRecord>> record(boolean prepared) {
+    Optional<RoleRecord> read = prepared ? known.flatMap(Prepared::record) : Optional.empty();
     known = Optional.empty();
     return read.isPresent() ? CompletableFuture.completedFuture(read) : context.records().read();
   }
@@ -172,7 +169,7 @@ class ReplicaProtocol {
    * read only now and then, because others share Route 53's request limit.
    */
   private boolean isOld(Duration bound, long now) {
-    return readAt.filter(moment -> now - moment < bound.toNanos()).isEmpty();
+    return !lastRead.plus(bound).isAhead(now);
   }
 
   private CompletableFuture<Boolean> decide(RoleRecord record, Optional<Heartbeat> free) {
@@ -258,7 +255,7 @@ class ReplicaProtocol {
 
   /** Whether no promise keeps this node from taking over. */
   synchronized boolean isFreeOfPromises(long now) {
-    return promisedUntil.filter(end -> now - end < 0).isEmpty();
+    return !promised.isAhead(now);
   }
 
   /**
@@ -272,7 +269,7 @@ class ReplicaProtocol {
     if (taking || state.writes().lasts(now)) {
       return false;
     }
-    promisedUntil = Optional.of(now + after.toNanos());
+    promised = Deadline.at(now).plus(after);
     return true;
   }
 }

@@ -152,7 +152,7 @@ final class RestorePlan {
     boolean flushes = isOwn() && !isPending() && (hasData() || ruin.isPresent());
     boolean openEnded = flushes || source.catalog().logUntil().isEmpty();
     Backup backup =
-        source.require(time, Optional.of(context.time().now()).filter(any -> openEnded));
+        source.require(time, openEnded ? Optional.of(context.time().now()) : Optional.empty());
     Optional<String> loss = loss(source, flushes);
     if (loss.isPresent() && !options.acceptDataLoss()) {
       throw new RefusedException(
@@ -217,7 +217,7 @@ final class RestorePlan {
   /** A repository that is full or read-only can still give what it has. */
   private void flush(Inventory source, StepContext step) throws InterruptedException {
     Optional<Instant> until = source.coverageAtBest().until();
-    boolean needless = time.flatMap(at -> until.filter(at::isBefore)).isPresent();
+    boolean needless = time.isPresent() && until.isPresent() && time.get().isBefore(until.get());
     try {
       if (needless && ServerStatus.at(context, node).runsAs(Role.PRIMARY)) {
         // It would wait for minutes.
@@ -251,12 +251,12 @@ final class RestorePlan {
   }
 
   private boolean isOwn() {
-    return record.filter(found -> found.isOwnedBy(candidate.self().instanceId())).isPresent();
+    return record.isPresent() && record.get().isOwnedBy(candidate.self().instanceId());
   }
 
   /** Whether the record is marked, and this node does not have the restored data. */
   private boolean isPending() {
-    return record.filter(found -> candidate.dataEpoch() < found.restoreEpoch()).isPresent();
+    return record.isPresent() && candidate.dataEpoch() < record.get().restoreEpoch();
   }
 
   private String note() {
@@ -271,22 +271,17 @@ final class RestorePlan {
           "there is a primary name without a role record: run 'ec2cluster init' on the primary, or remove "
               + view.primary());
     }
-    Optional<RoleRecord> other =
-        view.record().filter(found -> !found.isOwnedBy(candidate.self().instanceId()));
-    if (other
-        .filter(
-            found ->
-                found.state() != RoleState.FREE
-                    && context.cloud().liveness().lifeOf(found) != OwnerLife.DEAD)
-        .isPresent()) {
+    Optional<RoleRecord> now = view.record();
+    boolean own = now.isPresent() && now.get().isOwnedBy(candidate.self().instanceId());
+    if (now.isPresent()
+        && !own
+        && now.get().state() != RoleState.FREE
+        && context.cloud().liveness().lifeOf(now.get()) != OwnerLife.DEAD) {
       throw new RefusedException(
-          other.get().owner()
+          now.get().owner()
               + " has the role and is not proven dead (terminated): run this there. If you know that its engine does not run, 'ec2cluster lease release --force' lets any node restore");
     }
-    if (view.record()
-        .filter(
-            found -> found.isOwnedBy(candidate.self().instanceId()) && found.previous().isPresent())
-        .isPresent()) {
+    if (own && now.get().previous().isPresent()) {
       throw new RefusedException(
           "this node was taking over the role when it stopped: finish with 'ec2cluster promote' first");
     }
@@ -303,20 +298,21 @@ final class RestorePlan {
         PoolMembers.read(context, node).others().stream()
             .map(Member::instanceId)
             .collect(Collectors.toCollection(TreeSet::new));
-    record.filter(any -> !isOwn()).ifPresent(found -> others.add(found.owner().instanceId()));
+    if (record.isPresent() && !isOwn()) {
+      others.add(record.get().owner().instanceId());
+    }
     List<String> holders = new ArrayList<>();
     if (hasData() || ruin.isPresent()) {
       holders.add(candidate.self().instanceId());
     }
     if (!others.isEmpty()) {
       Map<String, InstanceState> states = context.cloud().instances(context.cluster(), others);
-      others.stream()
-          .filter(
-              id ->
-                  Optional.ofNullable(states.get(id))
-                      .filter(state -> state.life() == OwnerLife.DEAD)
-                      .isEmpty())
-          .forEach(holders::add);
+      for (String id : others) {
+        InstanceState state = states.get(id);
+        if (state == null || state.life() != OwnerLife.DEAD) {
+          holders.add(id);
+        }
+      }
     }
     Coverage coverage = source.coverageAtBest();
     boolean broken = time.isEmpty() && !flushes && !coverage.latest();

@@ -210,12 +210,11 @@ public final class FailoverLoop {
       token = last.token();
       granted = time.nanos();
     }
+    Optional<RoleRecord> read = samples.record();
     boolean known =
-        samples
-            .record()
-            .filter(found -> found.state() == RoleState.PUBLISHED)
-            .filter(found -> found.token().equals(OptionalLong.of(token)))
-            .isPresent();
+        read.isPresent()
+            && read.get().state() == RoleState.PUBLISHED
+            && read.get().token().equals(OptionalLong.of(token));
     if (!known && time.nanos() - granted < SUCCESSION.toNanos()) {
       samples.wantReading();
     }
@@ -256,11 +255,7 @@ public final class FailoverLoop {
     samples.recordLease(
         new Samples.LeaseSample(
             new NodeSnapshot.Lease(
-                role,
-                node.candidates().size(),
-                seen.last(),
-                seen.changed(),
-                seen.last().filter(last -> last.isPaused(time.now())).isPresent()),
+                role, node.candidates().size(), seen.last(), seen.changed(), isPaused()),
             writesUntil,
             writesUntil.or(this::heldUntil)),
         now);
@@ -269,12 +264,17 @@ public final class FailoverLoop {
     }
   }
 
+  private boolean isPaused() {
+    Optional<Heartbeat> last = seen.last();
+    return last.isPresent() && last.get().isPaused(time.now());
+  }
+
   /** A node that is promoted by hand takes the heartbeat lease within seconds. */
   private Optional<Long> heldUntil() {
-    boolean holds =
-        writes.lasts(clock.nanos())
-            && seen.last().filter(last -> last.isHeldBy(samples.self())).isPresent();
-    return seen.answered().filter(any -> holds).map(moment -> moment + after.toNanos());
+    Optional<Heartbeat> last = seen.last();
+    return writes.lasts(clock.nanos()) && last.isPresent() && last.get().isHeldBy(samples.self())
+        ? seen.answered().map(moment -> moment + after.toNanos())
+        : Optional.empty();
   }
 
   private void onTakeover(RoleRecord taken) {
@@ -361,11 +361,11 @@ public final class FailoverLoop {
                     .immutableCopy());
     return new TakenRole(
         nonce.flatMap(record::written),
-        nonce.flatMap(any -> others.pool()),
+        nonce.isPresent() ? others.pool() : Optional.empty(),
         followers,
-        others.own().filter(any -> hasSuccessor),
+        hasSuccessor ? others.own() : Optional.empty(),
         // Where commits wait for replicas, the candidates' answers have decided instead.
-        seen.last().flatMap(Heartbeat::floor).filter(any -> awaited.replicas() == 0),
+        awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty(),
         promotion.isRequested(),
         this::beforePromotion,
         sampler::sample,
@@ -391,12 +391,15 @@ public final class FailoverLoop {
   /** Whether this agent would notice a dead primary. Any thread may call this. */
   public Health reachability() {
     long now = time.nanos();
-    if (seen.answered().filter(moment -> now - moment < after.toNanos()).isEmpty()) {
+    Optional<Long> answered = seen.answered();
+    if (answered.isEmpty() || now - answered.get() >= after.toNanos()) {
       return Health.no(
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
     }
+    Optional<Heartbeat> last = seen.last();
     boolean beats =
-        seen.last().filter(last -> last.version() > 0).isPresent()
+        last.isPresent()
+            && last.get().version() > 0
             && now - seen.changed() < after.multipliedBy(2).toNanos();
     return beats || samples.isPublished()
         ? Health.yes("watches the heartbeat lease")
@@ -411,7 +414,8 @@ public final class FailoverLoop {
    * @return whether this node promises to take nothing for {@code failover-after}
    */
   public boolean promise(List<String> nonces) {
-    return seen.find(nonces).filter(known -> node.promise(known.after())).isPresent();
+    Optional<Heartbeat> known = seen.find(nonces);
+    return known.isPresent() && node.promise(known.get().after());
   }
 
   /** The agent ends, and the server goes on, unless the machine is being shut down. */

@@ -77,7 +77,7 @@ public final class NodeRules {
           asked(NodeAction.RESTART, Request.RESTART, "a restart is requested"),
           new Rule(NodeAction.REMEMBER, NodeRules::epochNotNoted),
           new Rule(NodeAction.FORGET, NodeRules::back),
-          new Rule(NodeAction.REPAIR, now -> cutOff(now).filter(any -> now.heals())),
+          new Rule(NodeAction.REPAIR, now -> now.heals() ? cutOff(now) : Optional.empty()),
           new Rule(NodeAction.FOLLOW, NodeRules::cutOff),
           asked(NodeAction.RECORD_TAKEOVER, Request.HISTORY, "the last takeover is not listed yet"),
           asked(NodeAction.RUN_TASK, Request.TASK, "a task is due"));
@@ -183,17 +183,18 @@ public final class NodeRules {
   }
 
   private static boolean isArmedByAnother(RoleRecord record, RuleContext now) {
+    Optional<Heartbeat> lease = now.lease().heartbeat();
     return !record.isOwnedBy(now.self())
-        && now.lease()
-            .heartbeat()
-            .filter(lease -> lease.isHeldBy(record.owner().instanceId()))
-            .filter(lease -> record.token().equals(OptionalLong.of(lease.token())))
-            .isPresent();
+        && lease.isPresent()
+        && lease.get().isHeldBy(record.owner().instanceId())
+        && record.token().equals(OptionalLong.of(lease.get().token()));
   }
 
   private static Optional<String> roleHasMoved(RuleContext now) {
+    if (now.state() != ServerState.PRIMARY || now.history().proofs() < PROOFS) {
+      return Optional.empty();
+    }
     return now.record()
-        .filter(any -> now.state() == ServerState.PRIMARY && now.history().proofs() >= PROOFS)
         .map(
             record ->
                 "the role moved on to %s (%s, epoch %d), and the server runs as the primary here: it is stopped"
@@ -224,9 +225,10 @@ public final class NodeRules {
   }
 
   private static Optional<String> armedByMistake(RuleContext now) {
-    return now.publishedHere()
-        .filter(record -> !now.policy().automatic() && record.token().isPresent())
-        .map(any -> "failover is no longer automatic, so nobody may take over from this node");
+    Optional<RoleRecord> own = now.publishedHere();
+    return when(
+        !now.policy().automatic() && own.isPresent() && own.get().token().isPresent(),
+        "failover is no longer automatic, so nobody may take over from this node");
   }
 
   private static Optional<String> awaitsOthers(RuleContext now) {
@@ -238,27 +240,35 @@ public final class NodeRules {
   /** The other candidates go first: they have lost nothing. */
   private static Optional<String> promotionCutOff(RuleContext now) {
     boolean left = now.state() == ServerState.PRIMARY || isKilled(now);
-    return now.ownRecord()
-        .filter(record -> record.state() == RoleState.CLAIMED && record.previous().isPresent())
-        .filter(any -> now.heals() && left && !now.lease().leads() && isTakeoverOverdue(now))
-        .map(any -> "the promotion of this node was cut off: it is finished now");
+    Optional<RoleRecord> own = now.ownRecord();
+    boolean claimed =
+        own.isPresent()
+            && own.get().state() == RoleState.CLAIMED
+            && own.get().previous().isPresent();
+    return when(
+        claimed && now.heals() && left && !now.lease().leads() && isTakeoverOverdue(now),
+        "the promotion of this node was cut off: it is finished now");
   }
 
   private static Optional<String> cannotRejoin(RuleContext now) {
     RuleState.Attempts rejoins = now.memory().attemptsOf(NodeAction.REJOIN);
-    return replaced(now)
-        .filter(any -> now.policy().automatic())
-        .filter(any -> rejoins.last() == Result.REFUSED || rejoins.count() == ATTEMPTS)
-        .map(any -> "the data here cannot follow the primary: it is kept aside for a fresh copy");
+    return when(
+        replaced(now).isPresent()
+            && now.policy().automatic()
+            && (rejoins.last() == Result.REFUSED || rejoins.count() == ATTEMPTS),
+        "the data here cannot follow the primary: it is kept aside for a fresh copy");
   }
 
   /** The copy notes a demotion, so a fault that is not the data's leads to no second one. */
   private static Optional<String> neverStarts(RuleContext now) {
     RuleState.Attempts starts = now.memory().attemptsOf(NodeAction.START);
-    return now.publishedElsewhere()
-        .filter(any -> hasCrashedAs(Role.REPLICA, now) && !now.server().notes().demoted())
-        .filter(any -> starts.last() == Result.FAILED && starts.count() >= ATTEMPTS)
-        .map(any -> "the replica does not start: its data is kept aside for a fresh copy");
+    return when(
+        now.publishedElsewhere().isPresent()
+            && hasCrashedAs(Role.REPLICA, now)
+            && !now.server().notes().demoted()
+            && starts.last() == Result.FAILED
+            && starts.count() >= ATTEMPTS,
+        "the replica does not start: its data is kept aside for a fresh copy");
   }
 
   /**
@@ -266,10 +276,12 @@ public final class NodeRules {
    * primary has died. A long recovery looks the same, so this is tried once for each primary.
    */
   private static Optional<String> stranded(RuleContext now) {
+    boolean tried = now.memory().attemptsOf(NodeAction.REJOIN).count() > 0;
+    if (tried || !now.heals() || !now.state().isSilent() || !now.hasLasted(RECONNECT)) {
+      return Optional.empty();
+    }
     return now.publishedElsewhere()
-        .filter(any -> now.heals() && now.state().isSilent() && now.hasLasted(RECONNECT))
         .filter(record -> record.epoch() > now.history().epoch().orElse(record.epoch()))
-        .filter(any -> now.memory().attemptsOf(NodeAction.REJOIN).count() == 0)
         .map(
             record ->
                 "the server has not answered since %s is the primary: it rejoins"
@@ -280,15 +292,18 @@ public final class NodeRules {
   private static Optional<String> replaced(RuleContext now) {
     boolean stoppedByUs = now.server().notes().demoted() || now.server().fenced();
     boolean crashed = hasCrashedAs(Role.PRIMARY, now);
+    if (!now.policy().rejoins() || !now.state().isDown() || !(stoppedByUs || crashed)) {
+      return Optional.empty();
+    }
     return now.publishedElsewhere()
-        .filter(any -> now.policy().rejoins() && now.state().isDown() && (stoppedByUs || crashed))
         .map(record -> record.owner() + " is the primary: this node rejoins as its replica");
   }
 
   private static Optional<String> mustNotStart(RuleContext now) {
-    return primaryDown(now)
-        .filter(any -> now.memory().attemptsOf(NodeAction.START).last() == Result.REFUSED)
-        .map(any -> "the server must not start from its files: a replica that has more is sought");
+    return when(
+        primaryDown(now).isPresent()
+            && now.memory().attemptsOf(NodeAction.START).last() == Result.REFUSED,
+        "the server must not start from its files: a replica that has more is sought");
   }
 
   private static Optional<String> primaryDown(RuleContext now) {
@@ -315,10 +330,12 @@ public final class NodeRules {
   }
 
   private static Optional<String> replicaCrashed(RuleContext now) {
-    return now.record()
-        .filter(record -> !record.isOwnedBy(now.self()) && !now.lease().leads())
-        .filter(any -> hasCrashedAs(Role.REPLICA, now))
-        .map(any -> "the replica has crashed: it is started again");
+    return when(
+        now.record().isPresent()
+            && now.ownRecord().isEmpty()
+            && !now.lease().leads()
+            && hasCrashedAs(Role.REPLICA, now),
+        "the replica has crashed: it is started again");
   }
 
   /** Whether the server has crashed or was fenced, and still has its data. */
@@ -341,36 +358,43 @@ public final class NodeRules {
   }
 
   private static Optional<String> newPrimary(RuleContext now) {
+    if (now.state() != ServerState.REPLICA) {
+      return Optional.empty();
+    }
     return now.publishedElsewhere()
-        .filter(any -> now.state() == ServerState.REPLICA)
         .filter(record -> record.epoch() > now.memory().followed().orElse(record.epoch()))
         .map(record -> "the replica turns to " + record.owner() + ", epoch " + record.epoch());
   }
 
   /** What is begun now would hold the node's lock, and has to end before a promotion. */
   private static Optional<String> takeoverAhead(RuleContext now) {
+    if (now.lease().leads() || now.lease().heartbeat().isEmpty()) {
+      return Optional.empty();
+    }
+    Heartbeat lease = now.lease().heartbeat().get();
     long changed = now.lease().changed();
-    return now.lease()
-        .heartbeat()
-        .filter(lease -> lease.candidates().contains(now.self()) && !now.lease().leads())
-        .filter(
-            lease ->
-                lease.holder().isEmpty()
-                    || now.hasPassed(Heartbeat.pause(lease.after()).multipliedBy(2), changed))
-        .filter(lease -> !now.hasPassed(lease.after().multipliedBy(2), changed))
-        .map(any -> "the primary's heartbeat is missing: this node may have to take over");
+    boolean late = now.hasPassed(Heartbeat.pause(lease.after()).multipliedBy(2), changed);
+    return when(
+        lease.candidates().contains(now.self())
+            && (lease.holder().isEmpty() || late)
+            && !now.hasPassed(lease.after().multipliedBy(2), changed),
+        "the primary's heartbeat is missing: this node may have to take over");
   }
 
   /** What is begun now would ask the silent old primary, and the new one's commits may wait. */
   private static Optional<String> successorAhead(RuleContext now) {
+    if (now.lease().leads() || now.lease().heartbeat().isEmpty()) {
+      return Optional.empty();
+    }
+    Heartbeat lease = now.lease().heartbeat().get();
     Optional<String> published =
         now.publishedElsewhere().map(record -> record.owner().instanceId());
-    return now.lease()
-        .heartbeat()
-        .filter(lease -> now.state() == ServerState.REPLICA && !now.lease().leads())
-        .filter(lease -> !now.hasPassed(lease.after(), now.lease().changed()))
-        .filter(lease -> lease.holder().isPresent() && published.filter(lease::isHeldBy).isEmpty())
-        .map(any -> "another node becomes the primary: this one follows it next");
+    return when(
+        now.state() == ServerState.REPLICA
+            && !now.hasPassed(lease.after(), now.lease().changed())
+            && lease.holder().isPresent()
+            && !lease.holder().equals(published),
+        "another node becomes the primary: this one follows it next");
   }
 
   private static Optional<String> epochNotNoted(RuleContext now) {
@@ -389,10 +413,11 @@ public final class NodeRules {
   }
 
   private static Optional<String> cutOff(RuleContext now) {
+    long since = later(now.history().healthyAt(), now.server().since());
+    if (now.state() != ServerState.REPLICA || now.isHealthy() || !now.hasPassed(RECONNECT, since)) {
+      return Optional.empty();
+    }
     return now.publishedElsewhere()
-        .filter(any -> now.state() == ServerState.REPLICA && !now.isHealthy())
-        .filter(
-            any -> now.hasPassed(RECONNECT, later(now.history().healthyAt(), now.server().since())))
         .map(record -> "the replica does not keep up with " + record.owner());
   }
 

@@ -180,9 +180,7 @@ public final class HandoverPlan {
       plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));
       // Paused clients would wait for two checks of the same thing.
       BooleanSupplier leftToCandidate =
-          () ->
-              PoolerPause.isConfigured(node)
-                  && remote.filter(CandidateCall::checksItself).isPresent();
+          () -> PoolerPause.isConfigured(node) && remote.isPresent() && remote.get().checksItself();
       plan.step(last.received(invitation::chosen, leftToCandidate));
       plan.step(offer(invitation, last, remote));
     }
@@ -249,11 +247,12 @@ public final class HandoverPlan {
         .action(
             step -> {
               awaitDecision(chosen.get(), remote, step);
-              outcome = outcome.filter(this::isTaken).or(() -> Optional.of(transfer.observe()));
-              outcome
-                  .flatMap(RoleView::record)
-                  .filter(now -> isTaken(outcome.get()))
-                  .ifPresent(now -> context.reportRole(Role.REPLICA, now.epoch()));
+              if (outcome.isEmpty() || !isTaken(outcome.get())) {
+                outcome = Optional.of(transfer.observe());
+              }
+              if (isTaken(outcome.get())) {
+                context.reportRole(Role.REPLICA, outcome.get().record().orElseThrow().epoch());
+              }
             });
   }
 
@@ -277,19 +276,18 @@ public final class HandoverPlan {
 
   private boolean isDecided(Optional<CandidateCall> remote) {
     // Asked first: a call that has ended has written all it ever will.
-    boolean failed = remote.filter(CandidateCall::hasFailed).isPresent();
+    boolean failed = remote.isPresent() && remote.get().hasFailed();
     outcome = Optional.of(transfer.observe());
     Optional<RoleRecord> now = outcome.flatMap(RoleView::record);
-    if (now.filter(record -> isOwn(record) && record.state() == RoleState.HANDOVER).isPresent()) {
+    if (now.isPresent() && isOwn(now.get()) && now.get().state() == RoleState.HANDOVER) {
       return failed;
     }
-    return now.filter(record -> record.state() == RoleState.CLAIMED).isEmpty();
+    return now.isEmpty() || now.get().state() != RoleState.CLAIMED;
   }
 
   private boolean isTaken(RoleView view) {
-    return view.record()
-        .filter(now -> !isOwn(now) && now.state() == RoleState.PUBLISHED)
-        .isPresent();
+    Optional<RoleRecord> now = view.record();
+    return now.isPresent() && !isOwn(now.get()) && now.get().state() == RoleState.PUBLISHED;
   }
 
   private void addRejoin(Plan.Builder plan) {
@@ -365,7 +363,8 @@ public final class HandoverPlan {
     String self = candidate.self().instanceId();
     return !isOwn(record)
         && record.state() == RoleState.CLAIMED
-        && record.previous().filter(before -> before.owner().instanceId().equals(self)).isPresent()
+        && record.previous().isPresent()
+        && record.previous().get().owner().instanceId().equals(self)
         && options.to().map(record::isOwnedBy).orElse(true);
   }
 

@@ -21,10 +21,7 @@ public final class UnfinishedHandover {
 
   /** Whether the role has moved exactly once since then, which means to the intended node. */
   public boolean ledTo(RoleRecord now) {
-    return file.find()
-        .map(String::strip)
-        .filter(Long.toString(now.epoch() - 1)::equals)
-        .isPresent();
+    return file.find().orElse("").strip().equals(Long.toString(now.epoch() - 1));
   }
 
   void end() {
