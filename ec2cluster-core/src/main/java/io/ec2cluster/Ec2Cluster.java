@@ -218,7 +218,7 @@ public final class Ec2Cluster implements AutoCloseable {
             .toList();
     return settings
         .engine()
-        .or(() -> configured.stream().findAny().filter(any -> configured.size() == 1));
+        .or(() -> configured.size() == 1 ? configured.stream().findAny() : Optional.empty());
   }
 
   private OperationContext context(Optional<RoleEngine> engine) {

@@ -110,7 +110,7 @@ final class AgentVerdict {
     if (!runs || text.isEmpty()) {
       return Optional.of("");
     }
-    return Optional.of(lines.get(3)).filter(any -> lines.get(2).equals(hash(text.get())));
+    return lines.get(2).equals(hash(text.get())) ? Optional.of(lines.get(3)) : Optional.empty();
   }
 
   private String read() {

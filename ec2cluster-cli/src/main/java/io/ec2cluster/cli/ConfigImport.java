@@ -68,10 +68,11 @@ record ConfigImport(Core core) implements Action {
     if (!problems.isEmpty()) {
       throw new ConfigurationException("the configuration made of " + file, problems);
     }
+    String outputName = call.command().matchedOptionValue(OUTPUT_FILE, (String) null);
     Optional<Path> output =
-        Optional.ofNullable(call.command().matchedOptionValue(OUTPUT_FILE, (String) null))
-            .filter(name -> !call.options().dryRun())
-            .map(name -> path(OUTPUT_FILE, name));
+        outputName == null || call.options().dryRun()
+            ? Optional.empty()
+            : Optional.of(path(OUTPUT_FILE, outputName));
     output.ifPresent(path -> new NewFile(path).write(yaml));
 
     List<String> notes = imported.notes().stream().map(Note::toString).toList();

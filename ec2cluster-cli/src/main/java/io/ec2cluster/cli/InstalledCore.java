@@ -78,7 +78,11 @@ final class InstalledCore implements Core {
           Configuration.load(options.config(), scope().withGiven(options.overrides()));
       // The file may have changed while it was loaded.
       return new Installed(
-          read, options, read.file(), text.filter(any -> text.equals(copy.original())), "");
+          read,
+          options,
+          read.file(),
+          text.isPresent() && text.equals(copy.original()) ? text : Optional.empty(),
+          "");
     } catch (ConfigurationException invalid) {
       throw engines.explained(invalid);
     }

@@ -106,7 +106,7 @@ final class PercentFormat {
   /** The text of a value for a conversion; empty if the conversion does not support the value. */
   private static Optional<String> text(PythonLiteral value, char conversion) {
     if (value instanceof Text text) {
-      return Optional.of(text.value()).filter(shown -> conversion == 's' || conversion == 'c');
+      return conversion == 's' || conversion == 'c' ? Optional.of(text.value()) : Optional.empty();
     }
     if (conversion == 's' && value instanceof PythonLiteral.None) {
       return Optional.of("None");

@@ -90,12 +90,10 @@ final class RoleRecordBuilder {
     }
     state = RoleState.PUBLISHED;
     publishedAt = Optional.of(at);
-    former =
-        previous
-            .filter(before -> base.everPublished())
-            .map(Previous::owner)
-            .or(() -> former)
-            .filter(before -> !before.instanceId().equals(owner.instanceId()));
+    if (previous.isPresent() && base.everPublished()) {
+      former = previous.map(Previous::owner);
+    }
+    former = former.filter(before -> !before.instanceId().equals(owner.instanceId()));
     everPublished = true;
     previous = Optional.empty();
     return this;

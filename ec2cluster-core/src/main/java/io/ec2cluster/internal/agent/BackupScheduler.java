@@ -78,7 +78,7 @@ final class BackupScheduler {
     }
     // The primary lists the repository only after each run of its schedule.
     Optional<BackupHealth.Findings> known =
-        node.samples().backups().found().filter(any -> primary && !outdated);
+        primary && !outdated ? node.samples().backups().found() : Optional.empty();
     outdated = false;
     due = time.nanos() + (primary ? PRIMARY_CHECK_INTERVAL : REPLICA_CHECK_INTERVAL).toNanos();
     BackupRepository.find(engine.context())

@@ -173,7 +173,7 @@ public final class WatchedCluster implements ClusterView {
                 while (!closed) {
                   Primary next = source.awaitOther(last);
                   boolean heard = call(callback, next);
-                  last = Optional.of(next).filter(any -> heard);
+                  last = heard ? Optional.of(next) : Optional.empty();
                   if (!heard) {
                     time.sleep(RETRY_PAUSE);
                   }

@@ -91,13 +91,11 @@ public record BackupRepository(OperationContext context, Backups backups, String
    * primary. A copy with the same name has another zone.
    */
   private String self() {
+    Optional<Path> folder = context.settings().localDir();
     String zone =
-        context
-            .settings()
-            .localDir()
-            .filter(any -> context.settings().cloud() == CloudKind.LOCAL)
-            .map(folder -> folder.toAbsolutePath().normalize().toString())
-            .orElseGet(() -> context.cloud().zone().id());
+        folder.isPresent() && context.settings().cloud() == CloudKind.LOCAL
+            ? folder.get().toAbsolutePath().normalize().toString()
+            : context.cloud().zone().id();
     return context.names().primary() + " in " + zone;
   }
 

@@ -92,11 +92,10 @@ public record Inventory(String location, Catalog catalog, Verification verificat
 
   /** What is known to be wrong with a backup. */
   Optional<String> damage(Backup backup) {
-    return Optional.ofNullable(catalog.flaws().get(backup.id()))
-        .or(
-            () ->
-                Optional.of("a trial restore found damage in it, or in one that shares its files")
-                    .filter(any -> verification.isDamaged(backup.id())));
+    String flaw = catalog.flaws().get(backup.id());
+    return flaw == null && verification.isDamaged(backup.id())
+        ? Optional.of("a trial restore found damage in it, or in one that shares its files")
+        : Optional.ofNullable(flaw);
   }
 
   /**
@@ -113,8 +112,9 @@ public record Inventory(String location, Catalog catalog, Verification verificat
     return new Request(
         full || damaged,
         kept(),
-        Stream.concat(verification.sound().stream(), undamaged.stream())
-            .min(Comparator.naturalOrder())
-            .filter(any -> damaged || verification.failure().isPresent()));
+        damaged || verification.failure().isPresent()
+            ? Stream.concat(verification.sound().stream(), undamaged.stream())
+                .min(Comparator.naturalOrder())
+            : Optional.empty());
   }
 }

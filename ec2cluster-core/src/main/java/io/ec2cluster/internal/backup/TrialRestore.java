@@ -47,15 +47,13 @@ public final class TrialRestore {
     Instant retry =
         last.attempted().plus(Comparators.min(interval.get(), context.settings().backup().every()));
     Instant planned =
-        last.succeeded()
-            .filter(any -> last.failure().isEmpty())
-            .map(at -> at.plus(interval.get()))
-            .orElse(
-                inventory
-                    .backups()
-                    .get(0)
-                    .finished()
-                    .plus(Comparators.min(interval.get(), FIRST_DELAY)));
+        last.succeeded().isPresent() && last.failure().isEmpty()
+            ? last.succeeded().get().plus(interval.get())
+            : inventory
+                .backups()
+                .get(0)
+                .finished()
+                .plus(Comparators.min(interval.get(), FIRST_DELAY));
     return Optional.of(Comparators.max(planned, retry));
   }
 

@@ -118,7 +118,7 @@ class CommitQuorum {
 
   private void end(Change ended) {
     boolean done = ended.done().join();
-    awaited = awaited.filter(any -> done);
+    awaited = done ? awaited : Optional.empty();
     held = done ? Optional.of(ended.next()) : held.map(old -> either(old, ended.next()));
     change = Optional.empty();
   }

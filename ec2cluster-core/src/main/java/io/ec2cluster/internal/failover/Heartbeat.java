@@ -96,7 +96,7 @@ public record Heartbeat(
         0,
         Map.of(),
         paused,
-        floor.filter(any -> isHeldBy(newHolder)),
+        isHeldBy(newHolder) ? floor : Optional.empty(),
         Optional.empty());
   }
 
@@ -269,7 +269,7 @@ public record Heartbeat(
                 places.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .map(place -> "place=" + place.getKey() + "/" + place.getValue()),
-                Stream.of("answers=" + answers).filter(any -> answers > 0),
+                answers > 0 ? Stream.of("answers=" + answers) : Stream.<String>empty(),
                 floor.stream().map(least -> "floor=" + least.recorded()),
                 givenBackFor.stream().map(cause -> "cause=" + cause.label()))
             .flatMap(words -> words)

@@ -34,7 +34,8 @@ final class RestoreIntoPlan {
     Inventory source = repository.source();
     Optional<Instant> now = Optional.of(context.time().now());
     Backup backup =
-        source.require(options.time(), now.filter(any -> source.catalog().logUntil().isEmpty()));
+        source.require(
+            options.time(), source.catalog().logUntil().isEmpty() ? now : Optional.empty());
     BackupRepository.requireRoom(backup, folder, 0);
     Coverage coverage = source.coverageAtBest();
     return Plan.builder()

@@ -153,7 +153,7 @@ final class SynchronousReplicas implements SynchronousCommits {
   }
 
   private void count(boolean asynchronous) {
-    Optional<PrimaryTerm> now = samples.term().filter(any -> asynchronous);
+    Optional<PrimaryTerm> now = asynchronous ? samples.term() : Optional.empty();
     if (now.isPresent() && !now.equals(aloneIn)) {
       samples.counters().asynchronousFallbacks.incrementAndGet();
       log.warn("no replica is connected: commits are confirmed without one until one is back");

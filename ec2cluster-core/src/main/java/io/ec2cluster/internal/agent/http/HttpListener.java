@@ -179,8 +179,8 @@ public final class HttpListener implements AutoCloseable {
 
   private static HttpResponse answer(HttpRequest request, Endpoints endPoints) {
     if (!METHODS.contains(request.method())) {
-      return target(request)
-          .filter(target -> request.method().equals("POST"))
+      Optional<URI> posted = request.method().equals("POST") ? target(request) : Optional.empty();
+      return posted
           .flatMap(
               target -> endPoints.post(target.getRawPath(), Strings.nullToEmpty(target.getQuery())))
           .orElseGet(
@@ -204,9 +204,11 @@ public final class HttpListener implements AutoCloseable {
   /** The requested path and query; empty if the target has no path. */
   private static Optional<URI> target(HttpRequest request) {
     try {
-      return Optional.of(new URI(request.target()))
-          .filter(target -> request.target().length() <= LONGEST_TARGET)
-          .filter(target -> Strings.nullToEmpty(target.getRawPath()).startsWith("/"));
+      URI target = new URI(request.target());
+      boolean hasPath = Strings.nullToEmpty(target.getRawPath()).startsWith("/");
+      return hasPath && request.target().length() <= LONGEST_TARGET
+          ? Optional.of(target)
+          : Optional.empty();
     } catch (URISyntaxException nonsense) {
       return Optional.empty();
     }

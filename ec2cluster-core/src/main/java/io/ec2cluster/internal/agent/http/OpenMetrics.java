@@ -34,9 +34,9 @@ final class OpenMetrics {
     // The older format names a counter as its samples, and has no units.
     String name = plain && type.equals("counter") ? family + "_total" : family;
     text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-    unit.filter(word -> !plain)
-        .ifPresent(
-            word -> text.append("# UNIT ").append(name).append(' ').append(word).append('\n'));
+    if (!plain && unit.isPresent()) {
+      text.append("# UNIT ").append(name).append(' ').append(unit.get()).append('\n');
+    }
     text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
     return this;
   }

@@ -177,15 +177,10 @@ public final class ClusterCollector {
         new StatusQuery(context, engine.id(), engine.node(context)).snapshot(unimportant -> {});
     status.record().ifPresent(roles::read);
     readTakeovers(context);
-    status
-        .report()
-        .members()
+    status.report().members().stream()
+        .filter(member -> status.followers().contains(member.instance()))
         .forEach(
-            member ->
-                member
-                    .lagBytes()
-                    .filter(bytes -> status.followers().contains(member.instance()))
-                    .ifPresent(bytes -> lags.add(member.instance(), bytes)));
+            member -> member.lagBytes().ifPresent(bytes -> lags.add(member.instance(), bytes)));
     return status;
   }
 

@@ -29,7 +29,7 @@ record Headline(Severity level, String text, String detail) {
     Optional<RoleRecord> record = status.map(StatusSnapshot::record).orElse(known.record());
     String detail =
         record.map(found -> primary(found, times)).orElse("")
-            + status.filter(any -> isPublished(record)).map(Headline::followers).orElse("")
+            + (status.isPresent() && isPublished(record) ? followers(status.get()) : "")
             + status
                 .flatMap(seen -> seen.report().lastBackup())
                 .map(

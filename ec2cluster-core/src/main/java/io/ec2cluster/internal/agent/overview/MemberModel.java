@@ -57,7 +57,7 @@ record MemberModel(
         member.owner(),
         state.words(),
         state.level(),
-        member.lagBytes().filter(bytes -> !member.owner()).map(Sizes::text),
+        member.owner() ? Optional.empty() : member.lagBytes().map(Sizes::text),
         follows);
   }
 

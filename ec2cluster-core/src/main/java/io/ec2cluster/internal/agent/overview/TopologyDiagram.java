@@ -68,8 +68,7 @@ record TopologyDiagram(int width, int height, String label, List<Box> boxes, Lis
   }
 
   private static Box box(int x, int y, MemberModel member) {
-    String lag =
-        member.lag().filter(any -> member.follows()).map(", %s behind"::formatted).orElse("");
+    String lag = member.follows() ? member.lag().map(", %s behind"::formatted).orElse("") : "";
     return new Box(
         x,
         y,

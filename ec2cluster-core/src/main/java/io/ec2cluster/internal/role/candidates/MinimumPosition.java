@@ -31,7 +31,7 @@ public record MinimumPosition(EngineNode node, Position floor) {
     Optional<String> doubt =
         stopped && node.hasCrashed()
             ? node.outdatedReturn(others.get())
-            : Optional.of(own.description()).filter(any -> stopped || !own.isPrimary());
+            : stopped || !own.isPrimary() ? Optional.of(own.description()) : Optional.empty();
     if (doubt.isPresent()) {
       throw new RefusedException(
           "this node has taken the role, and no longer shows the data that it had then (%s). To give the role back, stop the engine and run 'ec2cluster lease release'; to accept the loss, run 'ec2cluster promote --force'"

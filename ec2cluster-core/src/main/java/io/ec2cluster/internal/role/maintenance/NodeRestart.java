@@ -194,8 +194,11 @@ public final class NodeRestart {
     strictHoldsUp(
             context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
         .ifPresent(context.progress()::note);
+    Optional<ReaderPool> configured = ReaderPool.find(context, node);
     Optional<ReaderPool> pool =
-        ReaderPool.find(context, node).filter(any -> !new ManualPoolExclusion(context).isByHand());
+        configured.isEmpty() || new ManualPoolExclusion(context).isByHand()
+            ? Optional.empty()
+            : configured;
     pool.ifPresent(
         members -> plan.steps(hooks.around(HookPhase.LEAVE_POOL, List.of(leaving(members)))));
     stopAndStart(plan);
@@ -210,11 +213,10 @@ public final class NodeRestart {
 
   /** A warning if commits cannot do without a replica that is restarted. */
   static Optional<String> strictHoldsUp(OperationContext context, int others, String replica) {
-    return Optional.of("with synchronous.strict, commits wait while " + replica + " restarts")
-        .filter(
-            any ->
-                context.settings().synchronous().strict()
-                    && others < context.settings().synchronous().replicas());
+    return context.settings().synchronous().strict()
+            && others < context.settings().synchronous().replicas()
+        ? Optional.of("with synchronous.strict, commits wait while " + replica + " restarts")
+        : Optional.empty();
   }
 
   private Step leaving(ReaderPool pool) {

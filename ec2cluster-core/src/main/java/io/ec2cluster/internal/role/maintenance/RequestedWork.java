@@ -58,16 +58,21 @@ public final class RequestedWork {
       return Optional.of(
           asking(context, engine.id(), NodeRestart.published(view), options, options.to()));
     }
-    return view.record()
-        .filter(found -> found.state() == RoleState.PUBLISHED && !found.isOwnedBy(self.get()))
-        .filter(
-            found ->
-                !options
-                    .to()
-                    .map(found::isOwnedBy)
-                    .orElseGet(() -> new UnfinishedHandover(context).ledTo(found)))
-        .filter(any -> new ReplicaReadiness(engine.node(context)).runsAsReplica())
-        .map(found -> asking(context, engine.id(), found, options, options.to().or(() -> self)));
+    if (view.record().isEmpty()) {
+      return Optional.empty();
+    }
+    RoleRecord found = view.record().get();
+    boolean asks =
+        found.state() == RoleState.PUBLISHED
+            && !found.isOwnedBy(self.get())
+            && !options
+                .to()
+                .map(found::isOwnedBy)
+                .orElseGet(() -> new UnfinishedHandover(context).ledTo(found))
+            && new ReplicaReadiness(engine.node(context)).runsAsReplica();
+    return asks
+        ? Optional.of(asking(context, engine.id(), found, options, options.to().or(() -> self)))
+        : Optional.empty();
   }
 
   private static Plan asking(

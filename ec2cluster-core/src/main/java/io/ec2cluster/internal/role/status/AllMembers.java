@@ -221,15 +221,13 @@ final class AllMembers {
     if (standing.answer() != Standing.Answer.UNTOLD || isOfThePast(id)) {
       return standing;
     }
-    return Optional.ofNullable(instances.get(id))
-        .flatMap(
-            instance ->
-                instance.life() == OwnerLife.NOT_PROVEN
-                    ? Optional.of("it is not connected to the primary, which still expects it")
-                        .filter(why -> absent.contains(id))
-                    : Optional.of("its instance is " + instance.word()))
-        .map(Standing::silent)
-        .orElse(standing);
+    InstanceState instance = instances.get(id);
+    if (instance != null && instance.life() != OwnerLife.NOT_PROVEN) {
+      return Standing.silent("its instance is " + instance.word());
+    }
+    return instance != null && absent.contains(id)
+        ? Standing.silent("it is not connected to the primary, which still expects it")
+        : standing;
   }
 
   private MemberStatus status(String id, Map<String, Standing> standings) {

@@ -175,8 +175,10 @@ final class StatusFindings {
   }
 
   private Optional<String> hindrance(MemberStatus member) {
+    if (!member.answers().equals("yes")) {
+      return Optional.empty();
+    }
     return Optional.ofNullable(members.get(member))
-        .filter(standing -> member.answers().equals("yes"))
         .flatMap(Standing::problem)
         .flatMap(
             why ->

@@ -105,8 +105,9 @@ public final class StatusQuery {
         new WriteFindings(context, engine, node)
             .of(
                 members,
-                view.record()
-                    .filter(any -> members.stream().anyMatch(StatusQuery::isRunningOwner)));
+                members.stream().anyMatch(StatusQuery::isRunningOwner)
+                    ? view.record()
+                    : Optional.empty());
     List<String> problems =
         Stream.of(
                 findings.problems().stream(),
@@ -154,10 +155,11 @@ public final class StatusQuery {
             .filter(own -> own.isOwnedBy(self) && own.state() == RoleState.CLAIMED)
             .isPresent();
     try {
-      return Optional.of(new StoredRoleState(context))
-          .filter(any -> claimed || probe.running() != Probe.Running.YES)
-          .flatMap(StoredRoleState::obstacle)
-          .map("the agent cannot bring this node's engine back: %s"::formatted);
+      return claimed || probe.running() != Probe.Running.YES
+          ? new StoredRoleState(context)
+              .obstacle()
+              .map("the agent cannot bring this node's engine back: %s"::formatted)
+          : Optional.empty();
     } catch (EnvironmentException unreadable) {
       // Not every user may read the state directory.
       return Optional.empty();
@@ -212,10 +214,11 @@ public final class StatusQuery {
   private Predicate<String> following(
       RoleView view, List<MemberStatus> members, List<Follower> followers) {
     Optional<Set<String>> connected =
-        view.record()
-            .filter(record -> record.state() == RoleState.PUBLISHED)
-            .filter(record -> members.stream().anyMatch(StatusQuery::isRunningOwner))
-            .flatMap(record -> node.followersOf(PoolMembers.of(record.owner())));
+        members.stream().anyMatch(StatusQuery::isRunningOwner)
+            ? view.record()
+                .filter(record -> record.state() == RoleState.PUBLISHED)
+                .flatMap(record -> node.followersOf(PoolMembers.of(record.owner())))
+            : Optional.empty();
     Set<String> lost =
         followers.stream()
             .filter(follower -> !follower.connected())

@@ -209,9 +209,9 @@ public final class PromotePlan {
     if (taken.isPresent() || offer.isDecided(view)) {
       return Optional.empty();
     }
-    return options
-        .awaitOffer()
-        .or(() -> Optional.of(HandoverCandidate.CALL_TIMEOUT).filter(wait -> isAsked(view)));
+    return options.awaitOffer().isEmpty() && isAsked(view)
+        ? Optional.of(HandoverCandidate.CALL_TIMEOUT)
+        : options.awaitOffer();
   }
 
   /** Whether a running primary has invited a candidate, which this node may be. */

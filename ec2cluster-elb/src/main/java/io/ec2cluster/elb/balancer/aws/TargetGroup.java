@@ -99,8 +99,9 @@ final class TargetGroup extends AwsBalancer {
   /** An instance cannot be registered with a zone (API reference, TargetDescription). */
   private Membership membership(TargetDescription reported) {
     Optional<String> zone =
-        Optional.ofNullable(reported.availabilityZone())
-            .filter(in -> group.kind() != GroupDescription.Kind.INSTANCE);
+        group.kind() != GroupDescription.Kind.INSTANCE
+            ? Optional.ofNullable(reported.availabilityZone())
+            : Optional.empty();
     OptionalInt port =
         reported.port() == null ? OptionalInt.empty() : OptionalInt.of(reported.port());
     return new Membership(reported.id(), port, zone);

@@ -75,12 +75,9 @@ public final class StatusQuery {
             survey.rows(survey.alarms()));
     int exitCode = view.isPresent() ? 0 : ClusterStatus.State.UNAVAILABLE.exitCode();
     String text =
-        survey
-            .sighting
-            .refused()
-            .filter(refused -> view.isEmpty())
-            .map(refused -> "%s: %s\n".formatted(survey.cluster, refused))
-            .orElseGet(() -> StatusText.of(report));
+        view.isEmpty() && survey.sighting.refused().isPresent()
+            ? "%s: %s\n".formatted(survey.cluster, survey.sighting.refused().get())
+            : StatusText.of(report);
     return new Query.Answer(report, text, exitCode);
   }
 
@@ -91,10 +88,9 @@ public final class StatusQuery {
   }
 
   private Optional<ClusterView> own() {
-    return record
-        .map(FoundingRecord::cluster)
-        .flatMap(sighting::find)
-        .or(() -> sighting.clusters().stream().findFirst().filter(found -> record.isEmpty()));
+    return record.isPresent()
+        ? sighting.find(record.get().cluster())
+        : sighting.clusters().stream().findFirst();
   }
 
   /** All members with their answers. They are asked at the same time. */
@@ -202,7 +198,7 @@ public final class StatusQuery {
   private Optional<RecordsReport> published() {
     boolean formed = record.isPresent() && record.get().isFormed();
     return records.map(
-        found -> found.report(own().filter(view -> formed).map(ClusterView::published)));
+        found -> found.report(formed ? own().map(ClusterView::published) : Optional.empty()));
   }
 
   private boolean addContradictions(List<String> findings) {

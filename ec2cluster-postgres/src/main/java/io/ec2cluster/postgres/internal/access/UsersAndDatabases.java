@@ -40,10 +40,11 @@ public final class UsersAndDatabases {
       return;
     }
     Optional<RoleAndDatabaseCatalog> known =
-        empty.getAsBoolean()
-            ? Optional.of(RoleAndDatabaseCatalog.ofNewServer(server))
-                .filter(fresh -> server.settings().bootstrapCommand().isEmpty())
-            : RoleAndDatabaseCatalog.find(server);
+        !empty.getAsBoolean()
+            ? RoleAndDatabaseCatalog.find(server)
+            : server.settings().bootstrapCommand().isEmpty()
+                ? Optional.of(RoleAndDatabaseCatalog.ofNewServer(server))
+                : Optional.empty();
     known.ifPresent(catalog -> missing(catalog).forEach(entry -> entry.statement(catalog)));
   }
 

@@ -59,7 +59,7 @@ final class Archive {
         whole
             ? stanza.ask(LISTING_TIMEOUT, "--output=json", "--recurse", "repo-ls", path)
             : stanza.ask("--output=json", "repo-ls", path);
-    this.all = Optional.of(listing).filter(any -> whole);
+    this.all = whole ? Optional.of(listing) : Optional.empty();
     PgBackRestJson.forEach(
         listing,
         (name, file) -> {

@@ -59,7 +59,7 @@ final class CommitFinder {
     try {
       return last(history, limit, last, Optional.empty())
           .map(Commit::time)
-          .or(() -> Optional.of(Instant.MIN).filter(none -> limit == first));
+          .or(() -> limit == first ? Optional.of(Instant.MIN) : Optional.empty());
     } catch (EnvironmentException unknown) {
       return Optional.empty();
     }

@@ -154,10 +154,11 @@ final class Recovery {
       stopBeforeDamage(route, damaged.get());
     } else if (log.endedBeforeTarget()) {
       // Only a later commit stops a recovery to a time.
-      Lsn last =
-          log.lastRecord()
-              .filter(any -> route.proves(time.orElseThrow()))
-              .orElseThrow(() -> notReached(log.lastWords()));
+      Optional<Lsn> replayed = log.lastRecord();
+      if (replayed.isEmpty() || !route.proves(time.orElseThrow())) {
+        throw notReached(log.lastWords());
+      }
+      Lsn last = replayed.get();
       requireStarted(recover(route, Map.of("recovery_target_lsn", last.toString())));
     } else {
       requireStarted(log);

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Tells data that no server can start on. */
 final class Ruin {
@@ -25,8 +24,9 @@ final class Ruin {
     List<String> missing =
         VITAL.stream().filter(name -> Files.notExists(data.resolve(name))).toList();
     if (!missing.isEmpty()) {
-      return Optional.of(data + " lacks " + String.join(" and ", missing))
-          .filter(any -> missing.size() < VITAL.size() || Files.exists(data.resolve("pg_xact")));
+      return missing.size() < VITAL.size() || Files.exists(data.resolve("pg_xact"))
+          ? Optional.of(data + " lacks " + String.join(" and ", missing))
+          : Optional.empty();
     }
     // The control file of another version looks damaged too.
     if (!OwnedFiles.read(data.resolve("PG_VERSION"))
@@ -38,10 +38,9 @@ final class Ruin {
         server
             .programs()
             .run(server.programs().command("pg_controldata", List.of(data.toString())));
-    return Optional.of("the control file of " + data + " is damaged")
-        .filter(
-            any ->
-                Stream.of("CRC checksum does not match", "could not read file")
-                    .anyMatch((control.output() + control.errors())::contains));
+    String said = control.output() + control.errors();
+    return said.contains("CRC checksum does not match") || said.contains("could not read file")
+        ? Optional.of("the control file of " + data + " is damaged")
+        : Optional.empty();
   }
 }

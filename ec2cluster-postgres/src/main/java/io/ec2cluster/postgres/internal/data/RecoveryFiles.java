@@ -95,7 +95,8 @@ public final class RecoveryFiles {
 
   private Path confIn(Path data) {
     boolean real = data.equals(server.data().path());
-    return server.settings().recoveryFilename().filter(path -> real).orElse(data.resolve(CONF));
+    Path standard = data.resolve(CONF);
+    return real ? server.settings().recoveryFilename().orElse(standard) : standard;
   }
 
   private static String conf(Optional<RecoverySettings> recovery) {

@@ -93,16 +93,16 @@ record CandidateStatus(
 
   /** Why this server must not be promoted; empty if it may be. */
   Optional<String> whyNotPromotable() {
-    return problem()
-        .or(
-            () ->
-                Optional.of("its replay is delayed on purpose: set recovery_min_apply_delay to 0")
-                    .filter(any -> delayed))
-        .or(
-            () ->
-                Optional.of(
-                        "it would refuse writes as the primary: turn default_transaction_read_only off")
-                    .filter(any -> readOnly));
+    if (problem().isPresent()) {
+      return problem();
+    }
+    if (delayed) {
+      return Optional.of("its replay is delayed on purpose: set recovery_min_apply_delay to 0");
+    }
+    return readOnly
+        ? Optional.of(
+            "it would refuse writes as the primary: turn default_transaction_read_only off")
+        : Optional.empty();
   }
 
   /** What keeps this standby from following its primary. */

@@ -110,8 +110,9 @@ public final class ReplicationStatusReader {
           ofReply(
               role,
               identity.systemIdentifier(),
-              Optional.of(identity.position().on(identity.timeline()))
-                  .filter(any -> doubt.isEmpty()),
+              doubt.isEmpty()
+                  ? Optional.of(identity.position().on(identity.timeline()))
+                  : Optional.empty(),
               candidateStatus.flatMap(CandidateStatus::delay),
               candidateStatus.flatMap(CandidateStatus::whyNotPromotable),
               candidateStatus.flatMap(CandidateStatus::problem),
@@ -128,12 +129,13 @@ public final class ReplicationStatusReader {
   /** Why a standby may have more log than its walsender reports. */
   private Optional<String> uncertainty(Optional<CandidateStatus> candidateStatus) {
     if (candidateStatus.isEmpty()) {
-      return Optional.of("does not let the replication user into the database postgres")
-          .filter(any -> server.context().settings().synchronous().replicas() > 0);
+      return server.context().settings().synchronous().replicas() > 0
+          ? Optional.of("does not let the replication user into the database postgres")
+          : Optional.empty();
     }
-    return Optional.of("still replays the log on its disk")
-        .filter(
-            any -> candidateStatus.get().replaysOwnLog() && new StandbyConfig(server).streams());
+    return candidateStatus.get().replaysOwnLog() && new StandbyConfig(server).streams()
+        ? Optional.of("still replays the log on its disk")
+        : Optional.empty();
   }
 
   /**

@@ -194,11 +194,9 @@ public final class ServerControl {
   public String logOfStart() {
     // An rpm's unit sends to the journal what is printed before the log collector runs.
     String journal =
-        layout
-            .rpmUnit()
-            .filter(unit -> usesUnit())
-            .map(unit -> " (see 'journalctl -u " + unit + "')")
-            .orElse("");
+        layout.rpmUnit().isPresent() && usesUnit()
+            ? " (see 'journalctl -u " + layout.rpmUnit().get() + "')"
+            : "";
     return journal + staleLock() + log.logTail();
   }
 

@@ -77,7 +77,10 @@ public final class ServerProcesses {
     Reading reading =
         last.filter(known -> known.isCurrent(now))
             .orElseGet(() -> new Reading(OwnedFiles.read(file), now));
-    last = Optional.of(reading).filter(any -> now.lastModifiedTime().toInstant().isBefore(settled));
+    last =
+        now.lastModifiedTime().toInstant().isBefore(settled)
+            ? Optional.of(reading)
+            : Optional.empty();
     return reading.text();
   }
 

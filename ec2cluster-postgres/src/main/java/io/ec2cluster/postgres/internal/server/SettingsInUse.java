@@ -109,7 +109,10 @@ public final class SettingsInUse {
 
   /** Our lines in pg_hba.conf that last worked; empty if the configuration's are in use. */
   public Optional<List<String>> keptHba() {
-    return working().filter(any -> keepsWorking()).map(kept -> kept.detail(HBA).lines().toList());
+    Optional<WorkingSettings.Snapshot> kept = working();
+    return kept.isPresent() && keepsWorking()
+        ? Optional.of(kept.get().detail(HBA).lines().toList())
+        : Optional.empty();
   }
 
   /** Whether the configuration has other settings or lines than those that last worked. */

@@ -191,9 +191,10 @@ final class SettingsSteps {
 
   /** The list of synchronous standbys changes with the members and is written separately. */
   private Optional<String> writtenStandbys() {
-    return Optional.ofNullable(server.config().ownedValues().get(SynchronousStandbys.SETTING))
-        .filter(any -> server.context().settings().synchronous().replicas() > 0)
-        .map(names -> !isStrict() && names.equals(SynchronousStandbys.NO_REPLICA_YET) ? "" : names);
+    String names = server.config().ownedValues().get(SynchronousStandbys.SETTING);
+    return names != null && server.context().settings().synchronous().replicas() > 0
+        ? Optional.of(!isStrict() && names.equals(SynchronousStandbys.NO_REPLICA_YET) ? "" : names)
+        : Optional.empty();
   }
 
   private boolean isStrict() {

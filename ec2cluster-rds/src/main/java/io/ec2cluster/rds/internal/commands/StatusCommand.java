@@ -143,7 +143,7 @@ public final class StatusCommand {
         lag.map(point -> Math.round(point.value())),
         lag.map(point -> Duration.between(point.at(), now).toSeconds()),
         kind == Kind.REPLICA && owner != Owner.OTHER && lags.isBehind(id),
-        found.filter(there -> kind == Kind.REPLICA).flatMap(readers::membership),
-        found.filter(there -> kind == Kind.REPLICA).flatMap(DbInstance::ended));
+        kind == Kind.REPLICA ? found.flatMap(readers::membership) : Optional.empty(),
+        kind == Kind.REPLICA ? found.flatMap(DbInstance::ended) : Optional.empty());
   }
 }

@@ -69,7 +69,7 @@ public record ConnectionDrain(
   }
 
   private ConnectionCounter counter(DbInstance replica) {
-    return bySql.filter(sql -> replica.isPostgres()).orElse(byCloudWatch);
+    return bySql.isPresent() && replica.isPostgres() ? bySql.get() : byCloudWatch;
   }
 
   private void drain(StepContext step, String id) throws InterruptedException {

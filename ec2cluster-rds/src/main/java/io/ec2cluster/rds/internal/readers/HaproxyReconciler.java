@@ -201,17 +201,12 @@ public record HaproxyReconciler(
     Map<DbInstance, Server> servers = new LinkedHashMap<>();
     replicas.forEach(replica -> server(replica).ifPresent(it -> servers.put(replica, it)));
     Optional<Server> master = fleet.master().flatMap(HaproxyReconciler::server);
-    return fleet
-        .master()
-        .filter(there -> master.isPresent() || !servers.isEmpty())
-        .map(
-            there ->
-                new Proxy(
-                    ownership.cluster(),
-                    there.engine(),
-                    List.copyOf(servers.values()),
-                    master,
-                    leftOut));
+    if (fleet.master().isEmpty() || (master.isEmpty() && servers.isEmpty())) {
+      return Optional.empty();
+    }
+    String engine = fleet.master().get().engine();
+    return Optional.of(
+        new Proxy(ownership.cluster(), engine, List.copyOf(servers.values()), master, leftOut));
   }
 
   private static boolean serves(DbInstance replica, Set<String> listed) {

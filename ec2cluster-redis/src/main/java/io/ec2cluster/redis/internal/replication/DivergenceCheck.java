@@ -69,9 +69,7 @@ public final class DivergenceCheck {
 
   /** Append-only files name no position, but the RDB file of a shutdown has the same data. */
   private Optional<RdbHeader> finalSnapshot() {
-    return server
-        .persistence()
-        .laterSnapshot()
-        .filter(any -> server.lastRun().hasSavedAtShutdown());
+    Optional<RdbHeader> later = server.persistence().laterSnapshot();
+    return later.isPresent() && server.lastRun().hasSavedAtShutdown() ? later : Optional.empty();
   }
 }

@@ -72,10 +72,11 @@ record PrimaryFiles(
   /** Whether a replica has more; empty if that cannot be proven either way. */
   private Optional<Boolean> hasMore(ServerInfo replica) {
     ReplicationHistory theirs = ReplicationHistory.of(replica);
-    return position
-        .filter(any -> replica.knowsPosition())
-        .filter(at -> List.of(theirs.id(), theirs.before()).contains(at.replicationId()))
-        .map(at -> theirs.offset() > at.offset())
-        .or(() -> Optional.of(false).filter(any -> replica.keys() == 0));
+    if (position.isPresent()
+        && replica.knowsPosition()
+        && List.of(theirs.id(), theirs.before()).contains(position.get().replicationId())) {
+      return Optional.of(theirs.offset() > position.get().offset());
+    }
+    return replica.keys() == 0 ? Optional.of(false) : Optional.empty();
   }
 }

@@ -67,7 +67,7 @@ public final class ReplicationStatusReader {
     if (!info.knowsPosition()) {
       // With keys it may have more than anybody.
       return ofReply(
-          info, position(info).filter(any -> info.keys() == 0), whyNotPromotable(info), who);
+          info, info.keys() == 0 ? position(info) : Optional.empty(), whyNotPromotable(info), who);
     }
     Optional<ReplicationHistory> own = history();
     ReplicationHistory theirs = ReplicationHistory.of(info);
@@ -97,8 +97,9 @@ public final class ReplicationStatusReader {
         .map(at -> ReplicationHistory.of(at).position())
         .or(
             () ->
-                Optional.of(new Position(0, 0, "no data"))
-                    .filter(any -> server.persistence().isEmpty()));
+                server.persistence().isEmpty()
+                    ? Optional.of(new Position(0, 0, "no data"))
+                    : Optional.empty());
   }
 
   /** The history of this node's data, if it is known. */

@@ -124,10 +124,9 @@ final class SentinelCommands {
     return switch (question) {
       case "masters" -> now.masterEntry().stream().toList();
       case "get-master-addr-by-name" ->
-          now.primary()
-              .filter(primary -> named)
-              .<Object>map(primary -> List.of(primary.host(), Integer.toString(primary.port())))
-              .orElse(Constant.NO_LIST);
+          named && now.primary().isPresent()
+              ? List.of(now.primary().get().host(), Integer.toString(now.primary().get().port()))
+              : Constant.NO_LIST;
       case "master" ->
           named
               ? now.masterEntry()

@@ -158,8 +158,9 @@ public final class LayoutFinder {
         .findFirst()
         .or(
             () ->
-                Optional.of(software + "-server.service")
-                    .filter(any -> !software.equals("redis6")));
+                software.equals("redis6")
+                    ? Optional.empty()
+                    : Optional.of(software + "-server.service"));
   }
 
   private String user(Path directory) {
