@@ -73,11 +73,7 @@ final class OldSettings {
   /** A text that may contain variables. */
   Optional<String> template(String name) {
     Optional<String> text = text(name);
-    boolean malformed =
-        text.map(VARIABLE_OR_SIGN::matcher)
-            .map(matcher -> matcher.replaceAll(""))
-            .filter(rest -> rest.contains("%"))
-            .isPresent();
+    boolean malformed = VARIABLE_OR_SIGN.matcher(text.orElse("")).replaceAll("").contains("%");
     return malformed
         ? find(name)
             .flatMap(

@@ -19,6 +19,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -55,13 +56,9 @@ final class TrialScheduler {
       cleanUp();
     }
     Optional<Long> epoch = publishedEpoch();
-    if (time.nanos() - next < 0
-        || epoch.isEmpty()
-        || health
-            .found()
-            .flatMap(BackupHealth.Findings::trialDue)
-            .filter(time.now()::isAfter)
-            .isEmpty()) {
+    Optional<Instant> due = health.found().flatMap(BackupHealth.Findings::trialDue);
+    boolean isDue = due.isPresent() && time.now().isAfter(due.get());
+    if (time.nanos() - next < 0 || epoch.isEmpty() || !isDue) {
       return;
     }
     Duration interval = health.settings().verifyEvery().orElse(LONGEST_PAUSE);

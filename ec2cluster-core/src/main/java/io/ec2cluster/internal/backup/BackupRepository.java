@@ -144,13 +144,11 @@ public record BackupRepository(OperationContext context, Backups backups, String
    */
   public boolean isDue(Inventory inventory, RoleRecord record) {
     Instant since = record.lastChange().map(RoleChange::at).orElse(record.claimedAt());
+    Optional<Instant> last = inventory.catalog().last().map(Backup::started);
     return !inventory.coverage().latest()
-        || inventory
-            .catalog()
-            .last()
-            .map(Backup::started)
-            .filter(at -> !at.isBefore(scheduled()) && !at.isBefore(since))
-            .isEmpty();
+        || last.isEmpty()
+        || last.get().isBefore(scheduled())
+        || last.get().isBefore(since);
   }
 
   /** The latest time at which the schedule has wanted a backup. */

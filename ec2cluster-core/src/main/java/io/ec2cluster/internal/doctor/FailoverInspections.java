@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What would keep a replica from taking over automatically. */
 public final class FailoverInspections {
@@ -90,12 +91,7 @@ public final class FailoverInspections {
   /** Nodes that share a machine have a loopback address each. */
   private boolean isOutOfReach(InetAddress listens) {
     return listens.isLoopbackAddress()
-        && context
-            .cloud()
-            .metadata()
-            .localIpv4()
-            .filter(listens.getHostAddress()::equals)
-            .isEmpty();
+        && !context.cloud().metadata().localIpv4().equals(Optional.of(listens.getHostAddress()));
   }
 
   /** The agent acts only on an engine whose role it knows. */

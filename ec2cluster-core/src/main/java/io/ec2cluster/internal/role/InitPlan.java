@@ -9,6 +9,7 @@ import io.ec2cluster.dns.Change;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.LastReplicas;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -63,22 +64,19 @@ final class InitPlan {
   private Optional<Decision> decision = Optional.empty();
 
   InitPlan(
-      OperationContext context,
-      String engine,
-      EngineNode node,
+      LocalEngine local,
       Candidate candidate,
       Function<Candidate, RoleElection> elections,
       InitOptions options) {
-    this.context = context;
-    this.node = node;
+    this.context = local.context();
+    this.node = local.node();
     this.candidate = candidate;
     this.elections = elections;
     this.election = elections.apply(candidate);
     this.options = options;
     this.deadline = options.deadline().orElse(context.settings().roleDeadline());
     this.steps =
-        new RoleSteps(
-            context, engine, "init", node, candidate, () -> decision.map(decided -> assignment()));
+        new RoleSteps(local, "init", candidate, () -> decision.map(decided -> assignment()));
   }
 
   /** The plan, based on the present state of the zone. */

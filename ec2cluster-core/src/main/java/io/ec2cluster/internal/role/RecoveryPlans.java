@@ -4,6 +4,7 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Handover;
@@ -159,10 +160,8 @@ public final class RecoveryPlans {
           Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
           RoleSteps steps =
               new RoleSteps(
-                  context,
-                  engine.id(),
+                  new LocalEngine(context, engine.id(), node),
                   "start",
-                  node,
                   new LocalCandidate(context).of(node),
                   () -> Optional.of(assignment));
           Plan.Builder plan = Plan.builder().steps(steps.start(Role.REPLICA, () -> assignment));

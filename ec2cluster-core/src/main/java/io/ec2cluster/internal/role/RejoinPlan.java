@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.role.steps.DataEpoch;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Candidate;
@@ -30,19 +31,14 @@ final class RejoinPlan {
   private final EngineNode node;
   private final Candidate candidate;
   private final RoleTransfer transfer;
-  private final String engine;
+  private final LocalEngine local;
 
-  RejoinPlan(
-      OperationContext context,
-      String engine,
-      EngineNode node,
-      Candidate candidate,
-      RoleTransfer transfer) {
-    this.context = context;
-    this.node = node;
+  RejoinPlan(LocalEngine local, Candidate candidate, RoleTransfer transfer) {
+    this.context = local.context();
+    this.node = local.node();
     this.candidate = candidate;
     this.transfer = transfer;
-    this.engine = engine;
+    this.local = local;
   }
 
   /** The plan, based on the present state of the zone. */
@@ -77,8 +73,7 @@ final class RejoinPlan {
     Supplier<Assignment> assignment = () -> RoleSteps.following(context.names(), leader);
     Duration deadline = context.settings().roleDeadline();
     RoleSteps steps =
-        new RoleSteps(
-            context, engine, "rejoin", node, candidate, () -> Optional.of(assignment.get()));
+        new RoleSteps(local, "rejoin", candidate, () -> Optional.of(assignment.get()));
     Plan.Builder plan = Plan.builder();
     if (isReplica() && !how.reclone()) {
       plan.steps(RoleSteps.follow(context, node, assignment));

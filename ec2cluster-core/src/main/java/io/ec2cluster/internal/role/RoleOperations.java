@@ -15,6 +15,7 @@ import io.ec2cluster.internal.role.status.LeaseQueries;
 import io.ec2cluster.internal.role.status.RemoteStatusQueries;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerClaim;
@@ -25,6 +26,7 @@ import io.ec2cluster.internal.role.transfer.PromotePlan;
 import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.RemotePromotePlan;
 import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.FailoverPauseOptions;
 import io.ec2cluster.role.HandoverOptions;
@@ -217,10 +219,9 @@ public final class RoleOperations {
         "Make this replica the primary, whose role automatic failover has taken",
         NoSettings.class,
         (context, options) -> {
-          EngineNode node = engine.node(context);
-          Candidate candidate = new LocalCandidate(context).of(node);
-          return PromotePlan.afterTakeover(
-              context, engine.id(), node, candidate, transfer(context, candidate), taken);
+          LocalEngine local = LocalEngine.of(context, engine);
+          Candidate candidate = new LocalCandidate(context).of(local.node());
+          return PromotePlan.afterTakeover(local, candidate, transfer(context, candidate), taken);
         });
   }
 
@@ -236,15 +237,10 @@ public final class RoleOperations {
         "Accept the invitation of the primary, or the role that it offers",
         NoSettings.class,
         (context, options) -> {
-          EngineNode node = engine.node(context);
-          Candidate candidate = new LocalCandidate(context).of(node);
+          LocalEngine local = LocalEngine.of(context, engine);
+          Candidate candidate = new LocalCandidate(context).of(local.node());
           return new PromotePlan(
-                  context,
-                  engine.id(),
-                  node,
-                  candidate,
-                  transfer(context, candidate),
-                  PromoteOptions.plain())
+                  local, candidate, transfer(context, candidate), PromoteOptions.plain())
               .partInHandover(view.get(), agent);
         });
   }
@@ -267,19 +263,14 @@ public final class RoleOperations {
         "Bring back a server whose restart or handover was cut off",
         NoSettings.class,
         (context, options) -> {
-          EngineNode node = engine.node(context);
+          LocalEngine local = LocalEngine.of(context, engine);
           RoleSteps steps =
               new RoleSteps(
-                  context,
-                  engine.id(),
-                  "restart",
-                  node,
-                  new LocalCandidate(context).of(node),
-                  Optional::empty);
+                  local, "restart", new LocalCandidate(context).of(local.node()), Optional::empty);
           Plan.Builder plan = Plan.builder();
           plan.step(
               Step.named("check that the server is back")
-                  .action(new PlannedStop(context, node, steps)::finish));
+                  .action(new PlannedStop(context, local.node(), steps)::finish));
           steps.end(plan);
           return plan.build();
         });
@@ -359,64 +350,54 @@ public final class RoleOperations {
   }
 
   static Plan init(RoleEngine engine, OperationContext context, InitOptions options) {
-    EngineNode node = engine.node(context);
-    Candidate candidate = new LocalCandidate(context).of(node);
-    return new InitPlan(
-            context, engine.id(), node, candidate, self -> election(context, self), options)
-        .plan();
+    LocalEngine local = LocalEngine.of(context, engine);
+    Candidate candidate = new LocalCandidate(context).of(local.node());
+    return new InitPlan(local, candidate, self -> election(context, self), options).plan();
   }
 
   static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
-    EngineNode node = engine.node(context);
-    Candidate candidate = new LocalCandidate(context).of(node);
+    LocalEngine local = LocalEngine.of(context, engine);
+    Candidate candidate = new LocalCandidate(context).of(local.node());
     Optional<String> other =
         options.candidate().filter(id -> !id.equals(candidate.self().instanceId()));
     return other.isPresent()
-        ? new RemotePromotePlan(context, engine.id(), node, transfer(context, candidate))
-            .plan(other.get(), options)
-        : new PromotePlan(
-                context, engine.id(), node, candidate, transfer(context, candidate), options)
-            .plan();
+        ? new RemotePromotePlan(local, transfer(context, candidate)).plan(other.get(), options)
+        : new PromotePlan(local, candidate, transfer(context, candidate), options).plan();
   }
 
   static Plan handover(RoleEngine engine, OperationContext context, HandoverOptions options) {
-    EngineNode node = engine.node(context);
-    return handover(engine, context, node, options, HandoverPlan.follow(context, node)).plan();
+    LocalEngine local = LocalEngine.of(context, engine);
+    return handover(local, options, HandoverPlan.follow(context, local.node())).plan();
   }
 
   private static Plan leave(RoleEngine engine, OperationContext context, LeaveOptions options) {
-    EngineNode node = engine.node(context);
+    LocalEngine local = LocalEngine.of(context, engine);
     return new LeavePlan(
             context,
-            node,
+            local.node(),
             options,
-            afterwards ->
-                handover(engine, context, node, HandoverOptions.plain(), afterwards).planToLeave())
+            afterwards -> handover(local, HandoverOptions.plain(), afterwards).planToLeave())
         .plan(view -> Membership.self(context, engine, () -> view).isPresent());
   }
 
   private static HandoverPlan handover(
-      RoleEngine engine,
-      OperationContext context,
-      EngineNode node,
-      HandoverOptions options,
-      HandoverPlan.Afterwards afterwards) {
-    Candidate candidate = new LocalCandidate(context).of(node);
+      LocalEngine local, HandoverOptions options, HandoverPlan.Afterwards afterwards) {
+    OperationContext context = local.context();
+    Candidate candidate = new LocalCandidate(context).of(local.node());
     return new HandoverPlan(
-        context,
-        engine.id(),
-        node,
+        local,
         candidate,
         transfer(context, candidate),
         election(context, candidate),
+        UnfinishedHandover.of(context),
         options,
         afterwards);
   }
 
   static Plan rejoin(RoleEngine engine, OperationContext context, RejoinOptions options) {
-    EngineNode node = engine.node(context);
-    Candidate candidate = new LocalCandidate(context).of(node);
-    return new RejoinPlan(context, engine.id(), node, candidate, transfer(context, candidate))
+    LocalEngine local = LocalEngine.of(context, engine);
+    Candidate candidate = new LocalCandidate(context).of(local.node());
+    return new RejoinPlan(local, candidate, transfer(context, candidate))
         .plan(new Rejoining(options.reclone(), options.discard()));
   }
 

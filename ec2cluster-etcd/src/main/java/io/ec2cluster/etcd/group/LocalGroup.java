@@ -8,7 +8,6 @@ import io.ec2cluster.spi.InstanceState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -66,11 +65,7 @@ public final class LocalGroup implements Group {
     Set<String> names = all.stream().map(GroupMember::name).collect(Collectors.toSet());
     Map<String, InstanceState> states = cloud.instances(life, names);
     return names.stream()
-        .filter(
-            name ->
-                Optional.ofNullable(states.get(name))
-                    .filter(state -> state.life() == OwnerLife.DEAD)
-                    .isPresent())
+        .filter(name -> states.containsKey(name) && states.get(name).life() == OwnerLife.DEAD)
         .collect(Collectors.toSet());
   }
 }

@@ -13,6 +13,7 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
@@ -217,7 +218,7 @@ public final class PoolerReconciler {
   /** Until the deadline, clients are better off waiting for a server that is being brought back. */
   private void endPause() throws InterruptedException {
     OperationContext context = engine.context();
-    PoolerPause clients = new PoolerPause(context, engine.id(), node.get());
+    PoolerPause clients = new PoolerPause(new LocalEngine(context, engine.id(), node.get()));
     boolean served =
         stopped.find().isEmpty()
             || samples

@@ -9,6 +9,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -46,7 +47,7 @@ public final class NodeRestart {
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private final OperationContext context;
-  private final String engine;
+  private final LocalEngine local;
   private final EngineNode node;
   private final Candidate self;
   private final Assignment assignment;
@@ -58,12 +59,12 @@ public final class NodeRestart {
   /** Reads the role record, and refuses unless the server runs in the role that this gives it. */
   public NodeRestart(OperationContext context, RoleEngine engine) {
     this.context = context;
-    this.engine = engine.id();
-    this.node = engine.node(context);
+    this.local = LocalEngine.of(context, engine);
+    this.node = local.node();
     this.self = new LocalCandidate(context).of(node);
     this.assignment = PlannedStop.assignment(context, published(context));
     Optional<Assignment> known = Optional.of(assignment);
-    this.steps = new RoleSteps(context, engine.id(), "restart", node, self, () -> known);
+    this.steps = new RoleSteps(local, "restart", self, () -> known);
     this.hooks = new PhaseHooks(context, engine.id(), "restart", () -> known);
     this.stop = new PlannedStop(context, node, steps);
     ServerStatus status = ServerStatus.at(context, node);
@@ -100,7 +101,7 @@ public final class NodeRestart {
   public Plan reload() throws InterruptedException {
     if (node.maintenance().isEmpty()) {
       throw new RefusedException(
-          "the engine '" + engine + "' cannot reload: 'ec2cluster restart' restarts it");
+          "the engine '" + local.id() + "' cannot reload: 'ec2cluster restart' restarts it");
     }
     check();
     context.conclude(
@@ -127,7 +128,7 @@ public final class NodeRestart {
                             "Write the server's settings, and let it take those that need no restart")
                         .action(step -> maintenance.reload(assignment, step))));
     if (node.maintenance().isPresent()) {
-      plan.steps(synchronising()).steps(new Schedule(context, engine).steps(assignment.role()));
+      plan.steps(synchronising()).steps(new Schedule(context, local.id()).steps(assignment.role()));
     }
     return plan.finalizer("report what waits for a restart", this::publish);
   }
@@ -181,7 +182,7 @@ public final class NodeRestart {
 
   /** The agent names no candidate for a server that has stopped in order, so nobody takes over. */
   private void addPrimaryRestart(Plan.Builder plan) {
-    PoolerPause clients = new PoolerPause(context, engine, node);
+    PoolerPause clients = new PoolerPause(local);
     plan.steps(node.prepareHandover()).steps(hooks.beforeStop());
     clients.addTo(plan, self, () -> PoolMembers.read(context, node), true);
     stopAndStart(plan);

@@ -68,7 +68,7 @@ public final class RequestedWork {
             && !options
                 .to()
                 .map(found::isOwnedBy)
-                .orElseGet(() -> new UnfinishedHandover(context).ledTo(found))
+                .orElseGet(() -> UnfinishedHandover.of(context).ledTo(found))
             && new ReplicaReadiness(engine.node(context)).runsAsReplica();
     return asks
         ? Optional.of(asking(context, engine.id(), found, options, options.to().or(() -> self)))

@@ -6,7 +6,10 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Probe;
 import java.util.Optional;
 
-/** Checks whether this node is fit to serve readers. */
+/**
+ * Checks whether this node is fit to serve readers. The engine judges the lag: Postgres and Redis
+ * in their {@code ReplicaLagCheck}.
+ */
 public final class ReplicaReadiness {
   private final EngineNode node;
 

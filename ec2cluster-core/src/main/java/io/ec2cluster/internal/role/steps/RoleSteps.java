@@ -56,15 +56,13 @@ public final class RoleSteps {
    * @param assignment supplies the role for hooks and for the last line, once it is decided
    */
   public RoleSteps(
-      OperationContext context,
-      String engine,
+      LocalEngine local,
       String operation,
-      EngineNode node,
       Candidate candidate,
       Supplier<Optional<Assignment>> assignment) {
-    this.context = context;
-    this.engine = engine;
-    this.node = node;
+    this.context = local.context();
+    this.engine = local.id();
+    this.node = local.node();
     this.candidate = candidate;
     this.presence = new EnginePresence(context, node);
     this.hooks = new PhaseHooks(context, engine, operation, assignment);

@@ -7,6 +7,7 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
@@ -41,16 +42,11 @@ final class HandoverCandidate {
   private final Map<String, AgentClient.Status> agents = new HashMap<>();
 
   HandoverCandidate(
-      OperationContext context,
-      String engine,
-      EngineNode node,
-      Candidate self,
-      HandoverOptions options,
-      Supplier<PoolMembers> pool) {
-    this.context = context;
-    this.engine = engine;
-    this.command = new NodeCommand(context, engine);
-    this.node = node;
+      LocalEngine local, Candidate self, HandoverOptions options, Supplier<PoolMembers> pool) {
+    this.context = local.context();
+    this.engine = local.id();
+    this.command = NodeCommand.of(context, local.id());
+    this.node = local.node();
     this.self = self;
     this.options = options;
     this.pool = pool;

@@ -6,6 +6,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.PhaseHooks;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.Durations;
@@ -46,7 +47,7 @@ public final class HandoverPlan {
   private static final String BACK = "taken-back";
 
   private final OperationContext context;
-  private final String engine;
+  private final LocalEngine local;
   private final EngineNode node;
   private final Candidate candidate;
   private final RoleTransfer transfer;
@@ -75,27 +76,26 @@ public final class HandoverPlan {
   }
 
   public HandoverPlan(
-      OperationContext context,
-      String engine,
-      EngineNode node,
+      LocalEngine local,
       Candidate candidate,
       RoleTransfer transfer,
       RoleElection election,
+      UnfinishedHandover unfinished,
       HandoverOptions options,
       Afterwards afterwards) {
-    this.context = context;
-    this.engine = engine;
-    this.node = node;
+    this.context = local.context();
+    this.local = local;
+    this.node = local.node();
     this.candidate = candidate;
     this.transfer = transfer;
     this.options = options;
     this.afterwards = afterwards;
     this.pool = Suppliers.memoize(() -> PoolMembers.read(context, node));
-    this.unfinished = new UnfinishedHandover(context);
-    this.steps = new RoleSteps(context, engine, "handover", node, candidate, this::assigned);
+    this.unfinished = unfinished;
+    this.steps = new RoleSteps(local, "handover", candidate, this::assigned);
     this.wayBack =
         new HandoverRollback(context, node, candidate, election, steps, options.deadline());
-    this.clients = new PoolerPause(context, engine, node);
+    this.clients = new PoolerPause(local);
     this.stop = new PlannedStop(context, node, steps);
   }
 
@@ -120,7 +120,7 @@ public final class HandoverPlan {
     Plan.Builder plan = Plan.builder();
     RemoteHandoverPlan elsewhere =
         new RemoteHandoverPlan(
-            context, engine, options, candidate.self().instanceId(), this::promotion);
+            context, local.id(), options, candidate.self().instanceId(), this::promotion);
     if (elsewhere.isTakenUpHere(record)) {
       return promotion().plan();
     }
@@ -157,8 +157,7 @@ public final class HandoverPlan {
     if (record.state() == RoleState.PUBLISHED) {
       last.requirePossible();
     }
-    HandoverCandidate other =
-        new HandoverCandidate(context, engine, node, candidate, options, pool);
+    HandoverCandidate other = new HandoverCandidate(local, candidate, options, pool);
     Member preferred = other.chosen(record);
     Optional<CandidateCall> remote = other.call(preferred);
     remote.ifPresent(call -> plan.finalizer("end the call", call::end));
@@ -193,7 +192,7 @@ public final class HandoverPlan {
       plan.step(stop.noting());
     }
     Optional<Assignment> own = Optional.of(PlannedStop.assignment(context, record));
-    plan.steps(new PhaseHooks(context, engine, "handover", () -> own).beforeStop());
+    plan.steps(new PhaseHooks(context, local.id(), "handover", () -> own).beforeStop());
     if (automatic) {
       plan.step(invitation.confirming());
     }
@@ -299,13 +298,12 @@ public final class HandoverPlan {
               .action(
                   step -> {
                     WriteLeaseFile.of(context).retire();
-                    AgentClient.own(context, engine).wake();
+                    AgentClient.own(context, local.id()).wake();
                   }));
     }
     afterwards.add(plan.steps(node.finishStop()), steps, this::replica);
     if (!leaves) {
-      plan.step(
-          new RepointReplicas(context, engine, node, pool).reportStep(() -> replica().primary()));
+      plan.step(new RepointReplicas(local, pool).reportStep(() -> replica().primary()));
     }
     close(plan);
   }
@@ -336,12 +334,7 @@ public final class HandoverPlan {
 
   private PromotePlan promotion() {
     return new PromotePlan(
-        context,
-        engine,
-        node,
-        candidate,
-        transfer,
-        PromoteOptions.awaiting(HandoverCandidate.CALL_TIMEOUT));
+        local, candidate, transfer, PromoteOptions.awaiting(HandoverCandidate.CALL_TIMEOUT));
   }
 
   private static Plan branch(Consumer<Plan.Builder> part) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.transfer;
 
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
@@ -10,26 +11,21 @@ import java.util.List;
  * operation. Values from this command's own options are not in the other node's configuration, so
  * they have to be passed on.
  */
-final class NodeCommand {
+record NodeCommand(List<String> program, ClusterSettings settings, String engine) {
   private static final String CLUSTER = "--cluster";
 
-  private final OperationContext context;
-  private final String engine;
-
-  NodeCommand(OperationContext context, String engine) {
-    this.context = context;
-    this.engine = engine;
+  static NodeCommand of(OperationContext context, String engine) {
+    return new NodeCommand(context.program(), context.settings(), engine);
   }
 
   /** The arguments of the command, without the program. */
   List<String> arguments(List<String> operation) {
     ImmutableList.Builder<String> words = ImmutableList.builder();
-    List<String> program = context.program();
     int given = program.lastIndexOf(CLUSTER);
     if (given >= 0 && given + 1 < program.size()) {
       words.add(CLUSTER, program.get(given + 1));
     }
-    if (!context.settings().engine().orElse("").equals(engine)) {
+    if (!settings.engine().orElse("").equals(engine)) {
       words.add(engine);
     }
     return words.addAll(operation).build();
@@ -37,6 +33,6 @@ final class NodeCommand {
 
   /** The whole command in quotes, as a user would type it there. */
   String shown(String... operation) {
-    return "'" + OtherNode.shown(context.settings(), arguments(List.of(operation))) + "'";
+    return "'" + OtherNode.shown(settings, arguments(List.of(operation))) + "'";
   }
 }

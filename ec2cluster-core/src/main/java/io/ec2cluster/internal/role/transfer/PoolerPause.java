@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
@@ -58,10 +59,10 @@ public final class PoolerPause {
   private final EngineNode node;
   private final StateFile file;
 
-  public PoolerPause(OperationContext context, String engine, EngineNode node) {
-    this.context = context;
-    this.engine = engine;
-    this.node = node;
+  public PoolerPause(LocalEngine local) {
+    this.context = local.context();
+    this.engine = local.id();
+    this.node = local.node();
     this.file = note(context);
   }
 
@@ -222,12 +223,9 @@ public final class PoolerPause {
 
   /** Whether there is a pause whose deadline has passed. */
   public boolean isOverdue() {
-    return file.find()
-        .filter(
-            text ->
-                QueryString.number(QueryString.parse(text), UNTIL)
-                    <= context.time().now().toEpochMilli())
-        .isPresent();
+    Optional<String> text = file.find();
+    long now = context.time().now().toEpochMilli();
+    return text.isPresent() && QueryString.number(QueryString.parse(text.get()), UNTIL) <= now;
   }
 
   /** Ends the pause, if there is one. A published successor is waited for until the deadline. */

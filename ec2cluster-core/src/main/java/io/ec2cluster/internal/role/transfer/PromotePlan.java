@@ -12,6 +12,7 @@ import io.ec2cluster.internal.role.candidates.FenceStep;
 import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
 import io.ec2cluster.internal.role.candidates.MinimumPosition;
 import io.ec2cluster.internal.role.candidates.PromotionCheck;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -82,41 +83,28 @@ public final class PromotePlan {
 
   /** A promotion by hand. */
   public PromotePlan(
-      OperationContext context,
-      String engine,
-      EngineNode node,
-      Candidate candidate,
-      RoleTransfer transfer,
-      PromoteOptions options) {
-    this(context, engine, node, candidate, transfer, options, Optional.empty());
+      LocalEngine local, Candidate candidate, RoleTransfer transfer, PromoteOptions options) {
+    this(local, candidate, transfer, options, Optional.empty());
   }
 
   private PromotePlan(
-      OperationContext context,
-      String engine,
-      EngineNode node,
+      LocalEngine local,
       Candidate candidate,
       RoleTransfer transfer,
       PromoteOptions options,
       Optional<TakenRole> taken) {
-    this.context = context;
-    this.engine = engine;
-    this.node = node;
+    this.context = local.context();
+    this.engine = local.id();
+    this.node = local.node();
     this.candidate = candidate;
     this.transfer = transfer;
     this.offer =
-        new RoleOffer(transfer, candidate.self().instanceId(), new NodeCommand(context, engine));
+        new RoleOffer(transfer, candidate.self().instanceId(), NodeCommand.of(context, local.id()));
     this.steps =
         new RoleSteps(
-            context,
-            engine,
-            "promote",
-            node,
-            candidate,
-            () -> tenure.map(held -> assignment()).or(() -> before));
+            local, "promote", candidate, () -> tenure.map(held -> assignment()).or(() -> before));
     this.repointing =
-        new RepointReplicas(
-            context, engine, node, Suppliers.memoize(() -> PoolMembers.read(context, node)));
+        new RepointReplicas(local, Suppliers.memoize(() -> PoolMembers.read(context, node)));
     this.finalPosition = new FinalPosition(node);
     this.options = options;
     this.taken = taken;
@@ -124,14 +112,8 @@ public final class PromotePlan {
 
   /** The promotion after automatic failover has taken the record for this node. */
   public static Plan afterTakeover(
-      OperationContext context,
-      String engine,
-      EngineNode node,
-      Candidate candidate,
-      RoleTransfer transfer,
-      TakenRole taken) {
-    return new PromotePlan(
-            context, engine, node, candidate, transfer, PromoteOptions.plain(), Optional.of(taken))
+      LocalEngine local, Candidate candidate, RoleTransfer transfer, TakenRole taken) {
+    return new PromotePlan(local, candidate, transfer, PromoteOptions.plain(), Optional.of(taken))
         .plan();
   }
 

@@ -39,7 +39,7 @@ public final class RemoteHandoverPlan {
       String self,
       Supplier<PromotePlan> promotion) {
     this.context = context;
-    this.command = new NodeCommand(context, engine);
+    this.command = NodeCommand.of(context, engine);
     this.options = options;
     this.self = self;
     this.promotion = promotion;
@@ -85,7 +85,7 @@ public final class RemoteHandoverPlan {
   public static Plan fromOutside(
       OperationContext context, String engine, RoleView view, HandoverOptions options) {
     RoleRecord record = record(context, view);
-    NodeCommand command = new NodeCommand(context, engine);
+    NodeCommand command = NodeCommand.of(context, engine);
     if (record.state() != RoleState.PUBLISHED) {
       throw notPublished(record);
     }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RoleTransfer;
@@ -21,11 +22,10 @@ public final class RemotePromotePlan {
   private final EngineNode node;
   private final RoleTransfer transfer;
 
-  public RemotePromotePlan(
-      OperationContext context, String engine, EngineNode node, RoleTransfer transfer) {
-    this.context = context;
-    this.command = new NodeCommand(context, engine);
-    this.node = node;
+  public RemotePromotePlan(LocalEngine local, RoleTransfer transfer) {
+    this.context = local.context();
+    this.command = NodeCommand.of(context, local.id());
+    this.node = local.node();
     this.transfer = transfer;
   }
 

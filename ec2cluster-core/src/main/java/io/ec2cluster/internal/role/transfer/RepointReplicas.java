@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
@@ -29,11 +30,10 @@ final class RepointReplicas {
   private final EngineNode node;
   private final Supplier<PoolMembers> pool;
 
-  RepointReplicas(
-      OperationContext context, String engine, EngineNode node, Supplier<PoolMembers> pool) {
-    this.context = context;
-    this.command = new NodeCommand(context, engine);
-    this.node = node;
+  RepointReplicas(LocalEngine local, Supplier<PoolMembers> pool) {
+    this.context = local.context();
+    this.command = NodeCommand.of(context, local.id());
+    this.node = local.node();
     this.pool = pool;
   }
 

@@ -8,11 +8,9 @@ import io.ec2cluster.spi.OperationContext;
  * Remembers the epoch in which this node began to hand its role over. If {@code handover} is run
  * again after a crash, it continues that handover instead of starting a new one back to this node.
  */
-public final class UnfinishedHandover {
-  private final StateFile file;
-
-  public UnfinishedHandover(OperationContext context) {
-    this.file = new StateFile(context, "handover");
+public record UnfinishedHandover(StateFile file) {
+  public static UnfinishedHandover of(OperationContext context) {
+    return new UnfinishedHandover(new StateFile(context, "handover"));
   }
 
   void begin(RoleRecord offered) {

@@ -9,6 +9,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.MemoryEngine;
+import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Role;
@@ -119,7 +120,8 @@ class RepointReplicasTest {
               .build());
     }
     RepointReplicas repointing =
-        new RepointReplicas(context, "memory", engine, () -> PoolMembers.read(context, engine));
+        new RepointReplicas(
+            new LocalEngine(context, "memory", engine), () -> PoolMembers.read(context, engine));
     PrimaryLocation primary =
         new PrimaryLocation("i-2", "10.0.0.2", 5432, Optional.empty(), Optional.empty());
     return context.run(

@@ -16,8 +16,7 @@ import java.util.Set;
  * Decides what a node does while its etcd runs. Pure.
  *
  * @param formingTimeout how long a founding may go without progress before another replaces it
- * @param largestLag how many entries a learner may be behind when it gets its vote. etcd's own rule
- *     is nine tenths of the leader's index, which is no real limit at a large index
+ * @param largestLag see {@link LearnerPromotion}
  */
 public record RunningRules(Duration formingTimeout, long largestLag) {
   /**
@@ -116,8 +115,7 @@ public record RunningRules(Duration formingTimeout, long largestLag) {
   private RunningAction inCluster(Inputs inputs, EtcdStatus own, ClusterView cluster) {
     Optional<ClusterMember> me = cluster.find(own.memberId());
     if (me.isPresent() && me.get().learner()) {
-      boolean caughtUp = cluster.leaderIndex() - own.raftIndex() <= largestLag;
-      return caughtUp && cluster.canTake(me.get())
+      return new LearnerPromotion(largestLag).isDue(me.get(), own, cluster)
           ? new RunningAction.Promote(own.memberId())
           : new RunningAction.Keep();
     }

@@ -1,8 +1,6 @@
 package io.ec2cluster.postgres.internal.backup;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.ObjectArrays;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.doctor.Finding;
@@ -12,20 +10,17 @@ import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Check;
-import io.ec2cluster.spi.Command;
-import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -36,10 +31,6 @@ import java.util.function.Supplier;
 public final class PostgresBackups implements Backups {
   /** For whatever moves the data. pgBackRest itself ends if its peers are silent. */
   static final Duration TRANSFER_TIMEOUT = Duration.ofDays(2);
-
-  private static final Duration FULL_BACKUP_INTERVAL = Duration.ofDays(7);
-
-  private static final int WARNINGS_SHOWN = 5;
 
   private static final String ARCHIVER =
       """
@@ -180,61 +171,7 @@ public final class PostgresBackups implements Backups {
     }
     // The caller has the lock of backups, so one that still runs is that of a killed process.
     ScratchServer.kill(server, program.folder());
-    Duration keep = server.context().settings().backup().keep();
-    Instant recent = step.time().now().minus(Comparators.min(FULL_BACKUP_INTERVAL, keep));
-    boolean full =
-        prepare().backups().stream()
-                .noneMatch(set -> set.isFull() && set.backup().started().isAfter(recent))
-            || request.full();
-    new UnarchivedWal(server).sendKept(step).ifPresent(step::note);
-    // pgBackRest's own retention knows no exceptions.
-    boolean exceptions = !request.kept().isEmpty() || request.since().isPresent();
-    List<String> arguments =
-        new ArrayList<>(List.of("--type=" + (full ? "full" : "incr"), "backup"));
-    if (exceptions) {
-      arguments.add(0, "--no-expire-auto");
-    }
-    step.progress("taking a backup of type " + (full ? "full" : "incr"));
-    CommandResult result = run(arguments, "the backup to ");
-    Stanza after = Stanza.read(server, program.to());
-    BackupSet taken = Iterables.getLast(after.backups());
-    step.note("backup " + taken.id() + " is in " + program.to());
-    if (taken.hasDamagedPages()) {
-      step.notDone(
-          "the data of this node is damaged, and so is the backup: "
-              + result.lastWords(WARNINGS_SHOWN));
-    }
-    if (full || !after.archive(false).has(Archive.CONTROL)) {
-      Command encode =
-          server
-              .programs()
-              .as(List.of("base64", server.data().path().resolve("global/pg_control").toString()));
-      note(Archive.CONTROL, server.programs().require(encode, "reading the control file").output());
-    }
-    if (exceptions
-        && server.context().settings().backup().options().keySet().stream()
-            .anyMatch(name -> name.contains("retention"))) {
-      step.note(
-          "nothing expires while a backup has to stay, because backup.options has a retention of its own");
-    } else if (exceptions) {
-      Instant since =
-          Comparators.min(step.time().now().minus(keep), request.since().orElse(Instant.MAX));
-      for (List<String> call : new Retention(since, request.kept()).calls(after.backups())) {
-        run(call, "deleting old backups in ");
-      }
-    }
-  }
-
-  private CommandResult run(List<String> arguments, String purpose) throws InterruptedException {
-    PgBackRest program = program();
-    String[] all =
-        ObjectArrays.concat("--stanza=" + program.stanza(), arguments.toArray(String[]::new));
-    return servers
-        .get()
-        .programs()
-        .require(
-            program.command(program.to(), all).in(program.folder()).within(TRANSFER_TIMEOUT),
-            purpose + program.to());
+    new BackupRun(server, request, step).take(prepare());
   }
 
   @Override
@@ -252,7 +189,8 @@ public final class PostgresBackups implements Backups {
   }
 
   private Optional<String> notArchiving(List<String> archiver) {
-    return archiver.get(0).equals("on") && archiver.get(3).equals(program().archiveCommand())
+    return archiver.get(0).equals("on")
+            && archiver.get(3).equals(new ArchiveCommands(servers.get()).archiveCommand())
         ? Optional.empty()
         : Optional.of(
             "the server does not archive to "

@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.backup;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.format.Lsn;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.ObjectArrays;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Iterables;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;

@@ -9,7 +9,7 @@ import io.ec2cluster.postgres.internal.format.Conninfo;
 import io.ec2cluster.postgres.internal.format.RecoverySettings;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.format.SlotName;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import java.nio.file.Path;
@@ -80,9 +80,9 @@ public final class StandbyConfig {
             .restoreCommand()
             .or(
                 () ->
-                    Optional.of(new PgBackRest(server))
-                        .filter(PgBackRest::isOn)
-                        .map(PgBackRest::historyCommand));
+                    Optional.of(new ArchiveCommands(server))
+                        .filter(ArchiveCommands::isOn)
+                        .map(ArchiveCommands::historyCommand));
     if (restore.isPresent() && recovery.find(RESTORE).isEmpty()) {
       recovery = recovery.with(RESTORE, restore.get());
     }

@@ -98,7 +98,7 @@ public final class SettingsInUse {
   /** The settings of both roles that the configuration asks for. */
   public Map<String, String> configured() {
     Map<String, String> values = server.serverSettings().of(server.config().userValues());
-    values.putAll(new PgBackRest(server).serverSettings());
+    values.putAll(new ArchiveCommands(server).serverSettings());
     return values;
   }
 

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.UnarchivedWal;
 import io.ec2cluster.postgres.internal.data.RecoveryFiles;
 import io.ec2cluster.postgres.internal.format.ConfFile;
@@ -12,7 +13,6 @@ import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
-import io.ec2cluster.postgres.internal.server.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;

@@ -166,12 +166,12 @@ class RouteTest {
     List<String> ids = List.of("a", "a_1", "b", "b_1", "b_2", "c", "c_1", "d");
     ids.forEach(id -> backup(id, 1, 1 + ids.indexOf(id)));
 
-    Retention retention = new Retention(Instant.ofEpochSecond(75), Set.of("b"));
+    BackupRetention retention = new BackupRetention(Instant.ofEpochSecond(75), Set.of("b"));
 
     assertThat(retention.expired(backups)).containsExactly("a", "b_1");
     assertThat(retention.calls(backups))
         .allMatch(call -> call.contains("--repo1-retention-archive=2"));
-    assertThat(new Retention(Instant.EPOCH, Set.of()).expired(backups)).isEmpty();
+    assertThat(new BackupRetention(Instant.EPOCH, Set.of()).expired(backups)).isEmpty();
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.ec2cluster.redis.internal.backup;
 
-import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -114,11 +113,8 @@ final class SnapshotRepository {
 
   /** Deletes what {@code backup.keep} does not need, and what killed processes have left. */
   void prune(Instant now, Request request) {
-    Instant since =
-        Comparators.min(now.minus(context.settings().backup().keep()), request.since().orElse(now));
-    SnapshotStore.expired(list(), Backup::finished, 1, since).stream()
-        .map(Backup::id)
-        .filter(old -> !request.kept().contains(old))
+    new BackupRetention(context.settings().backup().keep(), request)
+        .expired(list(), now)
         .forEach(store::remove);
     store.list().keySet().stream()
         .filter(name -> name.matches("\\." + NAME + "\\.partial"))

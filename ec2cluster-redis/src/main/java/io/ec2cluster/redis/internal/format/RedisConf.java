@@ -157,12 +157,9 @@ public final class RedisConf {
         last = Optional.of(directive);
       }
     }
-    return last.map(Directive::arguments)
-        .filter(tokens -> tokens.size() == 2)
-        .filter(
-            tokens ->
-                !(Ascii.equalsIgnoreCase(tokens.get(0), "no")
-                    && Ascii.equalsIgnoreCase(tokens.get(1), "one")))
-        .isPresent();
+    List<String> tokens = last.map(Directive::arguments).orElse(List.of());
+    return tokens.size() == 2
+        && !(Ascii.equalsIgnoreCase(tokens.get(0), "no")
+            && Ascii.equalsIgnoreCase(tokens.get(1), "one"));
   }
 }

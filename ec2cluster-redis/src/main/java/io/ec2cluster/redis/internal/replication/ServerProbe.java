@@ -18,11 +18,11 @@ import java.util.OptionalLong;
 /** Whether the server runs, and in which role. */
 public final class ServerProbe {
   private final Server server;
-  private final ReplicaLag replicaLag;
+  private final ReplicaLagCheck lagCheck;
 
   public ServerProbe(Server server) {
     this.server = server;
-    this.replicaLag = new ReplicaLag(server);
+    this.lagCheck = new ReplicaLagCheck(server);
   }
 
   public Probe probe() {
@@ -39,7 +39,7 @@ public final class ServerProbe {
       return Probe.of(
           Running.UNKNOWN, "the server of " + server.layout().directory() + " loads its data");
     }
-    OptionalLong lag = reply.answer().map(replicaLag::of).orElse(OptionalLong.empty());
+    OptionalLong lag = reply.answer().map(lagCheck::of).orElse(OptionalLong.empty());
     Probe probe = Probe.of(reply.map(info -> Probe.of(Running.YES, description(info, lag))));
     return new Probe(
         probe.running(),
@@ -101,17 +101,6 @@ public final class ServerProbe {
     if (info.is("master_sync_in_progress")) {
       return Optional.of("it is being synchronised");
     }
-    if (!info.isLinked()) {
-      // -1 if the link has never been up (genRedisInfoString in server.c).
-      long down = info.number("master_link_down_since_seconds");
-      return Optional.of(
-          "it receives nothing from its primary" + (down < 0 ? "" : ", since " + down + " s"));
-    }
-    long silent = info.number("master_last_io_seconds_ago");
-    return silent > server.settings().maxLag().toSeconds()
-        ? Optional.of(
-            "it has heard nothing of its primary for %s s, allowed are %s s (redis.max-lag)"
-                .formatted(silent, server.settings().maxLag().toSeconds()))
-        : Optional.empty();
+    return lagCheck.whyBehind(info);
   }
 }

@@ -209,11 +209,7 @@ public final class ServerControl {
     ServerInfo info = connection.info();
     boolean primary = info.role() == Role.PRIMARY;
     if (primary) {
-      // Longer than everything that follows may take. If the server does not end, the pause is
-      // lifted.
-      long millis =
-          server.settings().startTimeout().plus(server.settings().drainTimeout()).toMillis();
-      connection.ask("CLIENT", "PAUSE", String.valueOf(millis), "WRITE");
+      new WritePause(server).begin(connection);
     }
     boolean ended = false;
     try {
@@ -231,7 +227,7 @@ public final class ServerControl {
       if (!ended) {
         removeStopRecord();
         if (primary) {
-          resumeWrites(step);
+          new WritePause(server).end(step);
         }
       }
     }
@@ -258,15 +254,6 @@ public final class ServerControl {
       return state.test(connection.info());
     } catch (ServerException failure) {
       return false; // the next command reports this
-    }
-  }
-
-  /** Ends the pause of the clients' writes that a stop begins with. */
-  public void resumeWrites(StepContext step) {
-    try (ServerConnection connection = server.open()) {
-      connection.ask("CLIENT", "UNPAUSE");
-    } catch (ServerException gone) {
-      step.progress(gone.text());
     }
   }
 

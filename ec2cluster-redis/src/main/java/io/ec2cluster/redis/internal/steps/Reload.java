@@ -13,6 +13,7 @@ import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.server.SettingsValidator;
+import io.ec2cluster.redis.internal.server.WritePause;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Maintenance;
@@ -96,7 +97,7 @@ public final class Reload implements Maintenance {
 
   @Override
   public void resume(StepContext step) {
-    server.control().resumeWrites(step);
+    new WritePause(server).end(step);
   }
 
   @Override

@@ -1,9 +1,8 @@
-package io.ec2cluster.postgres.internal.server;
+package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -11,12 +10,14 @@ import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * pgBackRest as this node runs it (its "Configuration Reference"). The server's calls read a file
@@ -32,29 +32,26 @@ import java.util.stream.Stream;
  * The stanza has the cluster's name.
  */
 public final class PgBackRest {
-  public static final String PROGRAM = "pgbackrest";
+  public static final String PROGRAM = ArchiveCommands.PROGRAM;
 
   private static final String S3 = "s3://";
-
-  /**
-   * The server asks for timelines while it is promoted, so a silent repository must not hold it.
-   */
-  private static final int HISTORY_SECONDS = 2;
 
   private static final Duration CHECK_VALID = Duration.ofSeconds(30);
 
   private static final Pattern COMPLAINT = Pattern.compile("(?:WARN|ERROR: \\[\\d+]): (.*)");
 
   private final Server server;
+  private final ArchiveCommands commands;
   private final BackupSettings settings;
 
   public PgBackRest(Server server) {
     this.server = server;
+    this.commands = new ArchiveCommands(server);
     this.settings = server.context().settings().backup();
   }
 
   public boolean isOn() {
-    return settings.to().isPresent();
+    return commands.isOn();
   }
 
   /** The location that this cluster writes to. */
@@ -66,19 +63,17 @@ public final class PgBackRest {
     return server.context().cluster();
   }
 
-  /** Its configuration and its locks. */
   public Path folder() {
-    Path data = server.data().path();
-    return data.resolveSibling(data.getFileName() + ".ec2cluster-pgbackrest");
+    return commands.folder();
   }
 
-  private Path file() {
-    return folder().resolve("pgbackrest.conf");
+  static String quoted(Path path) {
+    return ArchiveCommands.quoted(path);
   }
 
   /** Refuses an archive of the user's own, and a machine that lacks the program. */
   public void require() {
-    Optional<String> own = ownArchive();
+    Optional<String> own = commands.ownArchive();
     if (own.isPresent()) {
       throw new UsageException(
           "backup.to: found it beside an %s of your own in the server's settings or in postgres.settings, expected one of the two. Remove the one that you do not need"
@@ -126,64 +121,16 @@ public final class PgBackRest {
     }
   }
 
-  private Optional<String> ownArchive() {
-    Map<String, String> own = new HashMap<>(server.config().userValues());
-    own.putAll(server.settings().settings());
-    return Stream.of("archive_command", "archive_library")
-        .filter(
-            name ->
-                !own.getOrDefault(name, "").isEmpty() && !archiveCommand().equals(own.get(name)))
-        .findFirst();
-  }
-
-  /** What makes the server archive. Nothing if that would replace the user's own archive. */
-  public Map<String, String> serverSettings() {
-    return !isOn() || ownArchive().isPresent()
-        ? Map.of()
-        : ImmutableMap.of(
-            "archive_mode", "on",
-            "archive_command", archiveCommand(),
-            "archive_timeout",
-                server
-                    .settings()
-                    .settings()
-                    .getOrDefault(
-                        "archive_timeout",
-                        server.config().userValues().getOrDefault("archive_timeout", "60s")));
-  }
-
-  public String archiveCommand() {
-    return call() + " archive-push \"%p\"";
-  }
-
   /**
-   * A standby fetches only the histories of timelines, so that its promotion takes no number that
-   * the archive has already. It does so only then, or it would follow a replica that was promoted
-   * by hand. Its log comes from the primary. If the command fails, the server reads a history in
-   * its own pg_wal (source, {@code RestoreArchivedFile}).
+   * Lets {@link ArchiveCommands#historyCommand} work, or no longer. A failure must not stop a
+   * promotion.
    */
-  public String historyCommand() {
-    // After a timeout, exit code 124, the repository is left alone for a minute.
-    return """
-        case %%f in *.history) [ -e %4$s ] && [ ! -e pg_wal/%%f ] && \
-        [ -z "$(find %1$s -mmin -1 2>/dev/null)" ] || exit 1; \
-        timeout %2$d %3$s archive-get %%f "%%p" || { [ $? != 124 ] || touch %1$s; exit 1; } ;; \
-        *) exit 1 ;; esac"""
-        .formatted(
-            quoted(folder().resolve("silent")), HISTORY_SECONDS, call(), quoted(promoting()));
-  }
-
-  private Path promoting() {
-    return folder().resolve("promoting");
-  }
-
-  /** Lets {@link #historyCommand} work, or no longer. A failure must not stop a promotion. */
   public void markPromotion(boolean underWay) {
     try {
       if (!underWay) {
-        Files.deleteIfExists(promoting());
+        Files.deleteIfExists(commands.promoting());
       } else if (isOn() && !isChecked()) {
-        server.files().write(promoting(), "");
+        server.files().write(commands.promoting(), "");
       }
     } catch (IOException | EnvironmentException unwritable) {
       // The server then numbers its timeline by the histories that it has itself.
@@ -200,7 +147,7 @@ public final class PgBackRest {
       String next = nextHistory();
       Command get =
           command(to(), "--stanza=" + stanza(), "archive-get", next, checked().toString())
-              .within(Duration.ofSeconds(HISTORY_SECONDS));
+              .within(Duration.ofSeconds(ArchiveCommands.HISTORY_SECONDS));
       if (server.programs().run(get).exitCode() == 1) {
         server.files().write(checked(), next);
       }
@@ -224,17 +171,6 @@ public final class PgBackRest {
     return String.valueOf(server.data().history(server.data().newestHistory() + 1).getFileName());
   }
 
-  private String call() {
-    // A missing program must not stop a promotion; the archiver reports it.
-    Path program = server.machine().find(PROGRAM).orElse(Path.of(PROGRAM));
-    return "%s --config=%s --stanza=%s".formatted(quoted(program), quoted(file()), stanza());
-  }
-
-  /** A path as one word of a command in the server's settings, where a percent sign is doubled. */
-  public static String quoted(Path path) {
-    return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
-  }
-
   public Path program() {
     return server
         .machine()
@@ -246,7 +182,7 @@ public final class PgBackRest {
   }
 
   public boolean isConfigured() {
-    return !isOn() || server.files().holds(file(), configuration());
+    return !isOn() || server.files().holds(commands.file(), configuration());
   }
 
   /** Writes the file that the server's calls read. */
@@ -257,7 +193,7 @@ public final class PgBackRest {
     if (!Files.isDirectory(folder())) {
       server.files().createDirectory(folder());
     }
-    server.files().write(file(), configuration());
+    server.files().write(commands.file(), configuration());
   }
 
   private String configuration() {
@@ -273,9 +209,7 @@ public final class PgBackRest {
     options.put("compress-type", "zst");
     options.put("repo1-bundle", "y");
     options.put("start-fast", "y");
-    options.put("repo1-retention-full-type", "time");
-    options.put(
-        "repo1-retention-full", Long.toString(settings.keep().plusDays(1).minusNanos(1).toDays()));
+    options.putAll(BackupRetention.options(settings.keep()));
     options.put("lock-path", folder().toString());
     options.put("spool-path", folder().toString());
     options.put("log-level-file", "off");

@@ -1,9 +1,11 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,9 +16,15 @@ import java.util.stream.Stream;
  *
  * @param kept the ids of full backups
  */
-record Retention(Instant since, Set<String> kept) {
+record BackupRetention(Instant since, Set<String> kept) {
   /** More backups than pgBackRest will ever count, so that it expires none by itself. */
   private static final String ALL = "9999999";
+
+  /** The options by which pgBackRest expires backups itself, while none has to stay longer. */
+  static Map<String, String> options(Duration keep) {
+    String days = Long.toString(keep.plusDays(1).minusNanos(1).toDays());
+    return Map.of("repo1-retention-full-type", "time", "repo1-retention-full", days);
+  }
 
   /** The first backup that stays with its log. */
   private int first(List<BackupSet> backups) {

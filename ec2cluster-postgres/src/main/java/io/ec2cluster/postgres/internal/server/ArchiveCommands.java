@@ -1,0 +1,95 @@
+package io.ec2cluster.postgres.internal.server;
+
+import com.google.common.collect.ImmutableMap;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The calls of pgBackRest in the server's own settings, and the files that they read. */
+public record ArchiveCommands(Server server) {
+  public static final String PROGRAM = "pgbackrest";
+
+  /**
+   * The server asks for timelines while it is promoted, so a silent repository must not hold it.
+   */
+  public static final int HISTORY_SECONDS = 2;
+
+  public boolean isOn() {
+    return server.context().settings().backup().to().isPresent();
+  }
+
+  /** pgBackRest's configuration and locks. */
+  public Path folder() {
+    Path data = server.data().path();
+    return data.resolveSibling(data.getFileName() + ".ec2cluster-pgbackrest");
+  }
+
+  public Path file() {
+    return folder().resolve("pgbackrest.conf");
+  }
+
+  public Optional<String> ownArchive() {
+    Map<String, String> own = new HashMap<>(server.config().userValues());
+    own.putAll(server.settings().settings());
+    return Stream.of("archive_command", "archive_library")
+        .filter(
+            name ->
+                !own.getOrDefault(name, "").isEmpty() && !archiveCommand().equals(own.get(name)))
+        .findFirst();
+  }
+
+  /** What makes the server archive. Nothing if that would replace the user's own archive. */
+  public Map<String, String> serverSettings() {
+    return !isOn() || ownArchive().isPresent()
+        ? Map.of()
+        : ImmutableMap.of(
+            "archive_mode", "on",
+            "archive_command", archiveCommand(),
+            "archive_timeout",
+                server
+                    .settings()
+                    .settings()
+                    .getOrDefault(
+                        "archive_timeout",
+                        server.config().userValues().getOrDefault("archive_timeout", "60s")));
+  }
+
+  public String archiveCommand() {
+    return call() + " archive-push \"%p\"";
+  }
+
+  /**
+   * A standby fetches only the histories of timelines, so that its promotion takes no number that
+   * the archive has already. It does so only then, or it would follow a replica that was promoted
+   * by hand. Its log comes from the primary. If the command fails, the server reads a history in
+   * its own pg_wal (source, {@code RestoreArchivedFile}).
+   */
+  public String historyCommand() {
+    // After a timeout, exit code 124, the repository is left alone for a minute.
+    return """
+        case %%f in *.history) [ -e %4$s ] && [ ! -e pg_wal/%%f ] && \
+        [ -z "$(find %1$s -mmin -1 2>/dev/null)" ] || exit 1; \
+        timeout %2$d %3$s archive-get %%f "%%p" || { [ $? != 124 ] || touch %1$s; exit 1; } ;; \
+        *) exit 1 ;; esac"""
+        .formatted(
+            quoted(folder().resolve("silent")), HISTORY_SECONDS, call(), quoted(promoting()));
+  }
+
+  public Path promoting() {
+    return folder().resolve("promoting");
+  }
+
+  private String call() {
+    // A missing program must not stop a promotion; the archiver reports it.
+    Path program = server.machine().find(PROGRAM).orElse(Path.of(PROGRAM));
+    return "%s --config=%s --stanza=%s"
+        .formatted(quoted(program), quoted(file()), server.context().cluster());
+  }
+
+  /** A path as one word of a command in the server's settings, where a percent sign is doubled. */
+  public static String quoted(Path path) {
+    return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
+  }
+}
