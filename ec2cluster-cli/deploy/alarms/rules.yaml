@@ -9,7 +9,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.cluster }} has no primary that accepts writes"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#no-primary
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#no-primary
 
   - alert: Ec2clusterTwoPrimaries
     # An outdated primary serves no writers through the agent, but its server may still accept them.
@@ -18,7 +18,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.cluster }} has more than one server that runs as primary"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#two-primaries
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#two-primaries
 
   - alert: Ec2clusterAllNodesGone
     # Without any series the rules above are silent.
@@ -29,7 +29,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "No agent of {{ $labels.cluster }} answers"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#all-nodes-gone
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#all-nodes-gone
 
   - alert: Ec2clusterNeverScraped
     expr: absent_over_time(ec2cluster_serves_writers[7d])
@@ -37,7 +37,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "Prometheus has no metrics of any agent"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#all-nodes-gone
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#all-nodes-gone
 
   - alert: Ec2clusterNobodyToTakeOver
     # With automatic failover the primary counts its candidates. Without it, any healthy replica counts.
@@ -51,7 +51,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "No replica of {{ $labels.cluster }} could take over"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#nobody-to-take-over
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#nobody-to-take-over
 
   - alert: Ec2clusterReplicaLag
     # The default of failover-lag.
@@ -60,7 +60,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} is more than 16 MB behind"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#lag
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#lag
 
   - alert: Ec2clusterReplicaUnhealthy
     # The lag of a replica that is not connected is unknown.
@@ -69,7 +69,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} is a replica that serves no readers"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#lag
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#lag
 
   - alert: Ec2clusterBackupOld
     # Six hours overdue, as for 'ec2cluster status'.
@@ -80,7 +80,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "The newest backup of {{ $labels.cluster }} is overdue"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#old-backup
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#old-backup
 
   - alert: Ec2clusterBackupMissing
     expr: |
@@ -90,7 +90,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.cluster }} has no backup, or its repository cannot be read"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#old-backup
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#old-backup
 
   - alert: Ec2clusterBackupUnsound
     expr: max by (cluster, engine) (ec2cluster_backup_unsound) == 1
@@ -98,7 +98,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "The backups of {{ $labels.cluster }} may not restore"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#unsound-backups
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#unsound-backups
 
   - alert: Ec2clusterArchiveFailing
     expr: ec2cluster_archive_failing == 1
@@ -106,7 +106,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot archive its log"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#failing-archive
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#failing-archive
 
   - alert: Ec2clusterDiskFilling
     # Nearly full as for 'ec2cluster status', or half full and full in 4 hours at the last hour's pace.
@@ -120,7 +120,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "A disk of {{ $labels.instance }} of {{ $labels.cluster }} is filling up"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#full-disk
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#full-disk
 
   - alert: Ec2clusterDiskFull
     expr: ec2cluster_disk_unwritable == 1
@@ -128,7 +128,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "A disk of {{ $labels.instance }} of {{ $labels.cluster }} is full or read-only"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#full-disk
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#full-disk
 
   - alert: Ec2clusterWritesFailing
     expr: ec2cluster_writes_failing == 1
@@ -136,7 +136,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "The primary of {{ $labels.cluster }} runs, and cannot write"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#failing-writes
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#failing-writes
 
   - alert: Ec2clusterRoleRecordUnreadable
     expr: |
@@ -146,7 +146,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot read the role record"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#role-record-unreadable
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#role-record-unreadable
 
   - alert: Ec2clusterRecovered
     expr: |
@@ -156,4 +156,4 @@ groups:
     labels: {severity: info}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} has taken over, or its agent has stopped or restarted the server"
-      runbook: /usr/share/doc/ec2cluster/manual/alarms.md#recovered
+      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#recovered

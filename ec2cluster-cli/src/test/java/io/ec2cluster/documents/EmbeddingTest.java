@@ -94,7 +94,7 @@ class EmbeddingTest {
                             .filter(Files::exists))
                     .singleElement()
                     .satisfies(file -> assertThat(file).content().isEqualTo(text)));
-    assertThat(Document.read("../README.md").java())
+    assertThat(Document.read("connecting.md").java())
         .singleElement()
         .satisfies(
             block ->

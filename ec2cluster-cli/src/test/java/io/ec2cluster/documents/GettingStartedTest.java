@@ -21,26 +21,27 @@ class GettingStartedTest {
   private final DocumentedProgram program = DocumentedProgram.installed();
 
   @Test
-  void everyEngineHasAConfigurationThatIsRead() throws IOException {
-    List<String> configurations = Document.read("getting-started.md").yaml();
+  void theTutorialsConfigurationIsReadAfterEachStep() throws IOException {
+    List<String> blocks = Document.read("getting-started.md").yaml();
 
-    assertThat(configurations).hasSize(6).allSatisfy(this::assertReadable);
-    for (String section : List.of("postgres:", "redis:", "etcd:", "rds:", "elb:")) {
-      assertThat(configurations).anyMatch(text -> ("\n" + text).contains("\n" + section));
-    }
+    assertThat(blocks).hasSize(4);
+    String onEc2 = blocks.get(1);
+    String withFailover = onEc2 + blocks.get(2);
+    assertThat(List.of(blocks.get(0), onEc2, withFailover, withFailover + blocks.get(3)))
+        .allMatch(text -> text.contains("\npostgres:"))
+        .allSatisfy(this::assertReadable);
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "../README.md",
-        "coordination.md",
-        "elb.md",
-        "etcd.md",
-        "rds.md",
-        "redis.md",
-        "core.md"
-      })
+  @ValueSource(strings = {"redis", "etcd", "rds", "elb"})
+  void everyOtherEngineHasAConfigurationThatIsRead(String engine) throws IOException {
+    assertThat(Document.read(engine + ".md").yaml())
+        .anyMatch(text -> ("\n" + text).contains("\n" + engine + ":"))
+        .allSatisfy(this::assertReadable);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../README.md", "aws.md", "configuration.md"})
   void theConfigurationsOfTheOtherDocumentsAreRead(String name) throws IOException {
     assertThat(Document.read(name).yaml()).isNotEmpty().allSatisfy(this::assertReadable);
   }
@@ -54,10 +55,11 @@ class GettingStartedTest {
 
   @Test
   void theUnitsThatAreEnabledAreThere() throws IOException {
-    Stream<String> named =
-        UNIT.matcher(Document.read("getting-started.md").text())
-            .results()
-            .map(found -> found.group());
+    StringBuilder text = new StringBuilder();
+    for (String page : List.of("getting-started.md", "redis.md", "etcd.md", "elb.md")) {
+      text.append(Document.read(page).text());
+    }
+    Stream<String> named = UNIT.matcher(text).results().map(found -> found.group());
 
     assertThat(named.distinct().toList())
         .hasSizeGreaterThan(3)

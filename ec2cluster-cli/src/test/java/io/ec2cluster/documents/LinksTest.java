@@ -33,13 +33,13 @@ class LinksTest {
 
   @Test
   void aLinkThatLeadsNowhereIsNoticed() {
-    Path document = PROJECT.resolve("docs/core.md");
+    Path document = PROJECT.resolve("docs/configuration.md");
 
-    assertThat(new Link(document, "core.md", "exit-codes").leads()).isTrue();
+    assertThat(new Link(document, "configuration.md", "exit-codes").leads()).isTrue();
     assertThat(new Link(document, "", "exit-codes").leads()).isTrue();
     assertThat(new Link(document, "../README.md", "").leads()).isTrue();
-    assertThat(new Link(document, "core.md", "exit-kodes").leads()).isFalse();
-    assertThat(new Link(document, "kore.md", "").leads()).isFalse();
+    assertThat(new Link(document, "configuration.md", "exit-kodes").leads()).isFalse();
+    assertThat(new Link(document, "konfiguration.md", "").leads()).isFalse();
   }
 
   private static List<Path> documents() throws IOException {

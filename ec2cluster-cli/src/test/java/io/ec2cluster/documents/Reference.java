@@ -41,8 +41,7 @@ final class Reference {
     heading(1, "Reference");
     line(
         "Every command with its options, and every key of the configuration. What they are for as a");
-    line(
-        "whole, and examples: [operations and configuration](core.md) and the engines' own texts.");
+    line("whole, and examples: [configuration](configuration.md) and the engines' own texts.");
     contents();
     heading(2, "Options of every command");
     line("Before or after the command's name.");
@@ -76,7 +75,7 @@ final class Reference {
   private void exitCodes() {
     heading(2, "Exit codes");
     line(
-        "[Operations](core.md#exit-codes) says what to do about each. Queries also answer with 10 to 19, SIGTERM ends a");
+        "[Configuration](configuration.md#exit-codes) says what to do about each. Queries also answer with 10 to 19, SIGTERM ends a");
     line("command with 143, and `lease check --start` ends with 255 if it cannot read the record.");
     table(
         List.of("code", "`outcome`"),

@@ -68,6 +68,11 @@ class ShownCommandsIT {
   private static final String README = "README.md";
   private static final String STARTING = "docs/getting-started.md";
   private static final String BACKUPS = "docs/backups.md";
+  private static final String MAINTENANCE = "docs/maintenance.md";
+  private static final String TROUBLESHOOTING = "docs/troubleshooting.md";
+  private static final String REDIS = "docs/redis.md";
+  private static final String ETCD = "docs/etcd.md";
+  private static final String ELB = "docs/elb.md";
   private static final String RDS = "docs/rds.md";
   private static final String UNITS = "ec2cluster-cli/deploy/systemd/ec2cluster-";
   private static final String REGION = "eu-west-1";
@@ -143,8 +148,8 @@ class ShownCommandsIT {
   /** {@code DemoIT} checks the details. */
   @Test
   void demosRunAndAreStopped() {
-    shown.take(STARTING, "ec2cluster-cli/bin/ec2cluster demo");
-    ToolRun demo = terminal.begin(README, "ec2cluster-cli/bin/ec2cluster demo");
+    shown.take(STARTING, "ec2cluster-cli/bin/ec2cluster demo --failover");
+    ToolRun demo = terminal.begin(README, "ec2cluster-cli/bin/ec2cluster demo --failover");
     ToolResult kept = terminal.type(STARTING, "ec2cluster-cli/bin/ec2cluster demo --keep");
     Matcher directory = KEPT.matcher(kept.output() + kept.errors());
     assertThat(directory.find()).as(kept.toString()).isTrue();
@@ -176,7 +181,7 @@ class ShownCommandsIT {
           .contains("if primary:", "if replica:");
       assertThat(nodes.isRunning(first)).isFalse();
       one.type(STARTING, "sudo ec2cluster init");
-      two.type(README, "ec2cluster --cluster maindb init");
+      two.type(README, "ec2cluster init");
       nodes.assertReplicates(first, List.of(second));
       assertHealthy(one.type(STARTING, "sudo ec2cluster status"));
       assertHealthy(two.type(README, "ec2cluster status"));
@@ -186,9 +191,9 @@ class ShownCommandsIT {
       one.type(README, "ec2cluster handover");
       nodes.assertReplicates(second, List.of(first));
       nodes.kill(second);
-      one.type(README, "ec2cluster promote");
+      one.type(TROUBLESHOOTING, "ec2cluster promote");
       assertThat(nodes.isPrimary(first)).isTrue();
-      two.type(README, "ec2cluster rejoin");
+      two.type(TROUBLESHOOTING, "ec2cluster rejoin");
       nodes.assertReplicates(first, List.of(second));
 
       two.type(UNITS + "init.service", "/usr/bin/ec2cluster init");
@@ -211,7 +216,8 @@ class ShownCommandsIT {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.writeString(
         folder.resolve("config.yaml"),
-        shownConfiguration("cloud: local").replace("port: 5433", "port: " + LoopbackPorts.free()));
+        shownConfiguration("getting-started.md", "cloud: local")
+            .replace("port: 5433", "port: " + LoopbackPorts.free()));
     String folders = Document.read("getting-started.md").commands().get(0);
     Process made = new ProcessBuilder("sh", "-ec", folders).directory(folder.toFile()).start();
     assertThat(made.waitFor()).isZero();
@@ -232,25 +238,26 @@ class ShownCommandsIT {
       RedisNodes.Node second = nodes.node(12);
       Terminal one = terminal.on(first.folder());
 
-      assertNoProblems(one.type(STARTING, "sudo ec2cluster doctor"));
-      one.type(STARTING, "sudo ec2cluster init");
+      assertNoProblems(one.type(REDIS, "sudo ec2cluster doctor"));
+      one.type(REDIS, "sudo ec2cluster init");
       nodes.run(second, "init").expect(0);
       nodes.assertReplicates(first, List.of(second));
-      assertHealthy(one.type(STARTING, "sudo ec2cluster status"));
-      assertNoProblems(one.type("docs/doctor.md", "ec2cluster doctor"));
+      assertHealthy(one.type(REDIS, "sudo ec2cluster status"));
+      assertNoProblems(one.type(TROUBLESHOOTING, "ec2cluster doctor"));
 
       int agentPort = LoopbackPorts.free();
       for (RedisNodes.Node node : List.of(first, second)) {
         ToolRun unused = nodes.start(nodes.failingOver(node, agentPort), "agent");
       }
       nodes.awaitSuccess(first, "failover");
+      one.type(STARTING, "sudo ec2cluster failover");
       one.type("docs/failover.md", "ec2cluster failover pause --for 2h");
       assertThat(nodes.run(first, "failover").toString()).contains("failover is paused until");
       one.type("docs/failover.md", "ec2cluster failover resume");
       nodes.awaitSuccess(first, "failover");
 
-      one.type(README, "ec2cluster reload");
-      one.type(README, "ec2cluster restart --all");
+      one.type(MAINTENANCE, "ec2cluster reload");
+      one.type(MAINTENANCE, "ec2cluster restart --all");
       nodes.assertReplicates(second, List.of(first));
     }
   }
@@ -270,11 +277,21 @@ class ShownCommandsIT {
       Terminal one = terminal.on(node.folder());
       nodes.run(node, "init").expect(0);
       nodes.await(node, "OK", "SET", "key", "saved");
-      one.type(README, "ec2cluster backup now");
+      one.type(STARTING, "sudo ec2cluster backup now");
+      one.type(STARTING, "sudo ec2cluster backup list");
       String time = Instant.now().toString();
 
       nodes.await(node, "OK", "SET", "key", "mistake");
-      one.type(README, "ec2cluster restore --to latest --accept-data-loss");
+      Path copy = nodes.folder().resolve("before");
+      one.type(
+          BACKUPS,
+          "ec2cluster restore --to \"2026-01-31 12:00:00 UTC\" --into /var/tmp/before",
+          Map.of("2026-01-31 12:00:00 UTC", time, "/var/tmp/before", copy.toString()));
+      long restored = Long.parseLong(Files.readString(copy.resolve("pid")).strip());
+      assertThat(ProcessHandle.of(restored).orElseThrow().destroyForcibly()).isTrue();
+      assertThat(nodes.ask(node, "GET", "key")).isEqualTo("mistake");
+
+      one.type(BACKUPS, "ec2cluster restore --to latest --accept-data-loss");
       assertThat(nodes.ask(node, "GET", "key")).isEqualTo("saved");
 
       nodes.await(node, "OK", "SET", "key", "another mistake");
@@ -301,37 +318,35 @@ class ShownCommandsIT {
           StandardOpenOption.APPEND);
       Terminal one = terminal.on(nodes.home(node));
 
-      assertNoProblems(one.type(STARTING, "sudo ec2cluster doctor etcd"));
+      assertNoProblems(one.type(ETCD, "sudo ec2cluster doctor etcd"));
       ToolRun run = one.serve(UNITS + "etcd.service", "/usr/bin/ec2cluster etcd run", "etcd runs");
-      assertHealthy(one.type(STARTING, "ec2cluster etcd status"));
-      assertThat(one.type("docs/etcd.md", "ec2cluster etcd upgrade").errors())
-          .contains("nothing to do");
-      assertThat(one.type("docs/etcd.md", "ec2cluster etcd upgrade --all").errors())
+      assertHealthy(one.type(ETCD, "ec2cluster etcd status"));
+      assertThat(one.type(ETCD, "ec2cluster etcd upgrade").errors()).contains("nothing to do");
+      assertThat(one.type(ETCD, "ec2cluster etcd upgrade --all").errors())
           .contains("i-1 is upgraded");
       Terminal.terminate(run);
       assertThat(nodes.etcd(node)).isEmpty();
-      Terminal.terminate(one.serve(README, "ec2cluster etcd run", "etcd runs"));
+      Terminal.terminate(one.serve(ETCD, "ec2cluster etcd run", "etcd runs"));
     }
   }
 
   @Test
   void tableOfCoordinationIsMadeOnce() throws IOException {
-    assertThat(beforeMoto("etcd:").type(STARTING, "ec2cluster etcd coordination create").errors())
+    assertThat(beforeMoto("etcd").type(ETCD, "ec2cluster etcd coordination create").errors())
         .contains("done: make the table");
-    assertThat(beforeMoto("elb:").type(STARTING, "ec2cluster elb coordination create").errors())
+    assertThat(beforeMoto("elb").type(ELB, "ec2cluster elb coordination create").errors())
         .contains("already so: make the table");
-    assertThat(
-            beforeMoto("elb:")
-                .type("docs/coordination.md", "ec2cluster coordination create")
-                .errors())
-        .contains("already so: make the table");
+    for (String page : List.of(README, STARTING, "docs/aws.md")) {
+      assertThat(beforeMoto("elb").type(page, "ec2cluster coordination create").errors())
+          .contains("already so: make the table");
+    }
   }
 
   @Test
   void rdsHasTheReplicasThatAreAskedFor() throws IOException {
     // No node is needed.
     Terminal anywhere =
-        beforeMoto("rds:")
+        beforeMoto("rds")
             .with(
                 Map.of(
                     "EC2CLUSTER_METADATA",
@@ -344,16 +359,15 @@ class ShownCommandsIT {
         {"cluster1": {"master_node": {"instance_id": "cluster1m01"}, "replica_nodes": [{"id": "cluster1s01"}, {"id": "cluster1s02"}]}}
         """);
     try (RdsClient rds = rdsWithMaster()) {
-      assertNoProblems(anywhere.type(STARTING, "ec2cluster doctor rds"));
-      anywhere.type(STARTING, "ec2cluster rds create-cluster cluster1 --dry-run");
+      assertNoProblems(anywhere.type(RDS, "ec2cluster doctor rds"));
+      anywhere.type(RDS, "ec2cluster rds create-cluster cluster1 --dry-run");
       assertThat(instances(rds)).containsExactly("cluster1m01");
-      anywhere.type(STARTING, "ec2cluster rds create-cluster cluster1");
+      anywhere.type(RDS, "ec2cluster rds create-cluster cluster1");
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01", "cluster1s02");
-      anywhere.type(STARTING, "ec2cluster rds create-cluster cluster1 --max-replicas 1");
+      anywhere.type(RDS, "ec2cluster rds create-cluster cluster1 --max-replicas 1");
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01");
-      anywhere.type(STARTING, "ec2cluster rds status");
-      assertThat(
-              anywhere.type(STARTING, "ec2cluster rds schedule cluster1 --format systemd").output())
+      anywhere.type(RDS, "ec2cluster rds status");
+      assertThat(anywhere.type(RDS, "ec2cluster rds schedule cluster1 --format systemd").output())
           .contains("OnCalendar=", "rds", "create-cluster");
 
       anywhere.type(
@@ -367,8 +381,6 @@ class ShownCommandsIT {
                   .output())
           .contains("remove cluster1s02");
       assertThat(instances(rds)).contains("cluster1s02");
-      anywhere.type(README, "ec2cluster rds create-cluster cluster1 --max-replicas 1");
-      assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01");
       anywhere.type(RDS, "ec2cluster rds modify-instance cluster1m01 db.r6g.xlarge");
       assertThat(anywhere.type(RDS, "ec2cluster rds status").output()).contains("db.r6g.xlarge");
     }
@@ -380,26 +392,24 @@ class ShownCommandsIT {
     try (WebFleet fleet = WebFleet.start(folder.resolve("fleet"), 3)) {
       Terminal one = terminal.on(folder.resolve("fleet/node1"));
 
-      assertNoProblems(one.type(STARTING, "sudo ec2cluster doctor elb"));
-      assertThat(one.type(STARTING, "sudo ec2cluster elb count").output()).contains("may leave");
-      one.type(STARTING, "sudo ec2cluster elb restart web --dry-run", web);
+      assertNoProblems(one.type(ELB, "sudo ec2cluster doctor elb"));
+      assertThat(one.type(ELB, "sudo ec2cluster elb count").output()).contains("may leave");
+      one.type(ELB, "sudo ec2cluster elb restart web --dry-run", web);
       assertThat(fleet.starts(1)).isEqualTo(1);
-      one.type(STARTING, "sudo ec2cluster elb restart web", web);
+      one.type(ELB, "sudo ec2cluster elb restart web", web);
       assertThat(fleet.starts(1)).isEqualTo(2);
-      one.type(README, "ec2cluster elb restart web", web);
-      assertThat(fleet.starts(1)).isEqualTo(3);
       assertThat(fleet.haproxy().inService("web")).isEqualTo(3);
       one.type(UNITS + "elb-repair.service", "/usr/bin/ec2cluster elb repair");
     }
   }
 
   /**
-   * A terminal before moto, with the configuration of {@code getting-started.md} that has this
-   * section; below a cluster with a schedule, as the remark beside its command asks for.
+   * A terminal before moto, with the first configuration of this engine's page; below a cluster
+   * with a schedule, as the remark beside its command asks for.
    */
-  private Terminal beforeMoto(String section) throws IOException {
-    Path node = Files.createDirectories(folder.resolve(section.replace(":", "")));
-    String configuration = shownConfiguration(section);
+  private Terminal beforeMoto(String engine) throws IOException {
+    Path node = Files.createDirectories(folder.resolve(engine));
+    String configuration = shownConfiguration(engine + ".md", engine + ":");
     Files.writeString(
         node.resolve("config.yaml"),
         configuration.replace("keep-at-least: 1", "keep-at-least: 1\n      " + SCHEDULE)
@@ -409,9 +419,9 @@ class ShownCommandsIT {
     return terminal.on(node).with(moto.environment(REGION));
   }
 
-  /** The configuration of {@code getting-started.md} with a line that begins so. */
-  private static String shownConfiguration(String line) throws IOException {
-    return Document.read("getting-started.md").yaml().stream()
+  /** A page's first configuration with a line that begins so. */
+  private static String shownConfiguration(String page, String line) throws IOException {
+    return Document.read(page).yaml().stream()
         .filter(text -> ("\n" + text).contains("\n" + line))
         .findFirst()
         .orElseThrow();

@@ -39,9 +39,9 @@ class AlarmsIT {
   void everyAlarmLinksToAHeadingOfTheInstalledManual() throws IOException {
     String rules = Files.readString(RULES);
     List<String> headings =
-        all("(?m)^## (.*)", Files.readString(Path.of("..", "docs", "alarms.md"))).stream()
+        all("(?m)^## (.*)", Files.readString(Path.of("..", "docs", "troubleshooting.md"))).stream()
             .map(heading -> heading.toLowerCase(Locale.ROOT).replace(' ', '-'))
-            .map(anchor -> "/usr/share/doc/ec2cluster/manual/alarms.md#" + anchor)
+            .map(anchor -> "/usr/share/doc/ec2cluster/manual/troubleshooting.md#" + anchor)
             .toList();
 
     assertThat(all("runbook: (\\S+)", rules))

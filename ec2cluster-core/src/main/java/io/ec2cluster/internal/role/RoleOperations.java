@@ -81,7 +81,7 @@ public final class RoleOperations {
     return List.of(
         byHand(
             "init",
-            "Win or lose the role, prepare and start the engine for it, and become visible",
+            "Start this node as primary or replica, and publish it in DNS",
             InitOptions.class,
             (context, options) -> init(engine, context, options)),
         new Query<>(

@@ -107,13 +107,31 @@ class QuorumTest {
   }
 
   @Test
-  void theDocumentedTableIsWhatIsComputed() throws IOException {
-    List<String> documented =
-        Files.readAllLines(Path.of("..", "docs", "elb.md")).stream()
-            .filter(line -> line.startsWith("| fleet |") || line.matches("\\| \\d+ \\|.*"))
-            .toList();
+  void theDocumentedExampleIsWhatIsComputed() throws IOException {
+    Quorum quorum = quorum("2/3", 1);
 
-    assertThat(documented).isEqualTo(table());
+    assertThat(Files.readString(Path.of("..", "docs", "elb.md")))
+        .contains(
+            "with 6 instances and `quorum: 2/3`, %d stay in service and %d may be out at once"
+                .formatted(quorum.floor(6), quorum.mayBeOut(6)),
+            "`0.67` is slightly more, and would keep %d.".formatted(quorum("0.67", 1).floor(6)));
+  }
+
+  @Test
+  void smallFleetsHaveTheseFloorsAndThisRoom() {
+    assertThat(table())
+        .containsExactly(
+            "| fleet | quorum 1/2 | quorum 2/3 | quorum 0.67 | quorum 75% | quorum 90% |",
+            "| 1 | 1, 0 | 1, 0 | 1, 0 | 1, 0 | 1, 0 |",
+            "| 2 | 1, 1 | 2, 0 | 2, 0 | 2, 0 | 2, 0 |",
+            "| 3 | 2, 1 | 2, 1 | 3, 0 | 3, 0 | 3, 0 |",
+            "| 4 | 2, 2 | 3, 1 | 3, 1 | 3, 1 | 4, 0 |",
+            "| 5 | 3, 2 | 4, 1 | 4, 1 | 4, 1 | 5, 0 |",
+            "| 6 | 3, 3 | 4, 2 | 5, 1 | 5, 1 | 6, 0 |",
+            "| 7 | 4, 3 | 5, 2 | 5, 2 | 6, 1 | 7, 0 |",
+            "| 8 | 4, 4 | 6, 2 | 6, 2 | 6, 2 | 8, 0 |",
+            "| 9 | 5, 4 | 6, 3 | 7, 2 | 7, 2 | 9, 0 |",
+            "| 10 | 5, 5 | 7, 3 | 7, 3 | 8, 2 | 9, 1 |");
   }
 
   private static List<String> table() {
