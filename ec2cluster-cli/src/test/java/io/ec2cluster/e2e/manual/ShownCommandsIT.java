@@ -108,6 +108,8 @@ class ShownCommandsIT {
     Document.read("extending.md")
         .commands()
         .forEach(block -> shown.takeBlock("docs/extending.md", block));
+    // EtcdTemplateIT runs the block of this line as a whole.
+    shown.take(ETCD, "ec2cluster etcd restore --snapshot kept.snapshot");
 
     assertThat(shown.left())
         .as("shown, and run by no test")
