@@ -57,7 +57,8 @@ abstract class ByManual {
     cluster = new Cluster(vpc, engine, name, nodes);
     home = vpc.launch("application");
     Manual manual = new Manual(nodes);
-    List<Block> blocks = Manual.section("getting-started.md", engine.title);
+    String page = engine == Engine.POSTGRES ? "getting-started.md" : "redis.md";
+    List<Block> blocks = Manual.section(page, "Set up " + engine.title);
     manual.prepareNodes();
     manual.follow(blocks.subList(0, 1));
     Await.each(nodes, this::afterInstallation);

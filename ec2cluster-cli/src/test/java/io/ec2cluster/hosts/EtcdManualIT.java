@@ -28,7 +28,7 @@ class EtcdManualIT {
       Manual manual = new Manual(nodes);
 
       manual.prepareNodes();
-      manual.follow(Manual.section("getting-started.md", "etcd"));
+      manual.follow(Manual.section("etcd.md", "Set up etcd"));
 
       String etcdctl = "etcdctl --endpoints=%s:2379 ";
       nodes.get(0).run(etcdctl.formatted(nodes.get(1).address()) + "put key value");

@@ -70,7 +70,7 @@ class KeptVolumeIT {
   }
 
   private static void restore(Engine engine, List<Host> nodes) throws IOException {
-    List<Manual.Block> blocks = Manual.section("aws.md", "Get the data back");
+    List<Manual.Block> blocks = Manual.section("troubleshooting.md", "Get the data back");
     Host first = nodes.get(0);
     Await.each(nodes, node -> node.run(blocks.get(0).text()));
     first.run("aws s3 cp %s - | tar -xC /mnt".formatted(VOLUME));
