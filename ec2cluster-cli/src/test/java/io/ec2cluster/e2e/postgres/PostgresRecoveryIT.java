@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
@@ -159,6 +160,13 @@ class PostgresRecoveryIT {
     nodes.sql(first, "CREATE DATABASE shop");
     String time = backed.write(first, 2);
     nodes.sql(first, "DROP DATABASE shop");
+    // As under a slow init, nobody reaps the first restored server (prctl(2), 36 is "subreaper").
+    nodes.launcher(
+        first,
+        Files.writeString(
+            first.folder().resolve("launcher"),
+            "exec python3 -c 'import ctypes, os, sys; ctypes.CDLL(None).prctl(36, 1); os.execv(sys.argv[1], sys.argv[1:])' '%s' \"$@\""
+                .formatted(Tool.launcher())));
 
     assertThat(backed.restore(first, time, ACCEPT).expect(0).output()).contains("restored twice");
 

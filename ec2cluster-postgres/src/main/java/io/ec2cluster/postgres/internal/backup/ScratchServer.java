@@ -145,6 +145,8 @@ final class ScratchServer implements AutoCloseable {
   /** Makes the folder anew, with the files of a backup. Returns the result of pgBackRest. */
   CommandResult unpack(BackupSet set) throws InterruptedException {
     remove(node, folder);
+    // A killed server's lock counts until init has reaped the process (source, CreateLockFile).
+    OwnedFiles.deleteTree(socket().resolve(".s.PGSQL.%d.lock".formatted(server.layout().port())));
     node.files().createDirectory(folder);
     if (!data().equals(folder)) {
       node.files().createDirectory(data());
