@@ -11,6 +11,7 @@ import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
+import io.ec2cluster.postgres.internal.server.MajorVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Backups;
@@ -272,7 +273,11 @@ public final class PostgresBackups implements Backups {
           server.data().path()
               + " has tablespaces, whose folders a restore beside it would overwrite: run this on a node without data; nothing overrides this");
     }
-    return Survey.of(server, read(location), true, own);
+    Stanza stanza = read(location);
+    stanza
+        .version()
+        .ifPresent(version -> MajorVersion.require(server, "the backup in " + location, version));
+    return Survey.of(server, stanza, true, own);
   }
 
   @Override

@@ -115,6 +115,11 @@ final class Stanza {
     return last(info.at("db")).map(data -> data.at("system-id").text());
   }
 
+  /** The major version of that data. */
+  Optional<String> version() {
+    return last(info.at("db")).map(data -> data.at("version").text());
+  }
+
   private static Optional<PgBackRestJson> last(PgBackRestJson list) {
     return list.all().stream().reduce((earlier, later) -> later);
   }

@@ -71,6 +71,15 @@ public final class ReplicationConnection implements AutoCloseable {
     return new ReplicationConnection(ServerConnection.connect(properties), address);
   }
 
+  /** The server's major version, which it has told at the login. */
+  public String majorVersion() {
+    try {
+      return Integer.toString(connection.getMetaData().getDatabaseMajorVersion());
+    } catch (SQLException failure) {
+      throw refused("its version", failure);
+    }
+  }
+
   public Identity identify() {
     try (Statement statement = connection.createStatement();
         ResultSet result = statement.executeQuery("IDENTIFY_SYSTEM")) {

@@ -83,8 +83,8 @@ public final class Rejoin {
     requireStopped();
     PrimaryLocation primary = assignment.get().primary();
     try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
-      ReplicationConnection.Identity identity = connection.identify();
-      ReplicaPreparation.requireRecorded(primary, identity);
+      ReplicationConnection.Identity identity =
+          ReplicaPreparation.identify(server, primary, connection);
       timeline = identity.timeline();
       DataDirectory data = server.data();
       if (!data.isEmpty() || data.isRewinding()) {

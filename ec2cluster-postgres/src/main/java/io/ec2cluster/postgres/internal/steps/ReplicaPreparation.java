@@ -16,6 +16,7 @@ import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbyName;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
+import io.ec2cluster.postgres.internal.server.MajorVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
@@ -180,8 +181,7 @@ public final class ReplicaPreparation {
     // Read before the primary is asked. Otherwise the data here could seem to be ahead of it.
     Optional<ControlFile> local = empty ? Optional.empty() : Optional.of(server.data().control());
     try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
-      ReplicationConnection.Identity identity = connection.identify();
-      requireRecorded(primary, identity);
+      ReplicationConnection.Identity identity = identify(server, primary, connection);
       if (local.isPresent()) {
         requireSame(local.get(), identity.systemIdentifier());
         if (isOutdated(local.get(), identity)) {
@@ -221,8 +221,18 @@ public final class ReplicaPreparation {
         assignment.get().primary().address());
   }
 
+  /** Asks the primary who it is, and refuses one that this node cannot follow. */
+  static ReplicationConnection.Identity identify(
+      Server node, PrimaryLocation primary, ReplicationConnection connection) {
+    ReplicationConnection.Identity identity = connection.identify();
+    requireRecorded(primary, identity);
+    MajorVersion.require(node, "the primary " + primary.instanceId(), connection.majorVersion());
+    return identity;
+  }
+
   /** The server that answers at the recorded address must have the recorded identity. */
-  static void requireRecorded(PrimaryLocation primary, ReplicationConnection.Identity identity) {
+  private static void requireRecorded(
+      PrimaryLocation primary, ReplicationConnection.Identity identity) {
     primary
         .dataIdentity()
         .filter(recorded -> !recorded.equals(identity.systemIdentifier()))
