@@ -78,7 +78,9 @@ record Contender(
 
   private static void startPatroni(Host node, Host etcd) {
     node.run(
-        "apt-get -qq update; apt-get -qq install postgresql python3-etcd patroni; pg_dropcluster --stop " + Debian.CHOSEN.postgres + " main");
+        "apt-get -qq update; apt-get -qq install postgresql python3-etcd patroni; pg_dropcluster --stop "
+            + Debian.CHOSEN.postgres
+            + " main");
     String wheel = System.getProperty("ec2cluster.test.patroni", "");
     if (!wheel.isEmpty()) {
       node.upload(Path.of(wheel), "/root/patroni.zip");

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Timeout;
 class EtcdTemplateIT {
   private static final String DATA = "/var/lib/etcd";
 
-  /** Puts Debian's etcd into S3 in the form of a release, and prints the checksum. */
+  /**
+   * Puts Debian's etcd into S3 in the form of a release, whatever its version, and prints the
+   * checksum.
+   */
   private static final String MIRROR =
       """
       cd /srv; release=etcd-v3.4.23-linux-amd64; mkdir $release

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Postgres by the manual. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresManualIT extends ByManual {
-  private static final String REWINDING = "/var/lib/postgresql/" + Debian.CHOSEN.postgres + "/main.ec2cluster-rewinding";
+  private static final String REWINDING =
+      "/var/lib/postgresql/" + Debian.CHOSEN.postgres + "/main.ec2cluster-rewinding";
 
   PostgresManualIT() {
     super(Engine.POSTGRES, "maindb");

@@ -27,7 +27,12 @@ class RedisHostsIT {
       """
           .formatted(Vpc.ZONE_ID, Vpc.ZONE);
 
-  private final Vpc vpc = new Vpc("redis-hosts");
+  final Vpc vpc = new Vpc(getClass().getSimpleName());
+
+  /** The name of the server's package and unit. */
+  String server() {
+    return "redis-server";
+  }
 
   @AfterEach
   void endHosts() throws IOException {
@@ -52,7 +57,7 @@ class RedisHostsIT {
         nodes,
         node -> {
           node.upload(Program.deb(), "/srv/ec2cluster.deb");
-          node.run("apt-get -qq update; apt-get -qq install /srv/ec2cluster.deb redis-server");
+          node.run("apt-get -qq update; apt-get -qq install /srv/ec2cluster.deb " + server());
           node.write(Manual.CONFIGURATION, CONFIGURATION);
           node.writeSecret("/etc/ec2cluster/redis.password", "secret");
         });
@@ -61,29 +66,28 @@ class RedisHostsIT {
     return new Cluster(vpc, Engine.REDIS, "maindb", nodes);
   }
 
-  private static void stopIsNoCrash(Cluster cluster, Host primary) {
+  private void stopIsNoCrash(Cluster cluster, Host primary) {
     redis(primary, "SET stopped 1");
-    primary.run("systemctl stop redis-server");
+    primary.run("systemctl stop " + server());
     Await.until(
         () -> assertThat(primary.attempt("ec2cluster failover show").exitCode()).isEqualTo(10));
-    primary.run("sleep 5; systemctl start redis-server");
+    primary.run("sleep 5; systemctl start " + server());
 
     assertThat(cluster.awaitAll()).isEqualTo(primary);
     assertThat(redis(primary, "DBSIZE")).isEqualTo("1");
   }
 
-  private static void crashEndsInATakeover(Cluster cluster, Host primary, Host replica) {
+  private void crashEndsInATakeover(Cluster cluster, Host primary, Host replica) {
     redis(primary, "SET crashed 1");
     awaitKeys(replica, 2);
-    cluster.killServer(primary);
+    primary.run("systemctl kill --kill-whom=main --signal=KILL " + server());
 
     assertThat(cluster.awaitSuccessorOf(primary)).isEqualTo(replica);
     cluster.awaitAll();
     awaitKeys(primary, 2);
   }
 
-  private static void replicaWithTheNewerSnapshotIsNamed(
-      Cluster cluster, Host primary, Host replica) {
+  private void replicaWithTheNewerSnapshotIsNamed(Cluster cluster, Host primary, Host replica) {
     primary.run("ec2cluster failover pause");
     redis(primary, "SAVE");
     redis(primary, "SET unpowered 1");
@@ -96,14 +100,14 @@ class RedisHostsIT {
         () ->
             assertThat(primary.run("journalctl -b -u ec2cluster-init"))
                 .contains("'ec2cluster promote' on " + replica.instanceId()));
-    assertThat(primary.run("journalctl -b -u redis-server")).contains("older than its replicas'");
+    assertThat(primary.run("journalctl -b -u " + server())).contains("older than its replicas'");
     Await.until(() -> primary.run("ec2cluster lease release"));
     Await.until(() -> replica.run("ec2cluster promote"));
     awaitKeys(primary, 3);
     assertThat(cluster.primary()).isEqualTo(replica);
   }
 
-  private static void acceptedLossPassesTheGuard(Host primary, Host replica) {
+  private void acceptedLossPassesTheGuard(Host primary, Host replica) {
     // Outside of the pool, the replica is known only because it is connected.
     Await.until(() -> replica.run("systemctl is-active ec2cluster-init"));
     Await.until(() -> replica.run("ec2cluster pool leave --allow-empty"));
@@ -111,7 +115,7 @@ class RedisHostsIT {
     redis(primary, "SAVE");
     redis(primary, "SET lost 1");
     awaitKeys(replica, 4);
-    primary.run("systemctl kill --signal=KILL redis-server");
+    primary.run("systemctl kill --signal=KILL " + server());
     assertThat(primary.attempt("ec2cluster init").exitCode()).isEqualTo(3);
 
     primary.run("ec2cluster init --accept-data-loss");

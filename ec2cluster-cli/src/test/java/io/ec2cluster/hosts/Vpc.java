@@ -1,8 +1,5 @@
 package io.ec2cluster.hosts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.hash.Hashing;
 import com.google.common.io.Closer;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;

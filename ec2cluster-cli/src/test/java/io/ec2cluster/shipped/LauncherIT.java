@@ -3,7 +3,6 @@ package io.ec2cluster.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.MoreCollectors;
 import io.ec2cluster.Time;
 import io.ec2cluster.shipped.Processes.Running;
 import io.ec2cluster.testing.standin.ImdsStandIn;
@@ -184,9 +183,7 @@ class LauncherIT {
     assertThat(ended).isEqualTo(new ProcessResult(0, "", ""));
     assertThat(checkout.archives()).hasSize(1);
     assertThat(version.err()).isEmpty();
-    assertThat(version.out())
-        .contains("\nec2cluster ")
-        .containsPattern(USED_ARCHIVE);
+    assertThat(version.out()).contains("\nec2cluster ").containsPattern(USED_ARCHIVE);
     assertThat(Files.readAllLines(folder.resolve("version.txt")))
         .anyMatch(line -> line.contains(" io.ec2cluster.cli.Main source: shared objects file"));
     Path archive = checkout.archives().get(0);
@@ -399,7 +396,8 @@ class LauncherIT {
   @Test
   void failingBuildIsExplained() throws Exception {
     Checkout checkout = Checkout.in(folder).withSources();
-    Map<String, String> withMaven = withMaven("echo '[ERROR] Could not transfer: no network'\nexit 1\n");
+    Map<String, String> withMaven =
+        withMaven("echo '[ERROR] Could not transfer: no network'\nexit 1\n");
 
     ProcessResult ended = run(checkout, withMaven, "--version");
 

@@ -54,7 +54,8 @@ class ShippedLicencesIT {
           .isEqualTo(Files.readString(Path.of("..", "LICENSE")));
       assertThat(text(jar, "META-INF/NOTICE")).contains("ec2cluster", "Jackson");
       assertThat(listed).contains(":picocli:", ":route53:", ":jackson-core:", ":snakeyaml:");
-      assertThat(listed).doesNotContain(":junit", ":assertj", ":testcontainers:", ":dnsjava:", ":netty");
+      assertThat(listed)
+          .doesNotContain(":junit", ":assertj", ":testcontainers:", ":dnsjava:", ":netty");
     }
   }
 

@@ -35,9 +35,12 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
     BuiltEtcd built = new BuiltEtcd(directory.resolve("etcd"), directory.resolve("etcdutl"));
     try {
       Files.createDirectories(directory);
+      // One version at a time, so that the next finds most packages compiled.
       try (FileChannel lock =
               FileChannel.open(
-                  directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                  directory.resolveSibling("etcd.lock"),
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.WRITE);
           FileLock held = lock.lock()) {
         if (!held.isValid() || !Files.isExecutable(built.etcd())) {
           build(version, directory);

@@ -38,12 +38,12 @@ public final class BackEnds {
     // requests to the service are forbidden.
     MetadataSource source = metadata.orElse(() -> ImdsMetadata.of(environment).read());
     return AwsCloud.builder(settings)
-            .environment(environment)
-            .metadata(new CachedMetadata(source))
-            .time(inputs.time())
-            .random(inputs.random())
-            .listener(inputs.listener())
-            .build();
+        .environment(environment)
+        .metadata(new CachedMetadata(source))
+        .time(inputs.time())
+        .random(inputs.random())
+        .listener(inputs.listener())
+        .build();
   }
 
   private static Cloud local(
