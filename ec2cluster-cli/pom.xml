@@ -28,6 +28,38 @@
     <it.forks>3</it.forks>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The command line needs only the JDK's HTTP client. Unlike an exclusion, this scope keeps the SDK's other
+           clients out of the runnable jar without taking them from anybody who depends on this module. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache-client</artifactId>
+        <version>${aws-sdk.version}</version>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${aws-sdk.version}</version>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>netty-nio-client</artifactId>
+        <version>${aws-sdk.version}</version>
+        <scope>provided</scope>
+        <exclusions>
+          <exclusion>
+            <!-- The tests' Lettuce needs a later one. -->
+            <groupId>io.netty</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.ec2cluster</groupId>
@@ -67,30 +99,6 @@
       <groupId>io.ec2cluster</groupId>
       <artifactId>ec2cluster-elb</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <!-- The command line needs only the JDK's HTTP client. Unlike an exclusion, this scope keeps the SDK's other
-         clients out of the runnable jar without taking them from anybody who depends on this module. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>apache-client</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>apache5-client</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>netty-nio-client</artifactId>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <!-- The tests' Lettuce needs a later one. -->
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>
