@@ -1,6 +1,9 @@
 package io.ec2cluster.hosts;
 
+import org.junit.jupiter.api.Tag;
+
 /** Postgres from its template, whose {@code ProgramUrl} names the package. */
+@Tag("full")
 class PostgresTemplateIT extends FromTemplate {
   PostgresTemplateIT() {
     super(Engine.POSTGRES, Program.deb());

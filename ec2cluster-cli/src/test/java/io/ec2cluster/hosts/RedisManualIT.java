@@ -1,6 +1,9 @@
 package io.ec2cluster.hosts;
 
+import org.junit.jupiter.api.Tag;
+
 /** Redis by the manual. */
+@Tag("full")
 class RedisManualIT extends ByManual {
   RedisManualIT() {
     super(Engine.REDIS, "cache");
