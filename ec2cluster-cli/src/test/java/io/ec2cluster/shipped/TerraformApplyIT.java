@@ -27,6 +27,7 @@ class TerraformApplyIT {
       load_balancer = true
       %s
       """;
+  private static final String FIRST_DEBIAN = "module.cluster.terraform_data.first_debian";
   private static final String PROTECTED = "This would destroy the cluster";
 
   @Test
@@ -66,6 +67,10 @@ class TerraformApplyIT {
       project.apply();
       assertThat(instances(project)).isEqualTo(instances);
       assertThat(passwords(project)).isEqualTo(passwords);
+
+      // The state of a module from before Debian 13 was the default.
+      assertThat(project.attempt("state", "rm", FIRST_DEBIAN).exitCode()).isZero();
+      assertThat(project.attempt("plan").out()).containsPattern("\\+ input += 12\n");
 
       assertDestroyKeepsBackups(project, folder);
     }
