@@ -73,7 +73,8 @@ class AwsClientsTest {
           Route53EndpointProvider.defaultProvider()
               .resolveEndpoint(parameters -> parameters.region(known))
               .join()
-              .url();
+              .endpointUrl()
+              .toUri();
 
       assertThat(endpoint).hasHost(host);
     }

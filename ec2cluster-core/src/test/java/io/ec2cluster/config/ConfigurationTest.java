@@ -245,7 +245,7 @@ class ConfigurationTest {
                 + " scalar from line 2");
     assertThatThrownBy(() -> Configuration.parse("c.json", "{\"password\": hunter2}", SCOPE))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining("c.json:1: column 21: not JSON: Unrecognized token:")
+        .hasMessageContaining("c.json:1: column 14: not JSON: Unrecognized token:")
         .hasMessageNotContaining("hunter2");
     assertThat(problems("{\"cluster\": \"a\",\n // comment\n \"dns\" {}}"))
         .singleElement()

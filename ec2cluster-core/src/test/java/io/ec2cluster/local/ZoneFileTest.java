@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 import org.xbill.DNS.Zone;
 
@@ -131,11 +132,10 @@ class ZoneFileTest {
   void aTextKeepsItsOctets(@TempDir Path directory) throws IOException {
     Zone zone = load(directory);
 
-    assertThat(
-            zone.findExactMatch(Name.fromString("_ec2cluster.primary.db.example.com."), Type.TXT)
-                .first()
-                .rdataToString())
-        .isEqualTo("\"v=1; a=\\\"b\\\"\" \"*\"");
+    Name name = Name.fromString("_ec2cluster.primary.db.example.com.");
+    TXTRecord text = (TXTRecord) zone.findExactMatch(name, Type.TXT).first();
+
+    assertThat(text.getStrings(false)).containsExactly("v=1; a=\"b\"", "*");
   }
 
   @Test

@@ -92,7 +92,7 @@ class MetadataFileTest {
         "{\"instance-id\": \"i\\n1\"} | the value of 'instance-id'",
         "{\"instance-id\": \"i-1\", \"a\\nb\": \"x\"} | a name in the metadata file",
         "{\"instance-id\": \"i-1\", \"instance-id\": \"i-2\"} | is not JSON at line 1",
-        "{\"instance-id\": oops} | is not JSON at line 1, column 21",
+        "{\"instance-id\": oops} | is not JSON at line 1, column 17",
         "{\"instance-id\": \"i-1\"} more | is not JSON at line 1, column",
         "[] | is no JSON object",
         "`` | is no JSON value",

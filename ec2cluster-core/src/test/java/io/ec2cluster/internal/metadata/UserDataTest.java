@@ -85,7 +85,7 @@ class UserDataTest {
   @Test
   void aDamagedObjectIsIgnoredWithThePlace() {
     assertThat(UserData.of("{\"password\": hush}".getBytes(UTF_8)).notes().toString())
-        .contains("text that begins like a JSON object and is not JSON at line 1, column 18")
+        .contains("text that begins like a JSON object and is not JSON at line 1, column 14")
         .doesNotContain("hush");
   }
 

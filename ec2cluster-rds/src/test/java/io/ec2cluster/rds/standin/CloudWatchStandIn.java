@@ -1,9 +1,14 @@
 package io.ec2cluster.rds.standin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.standin.StandInRequest;
-import io.ec2cluster.testing.standin.StandInResponse;
-import io.ec2cluster.testing.standin.StandInServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,23 +25,32 @@ import java.util.TreeMap;
 
 /**
  * A strict stand-in for CloudWatch's GetMetricData on the loopback interface, in the form that this
- * SDK speaks (query in, XML out). Values hold from when they are set, on the test's clock; the
- * newest minute is not there yet. Safe for use by several threads.
+ * SDK speaks (CBOR). Values hold from when they are set, on the test's clock; the newest minute is
+ * not there yet. Safe for use by several threads.
  */
 public final class CloudWatchStandIn implements AutoCloseable {
   private static final Duration DELAY = Duration.ofSeconds(90);
+  private static final String PATH =
+      "/service/GraniteServiceVersion20100801/operation/GetMetricData";
   private static final int MOST_QUERIES = 500;
 
   private final FakeTime time;
-  private final StandInServer server;
+  private final HttpServer server;
   private final Map<String, NavigableMap<Instant, Double>> values = new HashMap<>();
-  private final List<Map<String, String>> calls = new ArrayList<>();
+  private final List<JsonNode> calls = new ArrayList<>();
   private final Deque<RdsFault> faults = new ArrayDeque<>();
   private boolean denied;
 
   private CloudWatchStandIn(FakeTime time) {
     this.time = time;
-    this.server = StandInServer.start(0, this::answer);
+    try {
+      this.server =
+          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    server.createContext(PATH, this::answer);
+    server.start();
   }
 
   /** Starts one without values. */
@@ -46,7 +60,7 @@ public final class CloudWatchStandIn implements AutoCloseable {
 
   /** Where it listens. */
   public URI endpoint() {
-    return server.endpoint();
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
   /** From now on a metric of an instance has this value. */
@@ -74,23 +88,24 @@ public final class CloudWatchStandIn implements AutoCloseable {
   }
 
   /** What arrived, in order. */
-  public synchronized List<Map<String, String>> calls() {
+  public synchronized List<JsonNode> calls() {
     return List.copyOf(calls);
   }
 
   @Override
   public void close() {
-    server.close();
+    server.stop(0);
   }
 
-  private synchronized Optional<StandInResponse> answer(StandInRequest request) {
-    Map<String, String> form = request.form();
-    calls.add(form);
+  private synchronized void answer(HttpExchange exchange) throws IOException {
+    JsonNode request = new CBORMapper().readTree(exchange.getRequestBody().readAllBytes());
+    calls.add(request);
     Optional<RdsFault> fault = Optional.ofNullable(faults.poll());
     if (fault
         .filter(lost -> lost == RdsFault.LOST_ANSWER || lost == RdsFault.LOST_REQUEST)
         .isPresent()) {
-      return Optional.empty();
+      exchange.close();
+      return;
     }
     try {
       if (denied) {
@@ -104,14 +119,14 @@ public final class CloudWatchStandIn implements AutoCloseable {
             ? new RdsError(400, "Throttling", "Rate exceeded")
             : new RdsError(500, "InternalFailure", "try again");
       }
-      return Optional.of(data(form));
+      CloudWatchAnswers.data(exchange, data(request));
     } catch (RdsError refused) {
-      return Optional.of(CloudWatchAnswers.error(refused));
+      CloudWatchAnswers.error(exchange, refused);
     }
   }
 
-  private StandInResponse data(Map<String, String> form) {
-    MetricQueries asked = MetricQueries.of(form);
+  private Map<String, NavigableMap<Instant, Double>> data(JsonNode request) {
+    MetricQueries asked = MetricQueries.of(request);
     if (asked.queries().isEmpty() || asked.queries().size() > MOST_QUERIES) {
       throw RdsError.invalid("MetricDataQueries: 1 to " + MOST_QUERIES);
     }
@@ -119,7 +134,7 @@ public final class CloudWatchStandIn implements AutoCloseable {
     asked
         .queries()
         .forEach(query -> found.put(query.id(), series(query.series(), asked.from(), asked.to())));
-    return CloudWatchAnswers.data(found);
+    return found;
   }
 
   /** A value for every whole minute for which there is one by now. */
