@@ -66,6 +66,13 @@ class SnapshotBackupsIT {
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContainingAll("is damaged", "CRC");
 
+    // The format's version follows the word REDIS.
+    bytes[7] = '7';
+    Files.write(kept, bytes);
+    assertThatThrownBy(() -> backups.verify(step))
+        .isNotInstanceOf(Backups.DamageException.class)
+        .hasMessageContaining("has a newer format");
+
     backups.discard();
     assertThat(node.data()).isDirectoryNotContaining("glob:**/temp-*");
   }

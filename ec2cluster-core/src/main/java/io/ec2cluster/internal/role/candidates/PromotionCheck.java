@@ -67,6 +67,7 @@ public final class PromotionCheck {
                               + " --reclone'")
                   .orElse(""));
     }
+    requireData(table, self);
     requireEntry(table);
     requireSynchronous(table);
     if (!table.undecided().isEmpty()) {
@@ -74,6 +75,21 @@ public final class PromotionCheck {
     }
     if (!table.silent().isEmpty()) {
       step.note("did not answer, and may have more: " + String.join(", ", table.silent()));
+    }
+  }
+
+  /**
+   * The best candidate may have nothing at all. It is then behind every timeline, and says what is
+   * wrong.
+   */
+  private void requireData(CandidateTable table, String self) {
+    boolean nowhere = table.position(self).map(own -> own.timeline() < 0).orElse(false);
+    Optional<String> problem = table.problem(self);
+    if (nowhere && problem.isPresent() && !force) {
+      throw new RefusedException(
+          ("this node %s. Bring the old primary back, or restore a backup; --force promotes this"
+                  + " node, and every other one then loses what it lacks\n%s")
+              .formatted(problem.get(), table.text()));
     }
   }
 

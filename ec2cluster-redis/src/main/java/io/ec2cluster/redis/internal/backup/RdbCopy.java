@@ -106,6 +106,11 @@ final class RdbCopy implements AutoCloseable {
                     .in(Path.of("/"))
                     .within(server.settings().syncTimeout()));
     OwnedFiles.deleteTree(checker);
+    if (result.output().contains("Can't handle RDB format version")) {
+      throw new EnvironmentException(
+          "%s has a newer format than %s reads: use the version of the server that has written it"
+              .formatted(name, server.layout().program()));
+    }
     if (!result.succeeded()) {
       String message =
           "%s is damaged, or too new for %s: %s"

@@ -161,7 +161,7 @@ public final class ReplicationStatusReader {
             + " keys"
             + position.map(at -> " at " + at.text()).orElse("")
             + unfit.map(why -> "; " + why).orElse(""),
-        WriteRefusal.of(info));
+        MissingData.of(info).or(() -> WriteRefusal.of(info)));
   }
 
   /** How long a replica has heard nothing from its primary. */
