@@ -1,13 +1,17 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import com.google.common.base.Splitter;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,6 +23,18 @@ import java.util.stream.Stream;
  * to a backup tool and are kept.
  */
 public final class LeftoverSlots {
+  /** The first version that synchronises logical slots (release notes). */
+  private static final int SYNCHRONISES = 17;
+
+  private static final String ORIGINALS =
+      """
+      SELECT slot_name FROM pg_replication_slots
+      WHERE failover AND NOT synced AND NOT active AND current_setting('sync_replication_slots')::bool;
+      """;
+
+  private static final String OF_PRIMARY =
+      "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE failover";
+
   private final Server server;
   private final Supplier<Assignment> assignment;
 
@@ -49,6 +65,35 @@ public final class LeftoverSlots {
   }
 
   private List<String> slots() throws InterruptedException {
+    return Stream.concat(ofReplicas().stream(), failedOver().stream()).toList();
+  }
+
+  /**
+   * Logical slots that the new primary has taken over. While one of them is here, no slot is
+   * synchronised (source, {@code synchronize_one_slot}).
+   */
+  private List<String> failedOver() throws InterruptedException {
+    if (server.layout().version() < SYNCHRONISES) {
+      return List.of();
+    }
+    List<List<String>> own = server.sql().ask(ORIGINALS).answer().orElse(List.of());
+    if (own.isEmpty()) {
+      return List.of();
+    }
+    PrimaryLocation primary = assignment.get().primary();
+    try (ServerConnection connection =
+        ServerConnection.tryOpen(
+            server.address(primary.address(), primary.port()),
+            server.settings().connectTimeout())) {
+      List<String> there = Splitter.on(' ').splitToList(connection.tryRow(OF_PRIMARY).get(0));
+      return own.stream().map(row -> row.get(0)).filter(there::contains).toList();
+    } catch (SQLException unknown) {
+      // The slot here may be the only one.
+      return List.of();
+    }
+  }
+
+  private List<String> ofReplicas() throws InterruptedException {
     Optional<List<String>> unused =
         server
             .sql()
