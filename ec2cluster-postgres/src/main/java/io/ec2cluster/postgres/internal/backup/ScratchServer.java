@@ -6,9 +6,9 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
-import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
@@ -298,7 +298,7 @@ final class ScratchServer implements AutoCloseable {
                     "--no-sync",
                     "-f",
                     "/dev/null"))
-            .withEnvironment(Map.of("PGOPTIONS", ServerConnection.UNBOUNDED)));
+            .withEnvironment(Map.of("PGOPTIONS", LocalSql.options(server.layout().version()))));
   }
 
   /** Stops the server in order. One for inspection starts again, knowing no repository. */

@@ -27,6 +27,9 @@ public final class LocalSql {
   /** libpq's message if nothing answers within PGCONNECT_TIMEOUT. */
   private static final String TIMED_OUT = "timeout expired";
 
+  /** The first version with {@code idle_session_timeout} (release notes). */
+  private static final int IDLE_SESSION_TIMEOUT = 14;
+
   /** The first version with {@code transaction_timeout} (release notes). */
   private static final int TRANSACTION_TIMEOUT = 17;
 
@@ -219,8 +222,9 @@ public final class LocalSql {
   }
 
   /** The time-outs that protect a server from its clients must not end our sessions. */
-  private static String options(int version) {
+  public static String options(int version) {
     return ServerConnection.UNBOUNDED
+        + (version >= IDLE_SESSION_TIMEOUT ? " -c idle_session_timeout=0" : "")
         + (version >= TRANSACTION_TIMEOUT ? " -c transaction_timeout=0" : "");
   }
 
