@@ -250,8 +250,21 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
-    server.get().inUse().use(SettingsInUse.Source.WORKING);
-    return rejoining(assignment, how);
+    // init also plans this for branches that it may not take, and those must decide nothing.
+    SettingsInUse inUse = server.get().inUse();
+    SettingsInUse.Source ofOtherBranches = inUse.source();
+    inUse.use(SettingsInUse.Source.WORKING);
+    List<Step> steps = new ArrayList<>(rejoining(assignment, how));
+    inUse.use(ofOtherBranches);
+    Step first = steps.get(0);
+    steps.set(
+        0,
+        first.withAction(
+            step -> {
+              inUse.use(SettingsInUse.Source.WORKING);
+              first.action().run(step);
+            }));
+    return steps;
   }
 
   private List<Step> rejoining(Supplier<Assignment> assignment, Rejoining how) {

@@ -179,6 +179,18 @@ class PostgresRecoveryIT {
   }
 
   @Test
+  void initAppliesNewSettingsBesideBackupsAndAnIdleTimeoutEndsNoBackup() throws IOException {
+    nodes.init(first).expect(0);
+    BackedUpNodes.configure(first, "jit:", "work_mem: 9MB, jit:");
+
+    nodes.init(first).expect(0);
+
+    assertThat(nodes.sql(first, "SHOW work_mem")).isEqualTo("9MB");
+    nodes.sql(first, "ALTER ROLE CURRENT_USER SET idle_session_timeout = '50ms'");
+    nodes.run(first, "backup", "now").expect(0);
+  }
+
+  @Test
   @Tag("full")
   void aHoleIsListedAndItsLossMustBeAccepted() throws IOException {
     backed.found(first);
