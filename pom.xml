@@ -46,6 +46,10 @@
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <!-- Jedis 8 negotiates RESP3 unless a method is called that the Jedis of Spring Boot 3 lacks. -->
     <jedis.version>7.5.3</jedis.version>
+    <!-- Our libraries ask for several versions of each of these three. -->
+    <commons-codec.version>1.19.0</commons-codec.version>
+    <httpcore.version>4.4.16</httpcore.version>
+    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
     <checker-qual.version>3.55.1</checker-qual.version>
 
     <junit.version>5.14.5</junit.version>
@@ -205,6 +209,21 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents</groupId>
+        <artifactId>httpcore</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>org.checkerframework</groupId>
