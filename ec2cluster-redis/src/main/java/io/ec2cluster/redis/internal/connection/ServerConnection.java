@@ -60,6 +60,7 @@ public final class ServerConnection implements AutoCloseable {
   }
 
   /** Connects. The time-out also bounds every answer. */
+  @SuppressWarnings("deprecation") // Its successor SslOptions takes key stores, no socket factory.
   public static ServerConnection open(Address address, Duration timeout) throws ServerException {
     int millis = Math.toIntExact(timeout.toMillis());
     DefaultJedisClientConfig.Builder config =
