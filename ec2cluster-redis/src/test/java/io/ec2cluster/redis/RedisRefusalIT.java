@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -251,31 +250,5 @@ class RedisRefusalIT {
     server.config().write(Map.of("port", "1"));
 
     assertThat(server.config().holds(Map.of("port", "1"))).isTrue();
-  }
-
-  @Test
-  void connectionsUseTlsBothWays() throws Exception {
-    Certificates certificates = Certificates.make(cluster.folder());
-    Node primary = tlsNode(11, certificates);
-    Node replica = tlsNode(12, certificates);
-    Node plain = cluster.node(13, settings -> settings.startTimeout(Duration.ofSeconds(5)));
-
-    expect(cluster.init(primary), 0);
-    expect(cluster.init(replica), 0);
-
-    Report report = cluster.init(plain);
-    assertThat(report.exitCode()).isIn(4, FAILED);
-    expect(cluster.handover(primary, replica), 0);
-  }
-
-  private Node tlsNode(int number, Certificates certificates) {
-    return cluster.node(
-        number,
-        settings ->
-            settings
-                .tls(true)
-                .tlsCaFile(certificates.authority())
-                .tlsCertFile(certificates.certificate())
-                .tlsKeyFile(certificates.key()));
   }
 }

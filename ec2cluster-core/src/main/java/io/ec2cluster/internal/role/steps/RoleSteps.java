@@ -51,7 +51,6 @@ public final class RoleSteps {
   /**
    * Creates the steps of one operation.
    *
-   * @param engine the engine's id
    * @param operation the operation's id
    * @param assignment supplies the role for hooks and for the last line, once it is decided
    */

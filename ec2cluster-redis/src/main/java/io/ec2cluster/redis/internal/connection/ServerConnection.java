@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocketFactory;
 import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.CommandArguments;
@@ -68,6 +69,8 @@ public final class ServerConnection implements AutoCloseable {
             .connectionTimeoutMillis(millis)
             .socketTimeoutMillis(millis)
             .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
+            // Without them Jedis would check the host name, which Redis itself does not.
+            .sslParameters(new SSLParameters())
             .ssl(address.tls().isPresent());
     address.tls().ifPresent(config::sslSocketFactory);
     address.password().ifPresent(secret -> config.user(address.user()).password(secret.reveal()));
