@@ -45,7 +45,7 @@ final class Vpc implements AutoCloseable {
   private final Route53Zone zone = route53.createZone(ZONE_ID, ZONE, true);
   private final AwsGateway gateway = new AwsGateway(network, moto.endpoint(), route53.endpoint());
   private final Ec2Client ec2 = client(Ec2Client.builder());
-  private Debian debian = Debian.CHOSEN;
+  private Path image = Debian.CHOSEN.image();
 
   /** Makes one without hosts; the name is that of its folder of logs. */
   Vpc(String name) {
@@ -60,7 +60,7 @@ final class Vpc implements AutoCloseable {
 
   /** The hosts that are made from now on boot this release. */
   void use(Debian release) {
-    debian = release;
+    image = release.image();
   }
 
   /** A client of one of moto's services, which the caller closes. */
@@ -117,7 +117,7 @@ final class Vpc implements AutoCloseable {
             .instances()
             .get(0);
     try {
-      Host host = new Host(name, instanceId, instance.privateIpAddress(), network, debian.image());
+      Host host = new Host(name, instanceId, instance.privateIpAddress(), network, image);
       hosts.add(host);
       gateway.serveMetadata(host.address(), metadata(host).endpoint());
       return host;
