@@ -221,7 +221,7 @@ class EmbeddingTest {
 
     assertThat(catalog.problems()).isEmpty();
     assertThat(catalog.entries().stream().map(entry -> entry.module().id()))
-        .containsExactly("elb", "etcd", "postgres", "rds", "script");
+        .containsExactly("elb", "etcd", "postgres", "rds", "redis", "script");
   }
 
   @Test
