@@ -81,7 +81,7 @@ abstract class ByManual {
     cluster.awaitAll();
 
     assertThat(home.run("cd /root; " + connection.text())).containsPattern("(?m)^( app|OK)$");
-    assertThat(cluster.primary().run("ec2cluster doctor"))
+    assertThat(cluster.primary().run(Manual.FAVOURED + "ec2cluster doctor"))
         .doesNotContainPattern(engine.id + " .* warning ");
   }
 

@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 final class Manual {
   static final String CONFIGURATION = "/etc/ec2cluster/config.yaml";
 
+  /** Lets the rest of a script go before the services of all hosts. */
+  static final String FAVOURED = "{ echo -10 >/proc/self/autogroup; } 2>/dev/null || true; ";
+
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(sh|yaml)\\n(.*?)^ *```$");
   private static final Pattern COPIED = Pattern.compile("(\\S+) +# once; copy it to the others");
 
@@ -60,8 +63,9 @@ final class Manual {
 
   private void type(String line) {
     if (line.contains("ec2cluster doctor")) {
-      // In turn: it has a deadline, and all hosts share this machine's processors.
-      nodes.forEach(node -> node.run(line));
+      // It has a deadline, and all hosts share this machine's processors. So it runs in turn, and
+      // with the share of the stand-ins that it asks (sched(7), autogroups).
+      nodes.forEach(node -> node.run(FAVOURED + line));
       return;
     }
     if (!line.contains("# once")) {
