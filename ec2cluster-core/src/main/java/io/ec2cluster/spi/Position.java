@@ -12,7 +12,8 @@ import java.util.OptionalLong;
  * of the same identity are comparable. Ordered by timeline, then by offset.
  *
  * @param timeline the number of promotions that the data has been through (the Postgres timeline);
- *     always 0 if the engine does not count them
+ *     always 0 if the engine does not count them, and negative if the data is not known to be
+ *     complete up to any point
  * @param offset the position in bytes, or in whatever unit the engine counts changes
  * @param text the engine's own notation, for people
  */

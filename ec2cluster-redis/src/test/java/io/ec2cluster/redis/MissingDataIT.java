@@ -3,8 +3,6 @@ package io.ec2cluster.redis;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,22 +22,48 @@ class MissingDataIT {
     cluster.close();
   }
 
-  @Test
-  void aReplicaThatHasSkippedAWriteGetsNoHandoverUntilItHasAFreshCopy() throws IOException {
+  private void startByHand() throws IOException, InterruptedException {
+    Process start =
+        new ProcessBuilder("redis-server", replica.data() + ".conf", "--daemonize", "yes").start();
+    assertThat(start.waitFor()).isZero();
+  }
+
+  private void skipAWrite() {
     cluster.start(primary, replica);
     cluster.ask(replica, "CONFIG", "SET", "replica-read-only", "no");
     cluster.ask(replica, "SET", "list", "of another type");
     cluster.ask(primary, "LPUSH", "list", "skipped");
     cluster.ask(primary, "SET", "later", "1");
     cluster.await(replica, "1", "GET", "later");
+  }
 
-    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("could not apply 1 of"));
-    assertThat(expect(cluster.handoverToNobody(primary, replica), 3).message())
-        .contains("could not apply");
-
+  @Test
+  void aSkippedWriteIsRememberedAfterARestart() throws IOException, InterruptedException {
+    skipAWrite();
+    expect(cluster.poolCheck(replica), 0);
+    cluster.ask(replica, "SAVE");
     cluster.kill(replica);
-    MoreFiles.deleteDirectoryContents(replica.data(), RecursiveDeleteOption.ALLOW_INSECURE);
-    expect(cluster.init(replica), 0);
+    startByHand();
+    cluster.ask(primary, "SET", "later", "2");
+    cluster.await(replica, "2", "GET", "later");
+    assertThat(cluster.info(replica).number("unexpected_error_replies")).isZero();
+    cluster.kill(primary);
+
+    assertThat(expect(cluster.promote(replica), 3).message()).contains("has skipped", "--force");
+    expect(cluster.promoteByForce(replica), 0);
+    assertThat(cluster.problems(replica)).noneMatch(text -> text.contains("has skipped"));
+    assertThat(replica.data().resolve("ec2cluster-skipped-writes")).doesNotExist();
+  }
+
+  @Test
+  void aReplicaThatHasSkippedAWriteGetsNoHandoverUntilItHasAFreshCopy() {
+    skipAWrite();
+
+    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("has skipped"));
+    assertThat(expect(cluster.handoverToNobody(primary, replica), 3).message())
+        .contains("has skipped");
+
+    expect(cluster.rejoin(replica, true), 0);
     expect(cluster.handover(primary, replica), 0);
     assertThat(cluster.ask(replica, "LPOP", "list")).isEqualTo("skipped");
   }
@@ -51,9 +75,7 @@ class MissingDataIT {
     cluster.kill(primary);
     cluster.kill(replica);
     Files.delete(replica.data().resolve("dump.rdb"));
-    Process start =
-        new ProcessBuilder("redis-server", replica.data() + ".conf", "--daemonize", "yes").start();
-    assertThat(start.waitFor()).isZero();
+    startByHand();
     cluster.await(replica, "0", "DBSIZE");
 
     assertThat(expect(cluster.promote(replica), 3).message()).contains("has no data", "--force");

@@ -55,6 +55,31 @@ class RedisFailoverIT {
     }
   }
 
+  @Tag("full")
+  @Test
+  void aReplicaThatHasSkippedAWriteLeavesTheTakeoverToAnother() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodes.failingOver(nodes.node(11), agentPort);
+      nodes.run(first, "init").expect(0);
+      ToolRun agent = nodes.start(first, "agent");
+      Node whole = nodeWithAgent(nodes, 13);
+      nodes.awaitSuccess(whole, "failover");
+      // Of two replicas at the same offset, this one would go first.
+      Node skipping = nodeWithAgent(nodes, 12);
+      talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 5);
+      nodes.await(skipping, "OK", "CONFIG", "SET", "replica-read-only", "no");
+      nodes.await(skipping, "OK", "SET", "counter", "no number");
+      assertThat(nodes.ask(first, "INCR", "counter")).isEqualTo("1");
+      nodes.await(whole, "1", "GET", "counter");
+
+      nodes.die(first, agent);
+
+      talk(whole).await("/primary", OK);
+      assertThat(nodes.ask(whole, "GET", "counter")).isEqualTo("1");
+      assertThat(nodes.run(skipping, "status").output()).contains("has skipped");
+    }
+  }
+
   /** The last save takes twice as long as a server may hang. */
   @Tag("full")
   @Test

@@ -78,10 +78,7 @@ public final class PromotionCheck {
     }
   }
 
-  /**
-   * The best candidate may have nothing at all. It is then behind every timeline, and says what is
-   * wrong.
-   */
+  /** Even the best candidate may have no data, or gaps in it. Its problem then says so. */
   private void requireData(CandidateTable table, String self) {
     boolean nowhere = table.position(self).map(own -> own.timeline() < 0).orElse(false);
     Optional<String> problem = table.problem(self);

@@ -6,6 +6,7 @@ import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ReplicationHistory.Relation;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ShutdownRecord;
+import io.ec2cluster.redis.internal.server.MissingData;
 import io.ec2cluster.redis.internal.server.SaveDetector;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -46,7 +47,12 @@ public final class ReplicationStatusReader {
                 now ->
                     now.isLoading()
                         ? Standing.denied(who + " loads its data")
-                        : ofReply(now, position(now), whyNotPromotable(now), who)));
+                        : ofReply(
+                            now,
+                            position(now),
+                            whyNotPromotable(now),
+                            new MissingData(server).own(now),
+                            who)));
   }
 
   /** Another member's server, compared with this node's own. */
@@ -66,8 +72,7 @@ public final class ReplicationStatusReader {
   private Standing comparedWithOwn(ServerInfo info, String who) {
     if (!info.knowsPosition()) {
       // With keys it may have more than anybody.
-      return ofReply(
-          info, info.keys() == 0 ? position(info) : Optional.empty(), whyNotPromotable(info), who);
+      return ofReply(info, Optional.empty(), whyNotPromotable(info), MissingData.of(info), who);
     }
     Optional<ReplicationHistory> own = history();
     ReplicationHistory theirs = ReplicationHistory.of(info);
@@ -84,6 +89,7 @@ public final class ReplicationStatusReader {
                             "its data has another history (%s) than this node's (%s): which has more cannot be determined"
                                 .formatted(position.text(), own.orElseThrow().position().text()))
                         : Optional.empty()),
+        MissingData.of(info),
         who);
   }
 
@@ -145,7 +151,12 @@ public final class ReplicationStatusReader {
   }
 
   private static Standing ofReply(
-      ServerInfo info, Optional<Position> position, Optional<String> unfit, String who) {
+      ServerInfo info,
+      Optional<Position> reported,
+      Optional<String> unfit,
+      Optional<String> missing,
+      String who) {
+    Optional<Position> position = missing.isPresent() ? Optional.of(NOWHERE) : reported;
     return new Standing(
         Standing.Answer.YES,
         Optional.of(info.role()),
@@ -161,7 +172,7 @@ public final class ReplicationStatusReader {
             + " keys"
             + position.map(at -> " at " + at.text()).orElse("")
             + unfit.map(why -> "; " + why).orElse(""),
-        MissingData.of(info).or(() -> WriteRefusal.of(info)));
+        missing.or(() -> WriteRefusal.of(info)));
   }
 
   /** How long a replica has heard nothing from its primary. */

@@ -4,6 +4,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ServerVersion;
+import io.ec2cluster.redis.internal.server.MissingData;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.SaveDetector;
 import io.ec2cluster.redis.internal.server.Server;
@@ -39,6 +40,7 @@ public final class ServerProbe {
       return Probe.of(
           Running.UNKNOWN, "the server of " + server.layout().directory() + " loads its data");
     }
+    reply.answer().ifPresent(new MissingData(server)::remember);
     OptionalLong lag = reply.answer().map(lagCheck::of).orElse(OptionalLong.empty());
     Probe probe = Probe.of(reply.map(info -> Probe.of(Running.YES, description(info, lag))));
     return new Probe(
@@ -101,6 +103,8 @@ public final class ServerProbe {
     if (info.is("master_sync_in_progress")) {
       return Optional.of("it is being synchronised");
     }
-    return lagCheck.whyBehind(info);
+    return lagCheck
+        .whyBehind(info)
+        .or(() -> new MissingData(server).own(info).map(why -> "it " + why));
   }
 }

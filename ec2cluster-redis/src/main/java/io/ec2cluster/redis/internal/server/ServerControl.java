@@ -49,6 +49,7 @@ public final class ServerControl {
 
   private void startAsWritten(StepContext step) throws InterruptedException {
     server.makePlaces();
+    new MissingData(server).beforeStart();
     long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
     if (zeros > 0) {
       step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));
@@ -217,6 +218,7 @@ public final class ServerControl {
         new ReplicaCatchUp(server, connection).await(step);
       }
       ServerInfo last = connection.info();
+      new MissingData(server).remember(last);
       server.writeState(
           server.stopRecord(), new ShutdownRecord(last.replicationId(), last.offset()).text());
       ShutdownSave save = ShutdownSave.of(server, connection, last);
