@@ -32,7 +32,6 @@ import java.util.regex.Pattern;
  * The stanza has the cluster's name.
  */
 public final class PgBackRest {
-  public static final String PROGRAM = ArchiveCommands.PROGRAM;
 
   private static final String S3 = "s3://";
 
@@ -65,10 +64,6 @@ public final class PgBackRest {
 
   public Path folder() {
     return commands.folder();
-  }
-
-  static String quoted(Path path) {
-    return ArchiveCommands.quoted(path);
   }
 
   /** Refuses an archive of the user's own, and a machine that lacks the program. */
@@ -174,7 +169,7 @@ public final class PgBackRest {
   public Path program() {
     return server
         .machine()
-        .find(PROGRAM)
+        .find(ArchiveCommands.PROGRAM)
         .orElseThrow(
             () ->
                 new EnvironmentException(

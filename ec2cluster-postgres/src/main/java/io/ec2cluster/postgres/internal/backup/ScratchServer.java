@@ -8,6 +8,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
@@ -104,7 +105,7 @@ final class ScratchServer implements AutoCloseable {
   /** Ends the processes of a killed run that work in a directory. */
   static void kill(Server node, Path directory) throws InterruptedException {
     Command kill =
-        Command.of(ServerKill.command(directory, List.of("postgres", PgBackRest.PROGRAM)));
+        Command.of(ServerKill.command(directory, List.of("postgres", ArchiveCommands.PROGRAM)));
     TimeLimit limit = TimeLimit.of(node.context().time(), Duration.ofSeconds(30), "");
     while (!node.programs().run(kill).succeeded()) {
       if (limit.isOver()) {
@@ -198,7 +199,8 @@ final class ScratchServer implements AutoCloseable {
     PgBackRest program = new PgBackRest(server);
     Map<String, String> recovery = new LinkedHashMap<>(target);
     recovery.put(
-        "restore_command", FETCH.formatted(PgBackRest.quoted(program.program()), stanza.name()));
+        "restore_command",
+        FETCH.formatted(ArchiveCommands.quoted(program.program()), stanza.name()));
     recovery.put("recovery_target_action", "promote");
     if (server.layout().hasStandbySignal()) {
       configure(recovery);

@@ -43,10 +43,7 @@ public final class Tablespaces {
 
   /** If the primary cannot be asked, the tablespaces of the data here are used. */
   private List<Path> places(PrimaryLocation primary) {
-    try (ServerConnection connection =
-        ServerConnection.tryOpen(
-            server.address(primary.address(), primary.port()),
-            server.settings().connectTimeout())) {
+    try (ServerConnection connection = server.tryOpen(primary)) {
       return Splitter.on('\n')
           .omitEmptyStrings()
           .splitToStream(connection.tryRow(QUESTION).get(0))

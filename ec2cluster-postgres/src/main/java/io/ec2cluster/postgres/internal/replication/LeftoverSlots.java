@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
-import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
@@ -23,8 +22,6 @@ import java.util.stream.Stream;
  * to a backup tool and are kept.
  */
 public final class LeftoverSlots {
-  /** The first version that synchronises logical slots (release notes). */
-  private static final int SYNCHRONISES = 17;
 
   private static final String ORIGINALS =
       """
@@ -73,18 +70,14 @@ public final class LeftoverSlots {
    * synchronised (source, {@code synchronize_one_slot}).
    */
   private List<String> failedOver() throws InterruptedException {
-    if (server.layout().version() < SYNCHRONISES) {
+    if (server.layout().version() < StandbyConfig.KEEPS_LOGICAL_SLOTS) {
       return List.of();
     }
     List<List<String>> own = server.sql().ask(ORIGINALS).answer().orElse(List.of());
     if (own.isEmpty()) {
       return List.of();
     }
-    PrimaryLocation primary = assignment.get().primary();
-    try (ServerConnection connection =
-        ServerConnection.tryOpen(
-            server.address(primary.address(), primary.port()),
-            server.settings().connectTimeout())) {
+    try (ServerConnection connection = server.tryOpen(assignment.get().primary())) {
       List<String> there = Splitter.on(' ').splitToList(connection.tryRow(OF_PRIMARY).get(0));
       return own.stream().map(row -> row.get(0)).filter(there::contains).toList();
     } catch (SQLException unknown) {

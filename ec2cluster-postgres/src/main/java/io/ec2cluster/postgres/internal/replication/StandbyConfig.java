@@ -31,7 +31,7 @@ public final class StandbyConfig {
    * From this version on a standby keeps logical slots ready for its promotion. For this it
    * connects to a database (documentation, "Replication Slot Synchronization").
    */
-  private static final int KEEPS_LOGICAL_SLOTS = 17;
+  static final int KEEPS_LOGICAL_SLOTS = 17;
 
   private final Server server;
   private final boolean byAddress;

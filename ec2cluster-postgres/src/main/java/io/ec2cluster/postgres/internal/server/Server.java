@@ -7,8 +7,10 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ReplicationAuth;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.PrimaryLocation;
 import java.nio.file.attribute.UserPrincipal;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -146,6 +148,12 @@ public final class Server {
   /** Connects once. */
   public ReplicationConnection tryOpen(ReplicationConnection.Address address) throws SQLException {
     return ReplicationConnection.tryOpen(address, settings.connectTimeout());
+  }
+
+  /** Connects once to the database {@code postgres} of a primary. */
+  public ServerConnection tryOpen(PrimaryLocation primary) throws SQLException {
+    return ServerConnection.tryOpen(
+        address(primary.address(), primary.port()), settings.connectTimeout());
   }
 
   /** Writes libpq's password file if there is a password. */

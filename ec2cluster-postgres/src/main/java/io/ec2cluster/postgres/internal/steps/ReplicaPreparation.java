@@ -295,11 +295,7 @@ public final class ReplicaPreparation {
     if (server.layout().version() < SlotName.MAY_BE_LOST) {
       return false;
     }
-    PrimaryLocation primary = assignment.get().primary();
-    try (ServerConnection connection =
-        ServerConnection.tryOpen(
-            server.address(primary.address(), primary.port()),
-            server.settings().connectTimeout())) {
+    try (ServerConnection connection = server.tryOpen(assignment.get().primary())) {
       return connection
           .tryRow(
               "SELECT count(*) FROM pg_replication_slots WHERE wal_status = 'lost' AND slot_name ="
