@@ -94,7 +94,8 @@ rm -r "$work"
 ## postgres
 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
 server=postgresql-${PostgresVersion}
-if ! apt_get install --simulate "$server" >/dev/null 2>&1; then
+offered=$(apt-cache madison "$server")
+if [ -z "$offered" ]; then
   echo "this image has no $server: installing the version of its distribution" >&2
   server=postgresql
 fi

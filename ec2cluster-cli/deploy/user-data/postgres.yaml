@@ -57,7 +57,8 @@ runcmd:
   fi
   /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
   server=postgresql-17
-  if ! apt_get install --simulate "$server" >/dev/null 2>&1; then
+  offered=$(apt-cache madison "$server")
+  if [ -z "$offered" ]; then
     echo "this image has no $server: installing the version of its distribution" >&2
     server=postgresql
   fi
