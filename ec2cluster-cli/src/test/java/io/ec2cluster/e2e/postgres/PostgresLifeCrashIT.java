@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 
-/** The life of Postgres, and {@code pg_rewind} in it. */
+/** The life of Postgres without its handovers, and {@code pg_rewind} in it. */
 @Tag("ci")
 public class PostgresLifeCrashIT extends LifecycleCrashes<Node> {
   @Override
@@ -20,8 +20,10 @@ public class PostgresLifeCrashIT extends LifecycleCrashes<Node> {
   }
 
   @Override
-  public Stream<DynamicTest> ownOperations() {
-    return Stream.of(test("promote, and rejoin by rewind", this::promoteAndRejoinByRewind));
+  public Stream<DynamicTest> operations() {
+    return Stream.concat(
+        otherOperations(),
+        Stream.of(test("promote, and rejoin by rewind", this::promoteAndRejoinByRewind)));
   }
 
   /** The old primary has rows that nobody else has. */

@@ -43,28 +43,32 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
   public record Cluster<N extends LifecycleNodes.Member>(
       LifecycleNodes<N> nodes, List<N> members) {}
 
-  /** What only this engine can do. */
-  public Stream<DynamicTest> ownOperations() {
-    return Stream.empty();
+  /** The operations that this class tries. */
+  public Stream<DynamicTest> operations() {
+    return Stream.concat(handovers(), otherOperations());
+  }
+
+  public final Stream<DynamicTest> handovers() {
+    return Stream.of(
+        test("handover that calls the candidate", this::handoverThatCalls),
+        test("handover to a waiting candidate", this::handoverToAWaitingCandidate),
+        test("handover that the candidate starts", this::handoverThatTheCandidateStarts),
+        test("promote that waits for its offer", this::promoteThatWaits));
+  }
+
+  public final Stream<DynamicTest> otherOperations() {
+    return Stream.of(
+        test("promote, and rejoin by a new copy", this::promoteAndReclone),
+        test("promote, and rejoin in place", this::promoteAndRejoinInPlace),
+        test("pool leave, pool join", this::poolLeaveAndJoin),
+        test("pool check", this::poolCheck),
+        test("leave", this::leave),
+        test("leave --last", this::leaveLast));
   }
 
   @TestFactory
   Stream<DynamicTest> operationsEndAlikeWhereverTheyDied() {
-    Stream<DynamicTest> all =
-        Stream.concat(
-            Stream.of(
-                test("handover that calls the candidate", this::handoverThatCalls),
-                test("handover to a waiting candidate", this::handoverToAWaitingCandidate),
-                test("handover that the candidate starts", this::handoverThatTheCandidateStarts),
-                test("promote, and rejoin in place", this::promoteAndRejoinInPlace),
-                test("promote, and rejoin by a new copy", this::promoteAndReclone),
-                test("promote that waits for its offer", this::promoteThatWaits),
-                test("pool leave, pool join", this::poolLeaveAndJoin),
-                test("pool check", this::poolCheck),
-                test("leave", this::leave),
-                test("leave --last", this::leaveLast)),
-            ownOperations());
-    return Sample.of(all.toList(), 4).stream();
+    return Sample.of(operations().toList(), 4).stream();
   }
 
   @AfterAll
