@@ -32,7 +32,6 @@ import java.util.regex.Pattern;
  * The stanza has the cluster's name.
  */
 public final class PgBackRest {
-
   private static final String S3 = "s3://";
 
   private static final Duration CHECK_VALID = Duration.ofSeconds(30);

@@ -7,7 +7,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +35,7 @@ final class RewindSource {
    * @return why the primary cannot be used; empty if it can
    */
   Optional<String> awaitReady(StepContext step) throws InterruptedException {
-    try (ServerConnection connection = open(server.settings().connectTimeout())) {
+    try (ServerConnection connection = server.tryOpen(primary)) {
       List<String> row = connection.row(QUESTION);
       if (!isTrue(row.get(0))) {
         return Optional.of(missingRights("lacks the right to read files"));
@@ -68,15 +67,13 @@ final class RewindSource {
 
   /** From 15 on our role may request a checkpoint. Before that, the primary's own comes in time. */
   private void requestCheckpoint(StepContext step) {
-    try (ServerConnection connection = open(server.startTimeout())) {
+    try (ServerConnection connection =
+        ServerConnection.tryOpen(
+            server.address(primary.address(), primary.port()), server.startTimeout())) {
       connection.run("CHECKPOINT");
     } catch (SQLException notAllowed) {
       step.progress("the primary's own checkpoint is waited for: " + notAllowed.getMessage());
     }
-  }
-
-  private ServerConnection open(Duration timeout) throws SQLException {
-    return ServerConnection.tryOpen(server.address(primary.address(), primary.port()), timeout);
   }
 
   private String missingRights(String what) {

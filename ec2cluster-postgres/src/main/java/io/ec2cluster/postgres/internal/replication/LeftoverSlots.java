@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * to a backup tool and are kept.
  */
 public final class LeftoverSlots {
-
   private static final String ORIGINALS =
       """
       SELECT slot_name FROM pg_replication_slots
