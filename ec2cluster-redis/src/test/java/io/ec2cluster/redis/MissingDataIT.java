@@ -40,7 +40,9 @@ class MissingDataIT {
   @Test
   void aSkippedWriteIsRememberedAfterARestart() throws IOException, InterruptedException {
     skipAWrite();
+    assertThat(cluster.zone()).contains(replica.address());
     expect(cluster.poolCheck(replica), 0);
+    assertThat(cluster.zone()).as("the pool").doesNotContain(replica.address());
     cluster.ask(replica, "SAVE");
     cluster.kill(replica);
     startByHand();
@@ -59,7 +61,7 @@ class MissingDataIT {
   void aReplicaThatHasSkippedAWriteGetsNoHandoverUntilItHasAFreshCopy() {
     skipAWrite();
 
-    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("has skipped"));
+    assertThat(cluster.problems(primary)).anyMatch(text -> text.contains("has skipped 1 of"));
     assertThat(expect(cluster.handoverToNobody(primary, replica), 3).message())
         .contains("has skipped");
 

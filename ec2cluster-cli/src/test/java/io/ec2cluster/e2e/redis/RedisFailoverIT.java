@@ -38,8 +38,7 @@ class RedisFailoverIT {
   @Test
   void aServerWithoutAWriteLeaseIsKeptDown() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodes.failingOver(nodes.node(11), agentPort);
-      nodes.run(first, "init").expect(0);
+      Node first = initialised(nodes, 11);
       ToolRun agent = nodes.start(first, "agent");
       Node second = nodeWithAgent(nodes, 12);
       nodes.awaitSuccess(second, "failover");
@@ -59,14 +58,13 @@ class RedisFailoverIT {
   @Test
   void aReplicaThatHasSkippedAWriteLeavesTheTakeoverToAnother() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodes.failingOver(nodes.node(11), agentPort);
-      nodes.run(first, "init").expect(0);
+      Node first = initialised(nodes, 11);
       ToolRun agent = nodes.start(first, "agent");
       Node whole = nodeWithAgent(nodes, 13);
       nodes.awaitSuccess(whole, "failover");
       // Of two replicas at the same offset, this one would go first.
       Node skipping = nodeWithAgent(nodes, 12);
-      talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 5);
+      talk(first).awaitMetric("ec2cluster_failover_candidates", "", 2);
       nodes.await(skipping, "OK", "CONFIG", "SET", "replica-read-only", "no");
       nodes.await(skipping, "OK", "SET", "counter", "no number");
       assertThat(nodes.ask(first, "INCR", "counter")).isEqualTo("1");
@@ -113,8 +111,7 @@ class RedisFailoverIT {
   @ValueSource(strings = {"agent", "init"})
   void whatOnlyTheOldPrimaryHadIsKeptAside(String command) throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodes.failingOver(nodes.node(11), agentPort);
-      nodes.run(first, "init").expect(0);
+      Node first = initialised(nodes, 11);
       ToolRun agent = nodes.start(first, "agent");
       Node second = nodeWithAgent(nodes, 12);
       nodes.assertReplicates(first, List.of(second));
@@ -307,9 +304,14 @@ class RedisFailoverIT {
   }
 
   private Node nodeWithAgent(RedisNodes nodes, int number) throws IOException {
+    Node node = initialised(nodes, number);
+    ToolRun unused = nodes.start(node, "agent");
+    return node;
+  }
+
+  private Node initialised(RedisNodes nodes, int number) throws IOException {
     Node node = nodes.failingOver(nodes.node(number), agentPort);
     nodes.run(node, "init").expect(0);
-    ToolRun unused = nodes.start(node, "agent");
     return node;
   }
 

@@ -108,6 +108,11 @@ public final class CandidateTable {
     return Optional.ofNullable(standings.get(id)).flatMap(Standing::problem);
   }
 
+  /** The problem of a node that has no data, or gaps in it. */
+  Optional<String> missingData(String id) {
+    return position(id).map(Position::timeline).orElse(0L) < 0 ? problem(id) : Optional.empty();
+  }
+
   /** The position that a node reported. */
   public Optional<Position> position(String id) {
     return Optional.ofNullable(standings.get(id)).flatMap(Standing::position);

@@ -123,7 +123,7 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
     }
     OptionalLong lag = table.position(id).get().behind(primary.get());
     if (lag.isEmpty()) {
-      return Optional.of(table.problem(id).orElse("follows another timeline than the primary"));
+      return Optional.of(table.missingData(id).orElse("follows another timeline than the primary"));
     }
     return lag.getAsLong() <= bound.bytes()
         ? Optional.empty()

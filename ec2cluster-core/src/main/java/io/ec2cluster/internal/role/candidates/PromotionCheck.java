@@ -78,11 +78,10 @@ public final class PromotionCheck {
     }
   }
 
-  /** Even the best candidate may have no data, or gaps in it. Its problem then says so. */
+  /** Even the best candidate may have no data, or gaps in it. */
   private void requireData(CandidateTable table, String self) {
-    boolean nowhere = table.position(self).map(own -> own.timeline() < 0).orElse(false);
-    Optional<String> problem = table.problem(self);
-    if (nowhere && problem.isPresent() && !force) {
+    Optional<String> problem = table.missingData(self);
+    if (problem.isPresent() && !force) {
       throw new RefusedException(
           ("this node %s. Bring the old primary back, or restore a backup; --force promotes this"
                   + " node, and every other one then loses what it lacks\n%s")

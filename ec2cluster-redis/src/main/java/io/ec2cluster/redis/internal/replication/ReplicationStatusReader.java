@@ -118,20 +118,21 @@ public final class ReplicationStatusReader {
   private Standing stopped() {
     Optional<Role> role = new DataOnDisk(server).preparedRole();
     Optional<ShutdownRecord> record = server.stopped();
+    Optional<String> missing = new MissingData(server).remembered();
+    Optional<Position> position = record.map(stopped -> ReplicationHistory.of(stopped).position());
     return new Standing(
         Standing.Answer.YES,
         role,
         record.map(ShutdownRecord::replicationId),
-        record.map(stopped -> ReplicationHistory.of(stopped).position()),
+        missing.isPresent() ? Optional.of(NOWHERE) : position,
         Optional.empty(),
         Optional.empty(),
         "the server of "
             + server.layout().directory()
-            + ", stopped "
-            + (record.isPresent() ? "in order," : "or ended not by 'ec2cluster' or not in order,")
-            + record
-                .map(stopped -> " at " + ReplicationHistory.of(stopped).position().text())
-                .orElse(""));
+            + position
+                .map(at -> ", stopped in order, at " + at.text())
+                .orElse(", stopped or ended not by 'ec2cluster' or not in order,"),
+        missing);
   }
 
   /** Why a replica must not be promoted; empty if it may be. */

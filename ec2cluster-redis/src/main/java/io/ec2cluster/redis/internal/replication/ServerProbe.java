@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.replication;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
@@ -40,7 +41,11 @@ public final class ServerProbe {
       return Probe.of(
           Running.UNKNOWN, "the server of " + server.layout().directory() + " loads its data");
     }
-    reply.answer().ifPresent(new MissingData(server)::remember);
+    try {
+      reply.answer().ifPresent(new MissingData(server)::remember);
+    } catch (EnvironmentException unwritable) {
+      // Any user may probe. The server keeps the sign until it stops, and the stop insists.
+    }
     OptionalLong lag = reply.answer().map(lagCheck::of).orElse(OptionalLong.empty());
     Probe probe = Probe.of(reply.map(info -> Probe.of(Running.YES, description(info, lag))));
     return new Probe(

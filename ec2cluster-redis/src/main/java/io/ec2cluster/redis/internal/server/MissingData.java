@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public final class MissingData {
   private static final String SKIPPED =
-      "has skipped some of its primary's writes, as its log shows: give it the primary's version and modules, then run 'ec2cluster rejoin --reclone' there";
+      "has skipped %s of its primary's writes, as its log shows: give it the primary's version and modules, then run 'ec2cluster rejoin --reclone' there";
 
   private final Server server;
   private final Path mark;
@@ -30,28 +30,34 @@ public final class MissingData {
     if (info.role() == Role.REPLICA && !info.knowsPosition() && info.keys() == 0) {
       return Optional.of("has no data, because no copy from the primary has succeeded yet");
     }
-    return hasSkipped(info) ? Optional.of(SKIPPED) : Optional.empty();
+    return skipped(info);
   }
 
-  private static boolean hasSkipped(ServerInfo info) {
-    return info.role() == Role.REPLICA && info.number("unexpected_error_replies") > 0;
+  private static Optional<String> skipped(ServerInfo info) {
+    long count = info.role() == Role.REPLICA ? info.number("unexpected_error_replies") : 0;
+    return count > 0 ? Optional.of(SKIPPED.formatted(count)) : Optional.empty();
   }
 
   /** The same for this node's server, including its earlier runs. */
   public Optional<String> own(ServerInfo info) {
-    return info.role() == Role.REPLICA && Files.exists(mark) ? Optional.of(SKIPPED) : of(info);
+    return info.role() == Role.REPLICA ? of(info).or(this::remembered) : Optional.empty();
   }
 
-  /** Keeps the mark up to date. A primary's data is complete by definition. */
+  /** What the mark says, whether the server runs or not. */
+  public Optional<String> remembered() {
+    return Files.exists(mark) ? Optional.of(SKIPPED.formatted("some")) : Optional.empty();
+  }
+
+  /**
+   * Keeps the mark up to date. A primary's data is complete by definition.
+   *
+   * @throws EnvironmentException if the mark cannot be written
+   */
   public void remember(ServerInfo info) {
-    try {
-      if (hasSkipped(info) && !Files.exists(mark)) {
-        server.files().write(mark, "This replica " + SKIPPED + ".\n");
-      } else if (info.role() == Role.PRIMARY && Files.exists(mark)) {
-        server.deleteState(mark);
-      }
-    } catch (EnvironmentException unwritable) {
-      // Any user may probe. The agent's next probe tries again.
+    if (!Files.exists(mark)) {
+      skipped(info).ifPresent(sign -> server.files().write(mark, "This replica " + sign + ".\n"));
+    } else if (info.role() == Role.PRIMARY) {
+      server.deleteState(mark);
     }
   }
 
