@@ -214,7 +214,7 @@ public final class Ec2Cluster implements AutoCloseable {
   private Optional<String> engineId() {
     List<String> configured =
         engineSettings.keySet().stream()
-            .filter(id -> catalog.find(id).filter(RoleEngine.class::isInstance).isPresent())
+            .filter(id -> catalog.find(id).orElse(null) instanceof RoleEngine)
             .toList();
     return settings
         .engine()

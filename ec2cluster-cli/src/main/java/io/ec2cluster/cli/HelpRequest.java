@@ -77,7 +77,7 @@ record HelpRequest(CommandLine command, boolean version) {
       CommandSpec known = command.map(CommandLine::getCommandSpec).orElseGet(tree::options);
       Optional<OptionSpec> option = Optional.ofNullable(known.optionsMap().get(word));
       version |= word.equals(VERSION) && option.map(OptionSpec::versionHelp).orElse(true);
-      isValue = option.filter(own -> own.arity().max() > 0).isPresent();
+      isValue = option.isPresent() && option.get().arity().max() > 0;
     }
 
     CommandLine command() {

@@ -41,7 +41,7 @@ record InstalledEngines(
   }
 
   private ConfigurationProblem explained(ConfigurationProblem problem) {
-    return problem.found().filter(ConfigurationProblem.UNKNOWN_SECTION::equals).isEmpty()
+    return !problem.found().equals(Optional.of(ConfigurationProblem.UNKNOWN_SECTION))
         ? problem
         : ConfigurationProblem.of(
             problem.origin(),

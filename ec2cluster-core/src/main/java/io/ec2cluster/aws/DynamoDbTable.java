@@ -97,7 +97,8 @@ public final class DynamoDbTable implements RecordTable {
    *     other keys
    */
   public boolean isReady() {
-    return find().filter(this::isReady).isPresent();
+    Optional<TableDescription> table = find();
+    return table.isPresent() && isReady(table.get());
   }
 
   /**

@@ -117,7 +117,7 @@ final class SsmShell implements RemoteShell {
     }
 
     private boolean isCancelled() {
-      return last.filter(seen -> seen.details().equals("Cancelled")).isPresent();
+      return last.isPresent() && last.get().details().equals("Cancelled");
     }
 
     /** Checks repeatedly, the last time when the time is over. */
@@ -144,7 +144,7 @@ final class SsmShell implements RemoteShell {
                     + "may have run. Check there before running it again")
                 .formatted(order, sent, Durations.text(VISIBILITY_TIMEOUT)));
       }
-      return seen.filter(SsmInvocation::hasEnded).isPresent();
+      return seen.isPresent() && seen.get().hasEnded();
     }
 
     private Optional<SsmInvocation> poll(String sent) {

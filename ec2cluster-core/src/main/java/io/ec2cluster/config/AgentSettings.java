@@ -76,7 +76,7 @@ public record AgentSettings(
                         .formatted(interval, SafeText.of(task))));
           }
         });
-    if (retention.filter(Duration::isNegative).isPresent()) {
+    if (retention.isPresent() && retention.get().isNegative()) {
       found.add(
           new InvalidSettingException(
               "retention", "found " + retention.get() + ", expected a duration, such as 7d"));

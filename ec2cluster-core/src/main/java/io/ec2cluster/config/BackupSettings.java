@@ -52,7 +52,7 @@ public record BackupSettings(
       throw new InvalidSettingException(
           "keep", "found %s, expected at least as long as 'every' (%s)".formatted(keep, every));
     }
-    if (at.filter(TIME_OF_DAY.asMatchPredicate().negate()).isPresent()) {
+    if (at.isPresent() && !TIME_OF_DAY.matcher(at.get()).matches()) {
       throw new InvalidSettingException(
           "at",
           "found " + SafeText.of(at.get()) + ", expected a time of day in UTC, such as \"03:00\"");
@@ -63,7 +63,7 @@ public record BackupSettings(
           "found it beside an 'every' of %s, expected one of whole days, or one that divides a day, such as 6h"
               .formatted(every));
     }
-    if (verifyEvery.filter(interval -> interval.toSeconds() < 1).isPresent()) {
+    if (verifyEvery.isPresent() && verifyEvery.get().toSeconds() < 1) {
       throw new InvalidSettingException(
           "verify-every",
           "found "

@@ -281,7 +281,8 @@ public record ClusterSettings(
   /** Route 53 allows 5 requests/s for a whole account, and all nodes share them. */
   private static void checkPace(AgentSettings agent, CloudKind cloud) {
     if (cloud == CloudKind.AWS
-        && agent.recordEvery().filter(given -> given.compareTo(SHORTEST_PACE) < 0).isPresent()) {
+        && agent.recordEvery().isPresent()
+        && agent.recordEvery().get().compareTo(SHORTEST_PACE) < 0) {
       throw new InvalidSettingException(
           "agent.record-every",
           "found "
@@ -572,39 +573,17 @@ public record ClusterSettings(
 
   /** A copy with other agent settings. */
   public ClusterSettings with(AgentSettings newAgent) {
-    return copy(stateDir, coordination, hooks, schedule, scheduleAs, newAgent, failover);
+    return copy(stateDir, coordination, hooks, schedule, scheduleAs, newAgent, failover, backup);
   }
 
   /** The same with another answer to the death of a primary. */
   public ClusterSettings with(FailoverPolicy policy) {
-    return copy(stateDir, coordination, hooks, schedule, scheduleAs, agent, policy);
+    return copy(stateDir, coordination, hooks, schedule, scheduleAs, agent, policy, backup);
   }
 
   /** A copy with other backup settings. */
   public ClusterSettings with(BackupSettings newBackup) {
-    return new ClusterSettings(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        agent,
-        failover,
-        failoverAfter,
-        failoverLag,
-        newBackup);
+    return copy(stateDir, coordination, hooks, schedule, scheduleAs, agent, failover, newBackup);
   }
 
   /** A copy with jobs that run on the primary. */
@@ -618,7 +597,7 @@ public record ClusterSettings(
       Hooks newHooks,
       List<ScheduledJob> jobs,
       ScheduleForm form) {
-    return copy(newStateDir, newCoordination, newHooks, jobs, form, agent, failover);
+    return copy(newStateDir, newCoordination, newHooks, jobs, form, agent, failover, backup);
   }
 
   private ClusterSettings copy(
@@ -628,7 +607,8 @@ public record ClusterSettings(
       List<ScheduledJob> jobs,
       ScheduleForm form,
       AgentSettings newAgent,
-      FailoverPolicy policy) {
+      FailoverPolicy policy,
+      BackupSettings newBackup) {
     return new ClusterSettings(
         cluster,
         engine,
@@ -651,6 +631,6 @@ public record ClusterSettings(
         policy,
         failoverAfter,
         failoverLag,
-        backup);
+        newBackup);
   }
 }

@@ -69,7 +69,7 @@ public final class Leases {
     for (int attempt = 1; ; attempt++) {
       Optional<StoredRecord> found = store.read(key);
       seen = found.map(new Observation(seen, time.nanos())::at);
-      if (found.isEmpty() || seen.filter(this::isOver).isPresent()) {
+      if (found.isEmpty() || (seen.isPresent() && isOver(seen.get()))) {
         Optional<Lease> lease = take(key, found, holder, length);
         if (lease.isPresent()) {
           return lease;

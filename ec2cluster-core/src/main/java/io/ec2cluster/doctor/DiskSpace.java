@@ -1,6 +1,7 @@
 package io.ec2cluster.doctor;
 
 import io.ec2cluster.config.DataSize;
+import io.ec2cluster.internal.file.TrialWrite;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ public record DiskSpace(long free, long total) {
 
   /** The space of the file system that holds a file or folder, which need not exist yet. */
   public static DiskSpace at(Path place) throws IOException {
-    FileStore store = Files.getFileStore(WritableFolder.nearest(place));
+    FileStore store = Files.getFileStore(TrialWrite.nearest(place));
     return new DiskSpace(store.getUsableSpace(), store.getTotalSpace());
   }
 

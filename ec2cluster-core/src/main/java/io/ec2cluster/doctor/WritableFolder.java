@@ -1,5 +1,6 @@
 package io.ec2cluster.doctor;
 
+import io.ec2cluster.internal.file.TrialWrite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -24,7 +25,7 @@ public final class WritableFolder {
    * @param writable whether this process can write to a folder
    */
   static Finding check(Path folder, String setting, Predicate<Path> writable) {
-    Path there = nearest(folder);
+    Path there = TrialWrite.nearest(folder);
     String user = System.getProperty("user.name", "?");
     if (!Files.isDirectory(there)) {
       return Finding.problem(
@@ -42,14 +43,5 @@ public final class WritableFolder {
     }
     return Finding.ok(
         folder + (Files.exists(folder) ? " can be written" : " is missing and can be made"));
-  }
-
-  /** The path itself if it exists, else its nearest existing parent. */
-  static Path nearest(Path path) {
-    Path there = path.toAbsolutePath().normalize();
-    while (!Files.exists(there) && there.getParent() != null) {
-      there = there.getParent();
-    }
-    return there;
   }
 }

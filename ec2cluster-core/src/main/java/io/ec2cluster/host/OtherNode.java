@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.internal.process.CommandText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -24,7 +25,6 @@ import java.util.regex.Pattern;
  * on the node parses the arguments, so all but plain words are quoted. Immutable and thread-safe.
  */
 public final class OtherNode {
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:=@%+,-]+");
   private static final int LAST_LINES = 8;
 
   /** Excludes options of the program that connects, and characters that a shell would interpret. */
@@ -102,7 +102,7 @@ public final class OtherNode {
   public static String shown(ClusterSettings settings, List<String> words) {
     List<String> all = new ArrayList<>(settings.remoteProgram());
     all.addAll(words);
-    return String.join(" ", all.stream().map(OtherNode::quoted).toList());
+    return CommandText.of(all);
   }
 
   /**
@@ -119,8 +119,8 @@ public final class OtherNode {
     }
     List<String> vector = new ArrayList<>(settings.remote());
     vector.add(member.host());
-    settings.remoteProgram().forEach(word -> vector.add(quoted(word)));
-    words.forEach(word -> vector.add(quoted(word)));
+    settings.remoteProgram().forEach(word -> vector.add(CommandText.word(word)));
+    words.forEach(word -> vector.add(CommandText.word(word)));
     return commands.run(Command.of(vector).within(timeout));
   }
 
@@ -150,9 +150,5 @@ public final class OtherNode {
       case 4 -> new DeadlineException(message);
       default -> new EnvironmentException(message);
     };
-  }
-
-  private static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -92,7 +92,8 @@ public final class WorkingSettings {
 
   /** Whether there is a note, and the machine has booted since it was saved. */
   public boolean isFromEarlierBoot() {
-    return read(file).lines().findFirst().filter(line -> !line.equals(bootLine())).isPresent();
+    Optional<String> line = read(file).lines().findFirst();
+    return line.isPresent() && !line.get().equals(bootLine());
   }
 
   /** Whether a file exists and was written after the note. */

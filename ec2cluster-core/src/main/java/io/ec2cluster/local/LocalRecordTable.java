@@ -73,7 +73,7 @@ final class LocalRecordTable implements RecordTable {
   private void require(RecordKey key, Optional<StoredRecord> seen) {
     Optional<StoredRecord> now = read(key);
     boolean same =
-        seen.isPresent() ? now.filter(seen.get()::isSameWrite).isPresent() : now.isEmpty();
+        seen.isPresent() ? now.isPresent() && seen.get().isSameWrite(now.get()) : now.isEmpty();
     if (!same) {
       throw new ChangeConflictException(
           "the record "

@@ -74,7 +74,7 @@ public record Departure(Kind kind, List<RecordSet> leaving, Optional<RecordSet> 
   }
 
   private static boolean isOneOf(RecordSet set, Set<String> instanceIds) {
-    return set.weighted().filter(w -> instanceIds.contains(w.setIdentifier())).isPresent();
+    return instanceIds.contains(set.key().setIdentifier());
   }
 
   /** The changes to apply, which can be part of a larger batch; empty unless the members leave. */

@@ -176,12 +176,12 @@ public record RoleRecord(
 
   /** Whether the owner has stopped and offers its role to an instance. */
   public boolean isOfferedTo(String instanceId) {
-    return handover.filter(offer -> offer.candidate().equals(instanceId)).isPresent();
+    return handover.isPresent() && handover.get().candidate().equals(instanceId);
   }
 
   /** Whether an instance was the published owner before the present one. */
   public boolean isFormer(String instanceId) {
-    return former.filter(before -> before.instanceId().equals(instanceId)).isPresent();
+    return former.isPresent() && former.get().instanceId().equals(instanceId);
   }
 
   /**

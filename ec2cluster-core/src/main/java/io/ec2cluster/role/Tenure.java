@@ -218,7 +218,7 @@ public final class Tenure {
   }
 
   private Optional<ChangeBatch> surrenderAfter(RoleView view, RoleRecord next) {
-    if (isSuperseded(view) || view.record().filter(this::isPublication).isPresent()) {
+    if (isSuperseded(view) || (view.record().isPresent() && isPublication(view.record().get()))) {
       return Optional.empty();
     }
     if (isCurrent(view)) {

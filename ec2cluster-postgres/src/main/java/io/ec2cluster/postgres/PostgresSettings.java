@@ -228,18 +228,16 @@ public record PostgresSettings(
         "name-timeout",
         !nameTimeout.isNegative(),
         nameTimeout + " is no time to wait: expected 0s or more");
-    settings
-        .keySet()
-        .forEach(
-            name ->
-                require(
-                    "settings",
-                    SETTING_NAME.matcher(name).matches() && !OWNED.contains(name),
-                    "settings: '"
-                        + name
-                        + (OWNED.contains(name)
-                            ? "' is set by ec2cluster or has a key of its own"
-                            : "' is no name of a PostgreSQL setting")));
+    for (String name : settings.keySet()) {
+      require(
+          "settings",
+          SETTING_NAME.matcher(name).matches() && !OWNED.contains(name),
+          "settings: '"
+              + name
+              + (OWNED.contains(name)
+                  ? "' is set by ec2cluster or has a key of its own"
+                  : "' is no name of a PostgreSQL setting"));
+    }
     new PostgresSettingsValidator()
         .hba(hba, settings)
         .users(users.keySet(), user.orElse("postgres"), replicationUser)

@@ -125,7 +125,8 @@ final class RedisNode implements EngineNode {
 
   @Override
   public boolean hasRestarted(Member replica) {
-    return server.get().reply(replica).answer().filter(ServerInfo::hasNeverLinked).isPresent();
+    Optional<ServerInfo> info = server.get().reply(replica).answer();
+    return info.isPresent() && info.get().hasNeverLinked();
   }
 
   @Override

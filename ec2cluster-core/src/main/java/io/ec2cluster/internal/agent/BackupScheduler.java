@@ -68,7 +68,7 @@ final class BackupScheduler {
    */
   void check() {
     Optional<RoleRecord> record = node.answers().record();
-    boolean primary = runsAs(Role.PRIMARY);
+    boolean primary = node.answers().runsAs(Role.PRIMARY);
     if (primary != wasPrimary) {
       wasPrimary = primary;
       due = time.nanos() + AFTER_ROLE_CHANGE.toNanos();
@@ -85,7 +85,7 @@ final class BackupScheduler {
         .ifPresent(
             repository -> {
               node.samples().backups(BackupHealth.of(repository, record, primary, known));
-              if (runsAs(Role.REPLICA)) {
+              if (node.answers().runsAs(Role.REPLICA)) {
                 flush(repository);
               }
             });
@@ -105,10 +105,6 @@ final class BackupScheduler {
     }
   }
 
-  private boolean runsAs(Role role) {
-    return node.answers().serverStatus().filter(status -> status.runsAs(role)).isPresent();
-  }
-
   /** Has the next {@link #check} look at the repository. */
   void refresh() {
     outdated = true;
@@ -122,7 +118,7 @@ final class BackupScheduler {
     }
     RoleRecord record = published.get();
     OperationContext context = engine.context();
-    if (node.samples().isPublished(record) && runsAs(Role.PRIMARY)) {
+    if (node.samples().isPublished(record) && node.answers().runsAs(Role.PRIMARY)) {
       BackupRepository.find(context).ifPresent(repository -> backUp(record, repository));
     } else if (!record.isOwnedBy(node.samples().self())
         && new DataEpoch(context).isOutdatedBy(record)) {
@@ -143,7 +139,8 @@ final class BackupScheduler {
     Instant wanted = Comparators.max(repository.scheduled(), time.now().minus(every.dividedBy(2)));
     BackupHealth health = node.samples().backups();
     if (settled
-        && health.found().filter(BackupHealth.Findings::restorable).isPresent()
+        && health.found().isPresent()
+        && health.found().get().restorable()
         && health.last().filter(wanted::isBefore).isPresent()) {
       // The next check lists the repository anyway.
       next = time.nanos() + pause.toNanos();

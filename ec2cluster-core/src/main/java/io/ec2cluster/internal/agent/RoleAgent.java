@@ -34,7 +34,6 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.status.MemberResponse;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
@@ -99,7 +98,7 @@ final class RoleAgent {
         when(
             FailoverPolicy.OBSERVE,
             () -> new ObserveModeLoop(engine, samples, maxAges, members, log));
-    this.tasks = new TaskScheduler(engine, due, this::runsAs, time, context.random(), log);
+    this.tasks = new TaskScheduler(engine, due, answers::runsAs, time, context.random(), log);
     this.work = new MaintenanceWorker(engine, samples, log);
     this.poolers =
         Optional.of(engine.node())
@@ -123,10 +122,6 @@ final class RoleAgent {
 
   private <T> Optional<T> when(FailoverPolicy failover, Supplier<T> needed) {
     return settings.failover() == failover ? Optional.of(needed.get()) : Optional.empty();
-  }
-
-  private boolean runsAs(Role role) {
-    return answers.serverStatus().filter(status -> status.runsAs(role)).isPresent();
   }
 
   private Set<Request> requests() {

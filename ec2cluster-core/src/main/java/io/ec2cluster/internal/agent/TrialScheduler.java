@@ -63,7 +63,7 @@ final class TrialScheduler {
     }
     Duration interval = health.settings().verifyEvery().orElse(LONGEST_PAUSE);
     next = time.nanos() + Comparators.min(LONGEST_PAUSE, interval).toNanos();
-    if (runsAs(Role.REPLICA) || (runsAs(Role.PRIMARY) && isAlone())) {
+    if (node.answers().runsAs(Role.REPLICA) || (node.answers().runsAs(Role.PRIMARY) && isAlone())) {
       runWhile(epoch);
       ended.run();
     }
@@ -83,10 +83,6 @@ final class TrialScheduler {
         .record()
         .filter(record -> record.state() == RoleState.PUBLISHED)
         .map(RoleRecord::epoch);
-  }
-
-  private boolean runsAs(Role role) {
-    return node.answers().serverStatus().filter(status -> status.runsAs(role)).isPresent();
   }
 
   private boolean isAlone() {

@@ -126,13 +126,11 @@ public record BackupHealth(
     }
     last.map(one -> inventory.catalog().flaws().get(one.id()))
         .ifPresent(flaw -> faults.add("the newest backup is not sound: " + flaw));
-    verification
-        .failure()
-        .ifPresent(
-            why ->
-                faults.add(
-                    "the last trial restore has failed; after a new backup run 'ec2cluster backup verify': "
-                        + why));
+    if (verification.failure().isPresent()) {
+      faults.add(
+          "the last trial restore has failed; after a new backup run 'ec2cluster backup verify': "
+              + verification.failure().get());
+    }
     if (trialDue.isPresent() && verification.failure().isEmpty()) {
       Instant since = verification.succeeded().orElse(inventory.backups().get(0).finished());
       if (since.plus(settings.verifyEvery().orElseThrow()).plus(TRIAL_LEEWAY).isBefore(now)) {
@@ -143,7 +141,10 @@ public record BackupHealth(
     }
     List<String> notices =
         coverage.gaps().stream()
-            .filter(gap -> gap.until().filter(now.minus(settings.keep())::isBefore).isPresent())
+            .filter(
+                gap ->
+                    gap.until().isPresent()
+                        && now.minus(settings.keep()).isBefore(gap.until().get()))
             .map(Coverage.Gap::cause)
             .filter(cause -> !cause.equals(Coverage.NEW_HISTORY))
             .map(

@@ -33,7 +33,7 @@ public record Inventory(String location, Catalog catalog, Verification verificat
   /** The newest backup from which a time, or else the latest state, can be restored. */
   public Optional<Backup> before(Optional<Instant> time) {
     return Lists.reverse(backups()).stream()
-        .filter(backup -> time.filter(backup.finished()::isAfter).isEmpty())
+        .filter(backup -> time.isEmpty() || !backup.finished().isAfter(time.get()))
         .findFirst();
   }
 

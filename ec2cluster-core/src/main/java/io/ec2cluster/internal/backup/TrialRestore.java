@@ -58,7 +58,9 @@ public final class TrialRestore {
   }
 
   private boolean isDue(Inventory inventory) {
-    return due(inventory).filter(context.time().now()::isAfter).isPresent()
+    Optional<Instant> due = due(inventory);
+    return due.isPresent()
+        && context.time().now().isAfter(due.get())
         && repository.otherWriter(inventory).isEmpty();
   }
 

@@ -104,7 +104,9 @@ public final class FailoverNode {
    * operation by hand may have rewritten it.
    */
   public void onRecord(RoleRecord read) {
-    if (role().filter(own -> !PrimaryProtocol.isSameWrite(own, read)).isPresent()
+    Optional<RoleRecord> own = role();
+    if (own.isPresent()
+        && !PrimaryProtocol.isSameWrite(own.get(), read)
         && read.entitles(state.record().owner().instanceId())) {
       state.onRecord(read);
       if (state.lease().isPresent() && !read.token().equals(state.token())) {

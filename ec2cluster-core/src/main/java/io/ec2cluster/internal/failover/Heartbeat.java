@@ -178,8 +178,7 @@ public record Heartbeat(
    * answers decide that instead.
    */
   public boolean isBelowFloor(Optional<Position> own) {
-    return answers == 0
-        && floor.filter(least -> own.filter(at -> at.reaches(least)).isEmpty()).isPresent();
+    return answers == 0 && floor.isPresent() && (own.isEmpty() || !own.get().reaches(floor.get()));
   }
 
   /**
@@ -192,7 +191,7 @@ public record Heartbeat(
 
   /** Whether a person has paused failover. */
   public boolean isPaused(Instant now) {
-    return paused.filter(now::isBefore).isPresent();
+    return paused.isPresent() && now.isBefore(paused.get());
   }
 
   /** The lease without a holder, so that the candidates need not wait. */

@@ -77,7 +77,7 @@ public final class ObserveModeProtocol {
    * node takes over because of that.
    */
   public void pause() {
-    if (held.filter(mine -> !mine.candidates().isEmpty()).isPresent()) {
+    if (held.isPresent() && !held.get().candidates().isEmpty()) {
       boolean unused = beat(held.get(), Set.of()).join();
     }
     held = Optional.empty();

@@ -76,7 +76,7 @@ class PrimaryProtocol {
   }
 
   private boolean mustDisarm(Optional<Heartbeat> now) {
-    boolean taken = now.filter(lease -> !lease.isHeldBy(context.self())).isPresent();
+    boolean taken = now.isPresent() && !now.get().isHeldBy(context.self());
     return taken
         || state.isDisarming()
         || writes.isShorterThan(lease().writeLease().dividedBy(2), context.clock().nanos());
@@ -156,7 +156,7 @@ class PrimaryProtocol {
       } else {
         writes.extend(sent, next.writeLease());
       }
-    } else if (now.filter(next::isSameGrant).isPresent()) {
+    } else if (now.isPresent() && next.isSameGrant(now.get())) {
       state.adoptEarlierHeartbeat(now.get());
       return writes.lasts(context.clock().nanos())
           ? beat(
@@ -214,7 +214,7 @@ class PrimaryProtocol {
         .replace(seen, next)
         .thenApply(
             now -> {
-              if (now.filter(found -> isSameWrite(found, next)).isPresent()) {
+              if (now.isPresent() && isSameWrite(now.get(), next)) {
                 state.markDisarmed(next);
                 return true;
               }
@@ -253,7 +253,7 @@ class PrimaryProtocol {
         .thenApply(
             now -> {
               now.ifPresent(this::onRecord);
-              boolean armed = now.filter(found -> isSameWrite(found, next)).isPresent();
+              boolean armed = now.isPresent() && isSameWrite(now.get(), next);
               if (armed) {
                 state.markArmed(mine, Set.of());
               }

@@ -71,7 +71,7 @@ public final class Watchdog {
 
   /** Whether it runs. */
   public boolean runs() {
-    if (process.filter(ProcessHandle::isAlive).isEmpty()) {
+    if (process.isEmpty() || !process.get().isAlive()) {
       process = ProcessHandle.allProcesses().filter(this::isOwn).findFirst();
     }
     return process.isPresent();

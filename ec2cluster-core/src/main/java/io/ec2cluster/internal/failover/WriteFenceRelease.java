@@ -31,8 +31,8 @@ public final class WriteFenceRelease {
       return;
     }
     String self = context.cloud().metadata().instanceId();
-    boolean disarmed =
-        record.get().filter(now -> now.entitles(self) && now.token().isEmpty()).isPresent();
+    Optional<RoleRecord> now = record.get();
+    boolean disarmed = now.isPresent() && now.get().entitles(self) && now.get().token().isEmpty();
     // This node's agent may have begun a new write lease meanwhile.
     if (!hasEnded(lease)) {
       return;

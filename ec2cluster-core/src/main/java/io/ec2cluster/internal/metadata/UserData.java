@@ -108,7 +108,9 @@ public record UserData(Map<String, String> members, List<String> notes) {
             (name, value) -> {
               String key = MetadataText.key(SOURCE, name);
               Optional<String> scalar = value.scalar();
-              if (scalar.filter(MetadataText::hasControl).isPresent() && !key.equals("cluster")) {
+              if (scalar.isPresent()
+                  && MetadataText.hasControl(scalar.get())
+                  && !key.equals("cluster")) {
                 // Such as a certificate that another program reads.
                 notes.add(
                     "user data: member '" + key + "' is not one line of text, and was ignored");

@@ -48,8 +48,7 @@ final class PlanExecution {
     }
     finalizers.forEach(this::finish);
     listener.cleanUpEnded();
-    boolean wasInterrupted =
-        failure.filter(first -> first.outcome() == Outcome.INTERRUPTED).isPresent();
+    boolean wasInterrupted = failure.isPresent() && failure.get().outcome() == Outcome.INTERRUPTED;
     if (interrupted || wasInterrupted) {
       Thread.currentThread().interrupt();
     }
@@ -139,21 +138,17 @@ final class PlanExecution {
   }
 
   private void takeBack(Step step) {
-    step.undo()
-        .ifPresent(
-            undo -> {
-              String description = "take back: " + step.description();
-              journal.begin(step.name(), description);
-              RunContext context = context(step.name());
-              Optional<RunFailure> failed = shielded(undo, context);
-              journal.end(
-                  step.name(),
-                  description,
-                  failed.isEmpty() && context.isDone()
-                      ? StepOutcome.UNDONE
-                      : StepOutcome.UNDO_FAILED,
-                  failed.map(RunFailure::message).orElse(""));
-            });
+    if (step.undo().isPresent()) {
+      String description = "take back: " + step.description();
+      journal.begin(step.name(), description);
+      RunContext context = context(step.name());
+      Optional<RunFailure> failed = shielded(step.undo().get(), context);
+      journal.end(
+          step.name(),
+          description,
+          failed.isEmpty() && context.isDone() ? StepOutcome.UNDONE : StepOutcome.UNDO_FAILED,
+          failed.map(RunFailure::message).orElse(""));
+    }
   }
 
   private void finish(Plan.Finalizer finalizer) {

@@ -17,7 +17,8 @@ public final class CommandText {
     return arguments.stream().map(CommandText::word).collect(Collectors.joining(" "));
   }
 
-  private static String word(String argument) {
+  /** One argument, quoted for a shell if it needs that. */
+  public static String word(String argument) {
     return PLAIN.matcher(argument).matches()
         ? argument
         : "'" + argument.replace("'", "'\\''") + "'";

@@ -62,7 +62,7 @@ final class InteractiveProcess {
       return Optional.empty();
     } finally {
       used = System.nanoTime();
-      if (result.filter(CommandResult::succeeded).isEmpty()) {
+      if (result.isEmpty() || !result.get().succeeded()) {
         // Its late answer would be taken for that of the next question.
         end();
       }

@@ -66,7 +66,7 @@ record ProcessTree(ProcessHandle root, Duration grace) {
       return entries
           .flatMap(
               entry -> Optional.ofNullable(Longs.tryParse(entry.getFileName().toString())).stream())
-          .filter(pid -> sessionOf(pid).filter(session -> session == root.pid()).isPresent())
+          .filter(pid -> sessionOf(pid).equals(Optional.of(root.pid())))
           .flatMap(pid -> ProcessHandle.of(pid).stream())
           .toList();
     } catch (IOException unreadable) {

@@ -136,7 +136,8 @@ public final class BackupOperations {
       throw new UsageException("--keep: the engine '" + engine.id() + "' cannot keep a backup");
     }
     Optional<RoleRecord> record = RoleSteps.lease(context).view().record();
-    if (record.filter(found -> found.entitles(context.cloud().metadata().instanceId())).isEmpty()
+    if (record.isEmpty()
+        || !record.get().entitles(context.cloud().metadata().instanceId())
         || !ServerStatus.at(context, engine.node(context)).runsAs(Role.PRIMARY)) {
       throw new RefusedException(
           "backups are taken on the running primary, and the role record names "

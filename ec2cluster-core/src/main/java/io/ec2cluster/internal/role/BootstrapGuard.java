@@ -38,10 +38,10 @@ final class BootstrapGuard {
     boolean empty =
         candidate.data().kind() == NodeData.Kind.EMPTY || repository.get().backups().isBlank();
     boolean founds =
-        view.record().filter(RoleRecord::everPublished).isEmpty()
+        (view.record().isEmpty() || !view.record().get().everPublished())
             && !(verdict instanceof Verdict.Follow);
     if (!founds
-        && !(empty && view.record().filter(record -> isDeserted(record, verdict)).isPresent())) {
+        && !(empty && view.record().isPresent() && isDeserted(view.record().get(), verdict))) {
       return;
     }
     // This also refuses another cluster's repository.

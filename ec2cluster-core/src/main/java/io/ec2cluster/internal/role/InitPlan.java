@@ -121,7 +121,8 @@ final class InitPlan {
   }
 
   private boolean comesBack(RoleView view) {
-    return view.record().filter(own -> own.isReturnOf(candidate.self().instanceId())).isPresent();
+    return view.record().isPresent()
+        && view.record().get().isReturnOf(candidate.self().instanceId());
   }
 
   private void acceptLoss(String outdated) {

@@ -63,11 +63,10 @@ public final class RecoveryPlans {
 
   private static boolean isOwner(OperationContext context) {
     String self = context.cloud().metadata().instanceId();
-    return RoleSteps.lease(context)
-        .view()
-        .record()
-        .filter(record -> record.isReturnOf(self) && record.state() != RoleState.FREE)
-        .isPresent();
+    Optional<RoleRecord> record = RoleSteps.lease(context).view().record();
+    return record.isPresent()
+        && record.get().isReturnOf(self)
+        && record.get().state() != RoleState.FREE;
   }
 
   /**
@@ -97,7 +96,7 @@ public final class RecoveryPlans {
     if (!mayTakeOver(context, member, standing)) {
       return Optional.empty();
     }
-    if (standing.position().filter(at -> at.reaches(floor)).isPresent()) {
+    if (standing.position().isPresent() && standing.position().get().reaches(floor)) {
       return Optional.of(offering(context, node, member, floor, ""));
     }
     return Optional.of(

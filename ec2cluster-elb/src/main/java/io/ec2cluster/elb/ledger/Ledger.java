@@ -88,7 +88,8 @@ public record Ledger(List<Entry> entries) {
 
   /** Marks an instance as out until a user registers it. */
   public Ledger keepOut(String id, long now) {
-    if (find(id).filter(entry -> entry.state() == State.KEPT_OUT).isPresent()) {
+    Optional<Entry> known = find(id);
+    if (known.isPresent() && known.get().state() == State.KEPT_OUT) {
       return this;
     }
     return with(
@@ -113,7 +114,8 @@ public record Ledger(List<Entry> entries) {
   public Ledger outInEither(Ledger earlier) {
     Ledger either = this;
     for (Entry entry : earlier.out()) {
-      if (find(entry.id()).filter(Entry::isOut).isEmpty()) {
+      Optional<Entry> known = find(entry.id());
+      if (known.isEmpty() || !known.get().isOut()) {
         either = either.with(entry);
       }
     }

@@ -265,8 +265,8 @@ public final class CourseRun {
     Intent all = intents.read();
     for (Post post : posts) {
       LoadBalancer balancer = post.balancer();
-      boolean out =
-          post.book().read().ledger().find(balancer.self()).filter(Entry::isOut).isPresent();
+      Optional<Entry> entry = post.book().read().ledger().find(balancer.self());
+      boolean out = entry.isPresent() && entry.get().isOut();
       if (out) {
         left = left.with(balancer.id(), all.of(balancer.id()));
       }

@@ -222,8 +222,10 @@ public final class RestartCourse {
     if (!success) {
       return with(currentBalancer().refused()).to(Phase.CONTEND);
     }
-    boolean queued = memory.next().find(terms.self(at)).filter(entry -> !entry.isOut()).isPresent();
-    boolean taken = memory.next().find(terms.self(at)).filter(Entry::isOut).isPresent();
+    Optional<Entry> entry = memory.next().find(terms.self(at));
+    boolean queued = entry.isPresent() && !entry.get().isOut();
+    Optional<Entry> own = memory.next().find(terms.self(at));
+    boolean taken = own.isPresent() && own.get().isOut();
     if (taken) {
       return with(currentBalancer().with(Held.TAKEN).withoutConflicts())
           .with(memory.marked(now.nanos()))

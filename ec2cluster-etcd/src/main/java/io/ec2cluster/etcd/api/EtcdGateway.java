@@ -179,7 +179,8 @@ public final class EtcdGateway implements EtcdApi {
       // it.
       confirm();
       MemberList list = members();
-      if (list.findByPeerUrl(peerUrl).filter(ClusterMember::learner).isEmpty()) {
+      Optional<ClusterMember> listed = list.findByPeerUrl(peerUrl);
+      if (listed.isEmpty() || !listed.get().learner()) {
         throw lost;
       }
       return list;

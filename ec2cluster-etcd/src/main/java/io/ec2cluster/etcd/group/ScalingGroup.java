@@ -129,9 +129,8 @@ public final class ScalingGroup implements Group {
       return true;
     }
     String id = self().name();
-    return Optional.ofNullable(source.states(Set.of(id)).get(id))
-        .filter(state -> TERMINATING.contains(state.word()))
-        .isPresent();
+    Optional<InstanceState> state = Optional.ofNullable(source.states(Set.of(id)).get(id));
+    return state.isPresent() && TERMINATING.contains(state.get().word());
   }
 
   @Override

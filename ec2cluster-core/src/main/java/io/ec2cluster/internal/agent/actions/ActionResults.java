@@ -59,6 +59,6 @@ final class ActionResults {
         view.record().orElseThrow().rewritten(Nonces.fresh(context.random()), OptionalLong.empty());
     Optional<RoleRecord> now = RoleSteps.lease(context).swap(view, next).record();
     samples.recordReading(now, context.time().nanos());
-    return now.filter(stored -> stored.nonce().equals(next.nonce())).isPresent();
+    return now.isPresent() && now.get().nonce().equals(next.nonce());
   }
 }

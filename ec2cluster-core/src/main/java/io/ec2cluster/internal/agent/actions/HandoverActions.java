@@ -89,7 +89,8 @@ public final class HandoverActions {
   private Optional<Health> playIfMisinformed(String reason, RoleView told, Runnable published) {
     try {
       return Optional.of(samples.readRecord(engine.context()))
-          .filter(view -> view.record().filter(now -> now.isOfferedTo(samples.self())).isPresent())
+          .filter(
+              view -> view.record().isPresent() && view.record().get().isOfferedTo(samples.self()))
           .filter(view -> !view.stored().equals(told.stored()))
           .map(view -> play(reason, view, time.nanos(), published));
     } catch (EnvironmentException unread) {

@@ -13,6 +13,7 @@ import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.maintenance.Requests;
@@ -65,7 +66,7 @@ public final class MaintenanceWorker {
   private Optional<WorkRequest> unsent = Optional.empty();
 
   private OptionalLong reportedPid = OptionalLong.empty();
-  private Optional<Long> reportedAt = Optional.empty();
+  private Deadline nextReport = Deadline.NONE;
 
   public MaintenanceWorker(ManagedEngine engine, Samples samples, AgentLog log) {
     OperationContext context = engine.context();
@@ -87,18 +88,16 @@ public final class MaintenanceWorker {
   /** Waits until the next round is due. */
   public void pause() throws InterruptedException {
     time.sleep(MIN_INTERVAL);
-    bell.await(busy || reportedAt.isEmpty() ? BUSY_INTERVAL : IDLE_INTERVAL);
+    bell.await(busy || !nextReport.set() ? BUSY_INTERVAL : IDLE_INTERVAL);
   }
 
   public void round() throws InterruptedException {
     poll();
     OptionalLong pid = samples.lastPid();
-    boolean due =
-        !pid.equals(reportedPid)
-            || reportedAt.filter(at -> time.nanos() - at < FACTS_INTERVAL.toNanos()).isEmpty();
+    boolean due = !pid.equals(reportedPid) || !nextReport.isAhead(time.nanos());
     if (due && samples.lastState().isUp() && running.isEmpty()) {
       reportedPid = pid;
-      reportedAt = Optional.of(time.nanos());
+      nextReport = Deadline.at(time.nanos()).plus(FACTS_INTERVAL);
       MemberFacts unused = MemberFacts.publish(engine.context(), engine.node());
     }
   }
@@ -107,7 +106,7 @@ public final class MaintenanceWorker {
     send();
     Optional<WorkRequest> last = requests.get().read();
     Instant now = time.now();
-    busy = last.filter(request -> now.isBefore(request.expires())).isPresent();
+    busy = last.isPresent() && now.isBefore(last.get().expires());
     Optional<WorkRequest> own =
         last.filter(request -> request.member().equals(samples.self()) && request.isLive(now));
     open = own.filter(request -> !request.taken());

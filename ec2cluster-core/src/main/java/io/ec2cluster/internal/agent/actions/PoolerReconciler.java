@@ -89,7 +89,8 @@ public final class PoolerReconciler {
 
   /** Called after each sample. */
   public void notice() {
-    if (primary().or(this::successor).filter(this::isNew).isPresent()) {
+    Optional<Member> member = primary().or(this::successor);
+    if (member.isPresent() && isNew(member.get())) {
       changed.raise();
     }
   }
@@ -178,8 +179,10 @@ public final class PoolerReconciler {
   }
 
   private void repoint(Member primary) throws InterruptedException {
+    Optional<Member> before = tried;
     boolean tookOver =
-        tried.filter(before -> !before.equals(primary)).isPresent()
+        before.isPresent()
+            && !before.get().equals(primary)
             && primary.instanceId().equals(samples.self());
     tried = Optional.of(primary);
     next = time.nanos() + RETRY.toNanos();

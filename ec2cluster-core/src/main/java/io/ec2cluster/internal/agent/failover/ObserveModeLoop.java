@@ -12,6 +12,7 @@ import io.ec2cluster.internal.failover.ObserveModeProtocol;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.util.Durations;
 import io.ec2cluster.internal.util.Nonces;
 import io.ec2cluster.role.Role;
@@ -92,10 +93,8 @@ public final class ObserveModeLoop {
   }
 
   private boolean isReplica() {
-    return samples
-        .statusWithin(maxAges.probe(), time.nanos())
-        .filter(status -> status.runsAs(Role.REPLICA))
-        .isPresent();
+    Optional<ServerStatus> status = samples.statusWithin(maxAges.probe(), time.nanos());
+    return status.isPresent() && status.get().runsAs(Role.REPLICA);
   }
 
   private void evaluate(Optional<Heartbeat> free) {
@@ -103,7 +102,7 @@ public final class ObserveModeLoop {
       evaluated = Optional.empty();
       return;
     }
-    boolean same = evaluated.filter(free.get()::isSameWrite).isPresent();
+    boolean same = evaluated.isPresent() && free.get().isSameWrite(evaluated.get());
     if (same && (reported || time.nanos() - again < 0)) {
       return;
     }

@@ -178,9 +178,8 @@ final class PeerAgents implements Peers {
   }
 
   private boolean hasAnswered(String instanceId, long withinNanos) {
-    return Optional.ofNullable(attended.get(instanceId))
-        .filter(at -> time.nanos() - at < withinNanos)
-        .isPresent();
+    Optional<Long> at = Optional.ofNullable(attended.get(instanceId));
+    return at.isPresent() && time.nanos() - at.get() < withinNanos;
   }
 
   private void checkReachability(Member member) {

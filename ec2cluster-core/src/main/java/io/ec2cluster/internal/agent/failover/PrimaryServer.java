@@ -81,10 +81,8 @@ final class PrimaryServer implements PrimaryEngine {
     if (term.disk().hasStalled()) {
       return Optional.of(TakeoverCause.DISK_STALLED);
     }
-    if (term.disk()
-        .failingSince()
-        .filter(since -> now - since >= DISK_ERROR.toNanos())
-        .isPresent()) {
+    Optional<Long> failing = term.disk().failingSince();
+    if (failing.isPresent() && now - failing.get() >= DISK_ERROR.toNanos()) {
       return Optional.of(TakeoverCause.DISK_ERROR);
     }
     return term.unanswered()

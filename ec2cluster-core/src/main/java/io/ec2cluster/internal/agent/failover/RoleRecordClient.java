@@ -81,7 +81,7 @@ final class RoleRecordClient implements RoleRecordStore {
   /** The record with this nonce, if nothing else was read or written since. */
   Optional<RoleView> written(String nonce) {
     return Optional.of(last)
-        .filter(view -> view.record().filter(now -> now.nonce().equals(nonce)).isPresent());
+        .filter(view -> view.record().isPresent() && view.record().get().nonce().equals(nonce));
   }
 
   /** When this node last tried to write the record, by the monotonic clock. */
@@ -157,7 +157,7 @@ final class RoleRecordClient implements RoleRecordStore {
   }
 
   private static boolean shows(RoleView view, RoleRecord record) {
-    return view.record().filter(known -> known.nonce().equals(record.nonce())).isPresent();
+    return view.record().isPresent() && view.record().get().nonce().equals(record.nonce());
   }
 
   /** Leaves half of the write lease for the next heartbeat, as long as a call has a chance. */

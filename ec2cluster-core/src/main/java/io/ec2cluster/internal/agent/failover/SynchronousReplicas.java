@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.failover.SynchronousCommits;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.MemberProbe;
@@ -49,7 +50,7 @@ final class SynchronousReplicas implements SynchronousCommits {
   private volatile Optional<PendingChange> pending = Optional.empty();
 
   /** When this node's last promotion ended, by the monotonic clock. */
-  private volatile Optional<Long> promotedAt = Optional.empty();
+  private volatile Deadline followTimeout = Deadline.NONE;
 
   /** The term in which commits wait for nobody now. */
   private Optional<PrimaryTerm> aloneIn = Optional.empty();
@@ -80,14 +81,13 @@ final class SynchronousReplicas implements SynchronousCommits {
 
   /** Called when this node's server has become the primary. */
   void markPromoted() {
-    promotedAt = Optional.of(time.nanos());
+    followTimeout = Deadline.at(time.nanos()).plus(FOLLOW_TIMEOUT);
   }
 
   /** Not known while the members turn to a new primary. */
   @Override
   public Optional<Set<String>> connected() {
-    if (promotion.isPending()
-        || promotedAt.filter(at -> time.nanos() - at < FOLLOW_TIMEOUT.toNanos()).isPresent()) {
+    if (promotion.isPending() || followTimeout.isAhead(time.nanos())) {
       return Optional.empty();
     }
     Optional<Set<String>> alive = members.alive().map(Map::keySet);
@@ -120,7 +120,8 @@ final class SynchronousReplicas implements SynchronousCommits {
   }
 
   boolean isDue() {
-    return pending.filter(last -> !last.done().isDone()).isPresent();
+    Optional<PendingChange> last = pending;
+    return last.isPresent() && !last.get().done().isDone();
   }
 
   /** Makes the change that was asked for last, if there is one. */
@@ -185,7 +186,9 @@ final class SynchronousReplicas implements SynchronousCommits {
         ? 0
         : new MemberProbe(node, List.of())
             .all(asked).values().stream()
-                .filter(standing -> standing.position().filter(at -> at.reaches(all)).isPresent())
+                .filter(
+                    standing ->
+                        standing.position().isPresent() && standing.position().get().reaches(all))
                 .count();
   }
 }

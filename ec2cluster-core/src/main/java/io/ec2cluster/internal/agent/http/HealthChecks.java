@@ -88,6 +88,12 @@ public final class HealthChecks {
         status.probe().running() == Running.YES, String.valueOf(status.probe().description()));
   }
 
+  /** Whether the last probe is valid and has found the server in this role. */
+  public boolean runsAs(Role role) {
+    Optional<ServerStatus> status = serverStatus();
+    return status.isPresent() && status.get().runsAs(role);
+  }
+
   /** The last probe, while it is valid. */
   public Optional<ServerStatus> serverStatus() {
     return samples.statusWithin(maxAges.probe(), time.nanos());
@@ -130,12 +136,14 @@ public final class HealthChecks {
 
   private Health published(String reason) {
     Samples.LeaseSample lease = samples.lease();
-    if (lease.state().role().filter(taken -> taken.state() == RoleState.CLAIMED).isPresent()) {
+    if (lease.state().role().isPresent()
+        && lease.state().role().get().state() == RoleState.CLAIMED) {
       // It has taken the role automatically, and its write lease lasts.
       return Health.yes(reason);
     }
-    if (samples.reading().filter(this::counts).isEmpty()) {
-      return lease.heldUntil().filter(end -> time.nanos() - end < 0).isPresent()
+    Optional<Reading> reading = samples.reading();
+    if (reading.isEmpty() || !counts(reading.get())) {
+      return lease.heldUntil().isPresent() && time.nanos() - lease.heldUntil().get() < 0
           ? Health.yes(reason)
           : unread();
     }

@@ -156,7 +156,7 @@ public final class HttpListener implements AutoCloseable {
                             .formatted(HttpConnection.LONGEST_HEAD)));
     boolean refused = answer.status() == HttpResponse.METHOD_NOT_ALLOWED;
     boolean reported =
-        refused || request.filter(asked -> !METHODS_WITH_BODY.contains(asked.method())).isEmpty();
+        refused || request.isEmpty() || METHODS_WITH_BODY.contains(request.get().method());
     byte[] body = (reported ? answer.body() : "").getBytes(StandardCharsets.UTF_8);
     String head =
         "HTTP/1.1 "

@@ -53,6 +53,6 @@ public final class DiskStallDetector {
       waitingSince =
           awaitsDisk.getAsBoolean() ? waitingSince.or(() -> Optional.of(now)) : Optional.empty();
     }
-    stalled = waitingSince.filter(since -> now - since >= STALL_TIMEOUT.toNanos()).isPresent();
+    stalled = waitingSince.isPresent() && now - waitingSince.get() >= STALL_TIMEOUT.toNanos();
   }
 }

@@ -101,7 +101,8 @@ public final class HandoverCalls {
 
   /** A reading that shows nothing to do may be out of date, so it does not end the call. */
   synchronized void onRecord(Optional<String> call, RoleView view, long now) {
-    accepted = accepted.filter(any -> view.record().filter(this::isHandingOver).isPresent());
+    accepted =
+        accepted.filter(any -> view.record().isPresent() && isHandingOver(view.record().get()));
     open =
         call.filter(id -> !id.isEmpty())
             .or(() -> open.map(Call::id))

@@ -97,7 +97,7 @@ public final class MemberSampler {
   /** Asks the members if that is due. */
   public void round() {
     Optional<RoleRecord> record = samples.record();
-    if (record.filter(samples::isPublished).isEmpty()) {
+    if (record.isEmpty() || !samples.isPublished(record.get())) {
       fit = Map.of();
       alive = Optional.empty();
       sampledAt = Optional.empty();
@@ -110,7 +110,7 @@ public final class MemberSampler {
     }
     long now = time.nanos();
     Duration pause = interval(now);
-    if (sampledAt.filter(before -> now - before < pause.toNanos()).isPresent()) {
+    if (sampledAt.isPresent() && now - sampledAt.get() < pause.toNanos()) {
       return;
     }
     sampledAt = Optional.of(now);

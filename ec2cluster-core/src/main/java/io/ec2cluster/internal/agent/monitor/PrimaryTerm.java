@@ -99,7 +99,7 @@ public final class PrimaryTerm {
 
   /** Whether these followers are the ones that were last compared with the state directory. */
   boolean isNoted(List<String> followers) {
-    return noted.filter(followers::equals).isPresent();
+    return noted.equals(Optional.of(followers));
   }
 
   void markNoted(List<String> followers) {

@@ -71,13 +71,12 @@ public final class RecordSampler {
     }
     long now = time.nanos();
     Optional<String> call = calls.admit(now);
-    if (call.filter(String::isEmpty).isPresent()) {
+    if (call.equals(Optional.of(""))) {
       samples.probeWanted().raise();
     }
     boolean early =
-        last.filter(before -> !interval.isDue(Duration.ofNanos(now - before), isUnsettled()))
-            .isPresent();
-    boolean rested = last.filter(before -> now - before < tick.toNanos()).isEmpty();
+        last.isPresent() && !interval.isDue(Duration.ofNanos(now - last.get()), isUnsettled());
+    boolean rested = last.isEmpty() || now - last.get() >= tick.toNanos();
     boolean wanted = rested && samples.isReadingWanted();
     if (early && !wanted && call.isEmpty()) {
       return;

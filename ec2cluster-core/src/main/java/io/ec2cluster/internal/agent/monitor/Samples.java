@@ -183,7 +183,7 @@ public final class Samples {
   public synchronized boolean recordServer(
       ServerStatus status, NodeSnapshot.Server server, Duration took) {
     Optional<NodeSnapshot.Server> known = seen.map(ServerSample::server);
-    if (known.filter(before -> before.begun() - server.begun() > 0).isPresent()) {
+    if (known.isPresent() && known.get().begun() - server.begun() > 0) {
       return false;
     }
     seen = Optional.of(new ServerSample(status, known.map(server::after).orElse(server), took));
@@ -218,7 +218,8 @@ public final class Samples {
   /** Of two readings at the same time, the one that began later counts. */
   public synchronized void recordReading(Optional<RoleRecord> record, long begun) {
     counters.readings.incrementAndGet();
-    if (reading.filter(known -> known.begun() - begun > 0).isEmpty()) {
+    Optional<Reading> known = reading;
+    if (known.isEmpty() || known.get().begun() - begun <= 0) {
       reading = Optional.of(new Reading(record, begun, readingFailed));
       readingFailed = false;
       if (term.isEmpty() && isPublished()) {
@@ -265,7 +266,8 @@ public final class Samples {
 
   /** Whether the record, as last read, names this node as the published primary. */
   public boolean isPublished() {
-    return record().filter(this::isPublished).isPresent();
+    Optional<RoleRecord> record = record();
+    return record.isPresent() && isPublished(record.get());
   }
 
   public boolean isPublished(RoleRecord record) {

@@ -7,6 +7,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.failover.TakeoverHistory;
 import io.ec2cluster.internal.failover.TakeoverHistory.Entry;
 import io.ec2cluster.internal.role.status.StatusQuery;
@@ -55,7 +56,7 @@ public final class ClusterCollector {
   private final RoleHistory roles = new RoleHistory();
   private final LagHistory lags;
   private final StatusPoller status;
-  private Optional<Long> asked = Optional.empty();
+  private Deadline nextQuestion = Deadline.NONE;
   private volatile List<Entry> takeovers = List.of();
 
   /**
@@ -142,9 +143,9 @@ public final class ClusterCollector {
     Optional<ServerStatus> serverStatus = node.serverStatus().get();
     serverStatus.ifPresent(seen -> add(node.instance(), seen.probe().lagBytes()));
     long now = time.nanos();
-    boolean due = asked.filter(last -> now - last < FOLLOWERS_EVERY.toNanos()).isEmpty();
-    if (due && serverStatus.filter(seen -> seen.runsAs(Role.PRIMARY)).isPresent()) {
-      asked = Optional.of(now);
+    boolean due = !nextQuestion.isAhead(now);
+    if (due && serverStatus.isPresent() && serverStatus.get().runsAs(Role.PRIMARY)) {
+      nextQuestion = Deadline.at(now).plus(FOLLOWERS_EVERY);
       followers().forEach(replica -> add(replica.instanceId(), replica.lagBytes()));
     }
   }

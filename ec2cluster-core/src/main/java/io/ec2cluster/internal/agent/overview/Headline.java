@@ -69,7 +69,7 @@ record Headline(Severity level, String text, String detail) {
   }
 
   private static boolean isPublished(Optional<RoleRecord> record) {
-    return record.filter(found -> found.state() == RoleState.PUBLISHED).isPresent();
+    return record.isPresent() && record.get().state() == RoleState.PUBLISHED;
   }
 
   /**
@@ -77,7 +77,8 @@ record Headline(Severity level, String text, String detail) {
    * to follow and nobody has to do anything yet.
    */
   static boolean isMoving(Optional<RoleRecord> record, Instant now) {
-    return record.map(Headline::settled).filter(now::isBefore).isPresent();
+    Optional<Instant> settled = record.map(Headline::settled);
+    return settled.isPresent() && now.isBefore(settled.get());
   }
 
   private static Instant settled(RoleRecord record) {

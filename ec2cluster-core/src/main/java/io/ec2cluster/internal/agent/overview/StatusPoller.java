@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.role.status.StatusSnapshot;
 import io.ec2cluster.internal.util.Durations;
 import java.time.Duration;
@@ -27,7 +28,7 @@ final class StatusPoller {
   private final Duration pause;
   private final Time time;
   private final ThreadFactory threads;
-  private volatile Optional<Long> watched = Optional.empty();
+  private volatile Deadline watched = Deadline.NONE;
   private volatile Optional<Sample> seen = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
   private volatile long ended;
@@ -62,7 +63,7 @@ final class StatusPoller {
 
   /** Somebody looks at the page. Any thread may say so. */
   void markWatched() {
-    watched = Optional.of(time.nanos());
+    watched = Deadline.at(time.nanos()).plus(WATCHED);
   }
 
   /** What is known now. Any thread may ask, and none waits. */
@@ -75,13 +76,13 @@ final class StatusPoller {
   /** Begins a question if it is time for it, and ends one that takes too long. Never waits. */
   void round() {
     long now = time.nanos();
-    if (asking.filter(Thread::isAlive).isPresent()) {
+    if (asking.isPresent() && asking.get().isAlive()) {
       if (now - begun > QUERY_TIMEOUT.toNanos()) {
         end();
       }
       return;
     }
-    boolean wanted = watched.filter(last -> now - last <= WATCHED.toNanos()).isPresent();
+    boolean wanted = watched.isAhead(now);
     if (wanted && (asking.isEmpty() || now - ended >= pause.toNanos())) {
       Thread thread = threads.newThread(this::ask);
       begun = now;

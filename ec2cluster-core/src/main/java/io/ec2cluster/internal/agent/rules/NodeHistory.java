@@ -71,9 +71,8 @@ public record NodeHistory(
     }
     boolean proven =
         now.state() == ServerState.PRIMARY
-            && last.record()
-                .filter(record -> Demotion.isProvenBy(record, now.self(), followed))
-                .isPresent();
+            && last.record().isPresent()
+            && Demotion.isProvenBy(last.record().get(), now.self(), followed);
     return proven ? (last.afterFailure() ? 1 : proofs + 1) : 0;
   }
 }

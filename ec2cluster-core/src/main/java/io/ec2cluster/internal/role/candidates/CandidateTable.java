@@ -89,9 +89,7 @@ public final class CandidateTable {
 
   /** Whether a node was asked and was not silent. */
   boolean isAlive(String id) {
-    return Optional.ofNullable(standings.get(id))
-        .filter(standing -> standing.answer() != Standing.Answer.NO)
-        .isPresent();
+    return standings.containsKey(id) && standings.get(id).answer() != Standing.Answer.NO;
   }
 
   /** The replicas that cannot report yet how much data they have, though others can. */
@@ -229,17 +227,16 @@ public final class CandidateTable {
   public String text() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("NODE", "POSITION", "LAG", "DELAY", "VERDICT", "WHY"));
-    table()
-        .forEach(
-            row ->
-                rows.add(
-                    List.of(
-                        row.node(),
-                        row.position().orElse("-"),
-                        row.lagBytes().map(bytes -> bytes + " B").orElse("-"),
-                        row.lagSeconds().map(seconds -> seconds + " s").orElse("-"),
-                        row.verdict().label(),
-                        row.why())));
+    for (CandidateRow row : table()) {
+      rows.add(
+          List.of(
+              row.node(),
+              row.position().orElse("-"),
+              row.lagBytes().map(bytes -> bytes + " B").orElse("-"),
+              row.lagSeconds().map(seconds -> seconds + " s").orElse("-"),
+              row.verdict().label(),
+              row.why()));
+    }
     return TextTable.of(rows);
   }
 }

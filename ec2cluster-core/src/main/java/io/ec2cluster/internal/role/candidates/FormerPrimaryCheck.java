@@ -110,13 +110,12 @@ public final class FormerPrimaryCheck {
 
   /** Reports what may be lost because of force. */
   public void warn(StepContext step) {
-    open()
-        .forEach(
-            doubt ->
-                step.note(
-                    ("forced: nothing proves that %s is gone (%s). What it still acknowledges "
-                            + "is lost; stop it, then run 'ec2cluster rejoin' there")
-                        .formatted(doubt.owner(), found(doubt))));
+    for (RoleRecord doubt : open()) {
+      step.note(
+          ("forced: nothing proves that %s is gone (%s). What it still acknowledges "
+                  + "is lost; stop it, then run 'ec2cluster rejoin' there")
+              .formatted(doubt.owner(), found(doubt)));
+    }
   }
 
   private String unproven(RoleRecord doubt) {

@@ -23,7 +23,7 @@ public record MinimumPosition(EngineNode node, Position floor) {
    */
   public void require(Supplier<List<Member>> others) {
     Standing own = node.standing();
-    if (own.position().filter(at -> at.reaches(floor)).isPresent()) {
+    if (own.position().isPresent() && own.position().get().reaches(floor)) {
       return;
     }
     boolean stopped = node.probe().running() == Probe.Running.NO;

@@ -100,7 +100,7 @@ public final class RequestedWork {
                         .formatted(record.owner(), to.orElse("the most advanced replica")))
                 .check(
                     step ->
-                        to.filter(record::isOwnedBy).isPresent()
+                        to.isPresent() && record.isOwnedBy(to.get())
                             ? Check.State.DONE
                             : Check.State.NEEDED)
                 .action(

@@ -67,14 +67,11 @@ public final class Requests {
   public boolean replace(Predicate<WorkRequest> expected, WorkRequest next)
       throws InterruptedException {
     Optional<StoredRecord> seen = store.read(key);
-    return seen.map(StoredRecord::value)
-            .flatMap(WorkRequest::parse)
-            .filter(
-                stored ->
-                    stored.id().equals(next.id())
-                        && stored.outcome().isEmpty()
-                        && expected.test(stored))
-            .isPresent()
+    Optional<WorkRequest> stored = seen.map(StoredRecord::value).flatMap(WorkRequest::parse);
+    return stored.isPresent()
+        && stored.get().id().equals(next.id())
+        && stored.get().outcome().isEmpty()
+        && expected.test(stored.get())
         && write(store, key, seen, next.text());
   }
 

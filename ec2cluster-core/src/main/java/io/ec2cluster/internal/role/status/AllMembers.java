@@ -166,12 +166,11 @@ final class AllMembers {
    */
   private boolean isOfThePast(String id) {
     return !pooled.contains(id)
-        && record.filter(found -> found.isOwnedBy(id)).isEmpty()
+        && (record.isEmpty() || !record.get().isOwnedBy(id))
         // In the local back end, a node whose engine has ended counts as dead, but can come back.
         && context.settings().cloud() != CloudKind.LOCAL
-        && Optional.ofNullable(instances.get(id))
-            .filter(instance -> instance.life() == OwnerLife.DEAD)
-            .isPresent();
+        && instances.containsKey(id)
+        && instances.get(id).life() == OwnerLife.DEAD;
   }
 
   /**
@@ -198,7 +197,7 @@ final class AllMembers {
   }
 
   private static boolean isOf(RecordSet set, String id) {
-    return set.weighted().filter(weighted -> weighted.setIdentifier().equals(id)).isPresent();
+    return set.key().setIdentifier().equals(id);
   }
 
   /** The replicas that the primary keeps something for and that are not connected. */
@@ -209,9 +208,7 @@ final class AllMembers {
             owner ->
                 owner.instanceId().equals(self)
                     ? probe.role().equals(Optional.of(Role.PRIMARY))
-                    : Optional.ofNullable(standings.get(owner))
-                        .filter(Standing::isPrimary)
-                        .isPresent())
+                    : standings.containsKey(owner) && standings.get(owner).isPrimary())
         .map(node::absentFollowersOf)
         .orElse(Set.of());
   }
@@ -242,7 +239,7 @@ final class AllMembers {
         lag(id, standings),
         follower(id).flatMap(Follower::slot),
         pooled.contains(id),
-        record.filter(found -> found.isOwnedBy(id)).isPresent(),
+        record.isPresent() && record.get().isOwnedBy(id),
         standing.description());
   }
 

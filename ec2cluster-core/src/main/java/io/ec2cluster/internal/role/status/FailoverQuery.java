@@ -268,28 +268,24 @@ public final class FailoverQuery {
   private static String text(FailoverReport report) {
     StringBuilder text = new StringBuilder();
     StatusText.line(text, "failover", report.mode());
-    report
-        .holder()
-        .ifPresent(
-            id ->
-                StatusText.line(
-                    text,
-                    "heartbeats",
-                    id + report.since().map(since -> ", since " + since).orElse("")));
+    if (report.holder().isPresent()) {
+      StatusText.line(
+          text,
+          "heartbeats",
+          report.holder().get() + report.since().map(since -> ", since " + since).orElse(""));
+    }
     if (!report.members().isEmpty()) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NODE", "TAKES OVER", "WHY NOT"));
-      report
-          .members()
-          .forEach(
-              member ->
-                  rows.add(
-                      List.of(
-                          member.instance(),
-                          report.next().equals(Optional.of(member.instance()))
-                              ? "first"
-                              : member.candidate() ? "next" : "no",
-                          member.why().orElse("-"))));
+      for (FailoverReport.Member member : report.members()) {
+        rows.add(
+            List.of(
+                member.instance(),
+                report.next().equals(Optional.of(member.instance()))
+                    ? "first"
+                    : member.candidate() ? "next" : "no",
+                member.why().orElse("-")));
+      }
       text.append('\n').append(TextTable.of(rows)).append('\n');
     }
     report.notices().forEach(notice -> StatusText.line(text, "notice", notice));

@@ -97,7 +97,7 @@ public final class LeaseQueries {
     context.cloud().presence(context.cluster()).startingEngine();
     RoleView view = lease().view();
     LeaseCheckReport check = owner(view);
-    if (check.entitled() && view.record().filter(this::mayBeTaken).isPresent()) {
+    if (check.entitled() && view.record().isPresent() && mayBeTaken(view.record().get())) {
       return new LeaseCheckReport(
           false,
           check.why()
@@ -153,9 +153,9 @@ public final class LeaseQueries {
    * the record, and this node would be forgotten.
    */
   private static boolean isPromoting(RoleView view) {
-    return view.record()
-        .filter(record -> record.state() == RoleState.CLAIMED && record.previous().isPresent())
-        .isPresent();
+    return view.record().isPresent()
+        && view.record().get().state() == RoleState.CLAIMED
+        && view.record().get().previous().isPresent();
   }
 
   private LeaseCheckReport owner(RoleView view) {
@@ -166,7 +166,7 @@ public final class LeaseQueries {
             .map(r -> r.owner() + ", " + r.state().label() + ", epoch " + r.epoch())
             .orElse("nobody: there is no record");
     return new LeaseCheckReport(
-        record.filter(r -> r.entitles(self)).isPresent(),
+        record.isPresent() && record.get().entitles(self),
         "this node is %s; the role record %s names %s"
             .formatted(self, context.names().record(), found));
   }

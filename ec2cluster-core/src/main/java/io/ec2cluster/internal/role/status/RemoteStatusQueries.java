@@ -204,7 +204,7 @@ public final class RemoteStatusQueries {
         Optional.empty(),
         Optional.empty(),
         pool.stream().map(StatusQuery::pooled).anyMatch(pooled -> pooled.instance().equals(id)),
-        view.record().filter(record -> record.isOwnedBy(id)).isPresent(),
+        view.record().isPresent() && view.record().get().isOwnedBy(id),
         "not asked");
   }
 }

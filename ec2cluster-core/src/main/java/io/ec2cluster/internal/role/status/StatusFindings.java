@@ -60,7 +60,7 @@ final class StatusFindings {
     List<String> found = new ArrayList<>();
     for (MemberStatus member : members.keySet()) {
       boolean entitled =
-          view.record().filter(record -> record.entitles(member.instance())).isPresent();
+          view.record().isPresent() && view.record().get().entitles(member.instance());
       if (runsAsPrimary(member) && !entitled && view.record().isPresent()) {
         found.add(
             member.instance()
@@ -104,7 +104,7 @@ final class StatusFindings {
     }
     return members.keySet().stream()
         .filter(member -> !member.owner())
-        .filter(member -> member.address().filter(targets::contains).isPresent())
+        .filter(member -> member.address().isPresent() && targets.contains(member.address().get()))
         .findFirst()
         .map(
             member ->
@@ -210,7 +210,7 @@ final class StatusFindings {
               + member.description()
               + "): run 'ec2cluster pool check' there or, if it is terminated, here");
     }
-    boolean former = view.record().filter(record -> record.isFormer(member.instance())).isPresent();
+    boolean former = view.record().isPresent() && view.record().get().isFormer(member.instance());
     return silent
         ? Optional.of(
             "%s, %s, does not answer (%s): run 'ec2cluster %s' there, or 'ec2cluster leave' if it is not to come back"

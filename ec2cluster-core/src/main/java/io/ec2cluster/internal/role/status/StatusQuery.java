@@ -151,9 +151,9 @@ public final class StatusQuery {
   /** Why the agent has not brought this node's engine back. */
   private Optional<String> obstacle(Probe probe, RoleView view) {
     boolean claimed =
-        view.record()
-            .filter(own -> own.isOwnedBy(self) && own.state() == RoleState.CLAIMED)
-            .isPresent();
+        view.record().isPresent()
+            && view.record().get().isOwnedBy(self)
+            && view.record().get().state() == RoleState.CLAIMED;
     try {
       return claimed || probe.running() != Probe.Running.YES
           ? new StoredRoleState(context)
@@ -168,7 +168,7 @@ public final class StatusQuery {
 
   private static int exitCode(RoleView view, List<String> contradictions, List<String> problems) {
     boolean published =
-        view.record().filter(record -> record.state() == RoleState.PUBLISHED).isPresent();
+        view.record().isPresent() && view.record().get().state() == RoleState.PUBLISHED;
     if (!contradictions.isEmpty()) {
       return CONTRADICTION;
     }

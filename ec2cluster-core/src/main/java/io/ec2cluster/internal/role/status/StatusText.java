@@ -60,21 +60,19 @@ final class StatusText {
     rows.add(
         List.of(
             "NODE", "ROLE", "INSTANCE", "ANSWERS", "POSITION", "LAG", "SLOT", "POOL", "RECORD"));
-    report
-        .members()
-        .forEach(
-            member ->
-                rows.add(
-                    List.of(
-                        member.instance(),
-                        member.role().orElse("-"),
-                        member.state().orElse("-"),
-                        answers(member.answers()),
-                        member.position().orElse("-"),
-                        member.lagBytes().map(Sizes::text).orElse("-"),
-                        member.slot().orElse("-"),
-                        member.inPool() ? "in" : "-",
-                        member.owner() ? report.record().state().orElse("-") : "-")));
+    for (StatusReport.MemberStatus member : report.members()) {
+      rows.add(
+          List.of(
+              member.instance(),
+              member.role().orElse("-"),
+              member.state().orElse("-"),
+              answers(member.answers()),
+              member.position().orElse("-"),
+              member.lagBytes().map(Sizes::text).orElse("-"),
+              member.slot().orElse("-"),
+              member.inPool() ? "in" : "-",
+              member.owner() ? report.record().state().orElse("-") : "-"));
+    }
     return withValues(rows);
   }
 

@@ -44,7 +44,7 @@ public final class DataEpoch {
   /** Whether the cluster was restored, or may be while a plan runs. */
   public boolean matters(Optional<RoleRecord> record) {
     return context.settings().backup().to().isPresent()
-        || record.filter(found -> found.restoreEpoch() > 0).isPresent();
+        || (record.isPresent() && record.get().restoreEpoch() > 0);
   }
 
   /** The step for data that has just been made to follow a primary, or is the primary's. */

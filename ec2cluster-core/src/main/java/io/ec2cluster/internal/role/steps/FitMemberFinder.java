@@ -72,10 +72,7 @@ record FitMemberFinder(
   }
 
   private boolean mayRun(String id) {
-    return Optional.ofNullable(instances.get(id))
-        .map(InstanceState::life)
-        .filter(life -> life != OwnerLife.NOT_PROVEN)
-        .isEmpty();
+    return !instances.containsKey(id) || instances.get(id).life() == OwnerLife.NOT_PROVEN;
   }
 
   private static boolean isFit(Standing standing) {

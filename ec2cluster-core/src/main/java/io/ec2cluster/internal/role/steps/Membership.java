@@ -98,7 +98,8 @@ public final class Membership {
 
   private static boolean isKnown(
       OperationContext context, String id, Supplier<EngineNode> node, RoleView view) {
-    return view.record().filter(one -> one.isOwnedBy(id) || one.isFormer(id)).isPresent()
+    return (view.record().isPresent()
+            && (view.record().get().isOwnedBy(id) || view.record().get().isFormer(id)))
         || hasItsData(id, node, view.record())
         || all(context, view, pool(context), any -> {}).containsKey(id);
   }
@@ -122,7 +123,7 @@ public final class Membership {
         return data.identity().equals(identity);
       }
       if (data.madeFor().equals(Optional.of(Role.REPLICA))) {
-        return record.filter(found -> followsAnother(id, node, found)).isEmpty();
+        return record.isEmpty() || !followsAnother(id, node, record.get());
       }
       return data.madeFor().isPresent() && data.identity().equals(identity);
     } catch (UsageException | EnvironmentException | RefusedException noEngineHere) {
@@ -138,7 +139,8 @@ public final class Membership {
 
   /** Whether the primary says that this instance is connected to it. */
   static boolean follows(String id, EngineNode node, RoleRecord record) {
-    return followers(node, record).filter(ids -> ids.contains(id)).isPresent();
+    Optional<Set<String>> ids = followers(node, record);
+    return ids.isPresent() && ids.get().contains(id);
   }
 
   private static Optional<Set<String>> followers(EngineNode node, RoleRecord record) {

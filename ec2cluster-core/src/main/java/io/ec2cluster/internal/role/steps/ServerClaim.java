@@ -62,7 +62,7 @@ public final class ServerClaim {
 
   /** Whether the named cluster has noted a server on this machine. */
   public boolean isNoted() {
-    return noted(context.cluster()).filter(text -> !text.isEmpty()).isPresent();
+    return !noted(context.cluster()).orElse("").isEmpty();
   }
 
   /**
@@ -107,7 +107,7 @@ public final class ServerClaim {
    * name, so the same ones may run a server for each cluster.
    */
   public boolean mayServeSeveral() {
-    return server.get().filter(text -> text.startsWith(BY_SETTINGS)).isPresent();
+    return server.get().orElse("").startsWith(BY_SETTINGS);
   }
 
   /** Says that the server belongs to another cluster, and what to do. */

@@ -14,10 +14,11 @@ public enum CandidateTask {
 
   /** The part of one node. */
   public static CandidateTask of(Optional<RoleRecord> record, String self) {
-    if (record.filter(now -> invites(now, self)).isPresent()) {
+    if (record.isPresent() && invites(record.get(), self)) {
       return ACCEPT;
     }
-    return record.filter(now -> now.isOfferedTo(self) || isBeingTaken(now, self)).isPresent()
+    return record.isPresent()
+            && (record.get().isOfferedTo(self) || isBeingTaken(record.get(), self))
         ? PROMOTE
         : NONE;
   }
@@ -25,18 +26,16 @@ public enum CandidateTask {
   private static boolean invites(RoleRecord record, String self) {
     return record.state() == RoleState.PUBLISHED
         && !record.isOwnedBy(self)
-        && record.invitation().filter(asked -> asked.isOpenTo(self)).isPresent();
+        && record.invitation().isPresent()
+        && record.invitation().get().isOpenTo(self);
   }
 
   /** In a later epoch this node has displaced the candidate, which only a person may vouch for. */
   public static boolean isBeingTaken(RoleRecord record, String self) {
     return record.isOwnedBy(self)
         && record.state() == RoleState.CLAIMED
-        && record
-            .previous()
-            .filter(
-                before ->
-                    before.state() == RoleState.HANDOVER && before.epoch() + 1 == record.epoch())
-            .isPresent();
+        && record.previous().isPresent()
+        && record.previous().get().state() == RoleState.HANDOVER
+        && record.previous().get().epoch() + 1 == record.epoch();
   }
 }

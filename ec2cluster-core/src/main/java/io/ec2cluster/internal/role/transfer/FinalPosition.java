@@ -119,10 +119,9 @@ final class FinalPosition {
   private boolean hasReached(Member candidate, Position last) {
     Standing standing = node.standingOf(candidate);
     return standing.answer() == Standing.Answer.UNTOLD
-        || standing
-            .position()
-            .filter(there -> there.timeline() == last.timeline() && there.reaches(last))
-            .isPresent();
+        || (standing.position().isPresent()
+            && standing.position().get().timeline() == last.timeline()
+            && standing.position().get().reaches(last));
   }
 
   /**
@@ -173,7 +172,7 @@ final class FinalPosition {
     Standing own = node.standing();
     last = own.position();
     return own.answer() == Standing.Answer.UNTOLD
-        || last.filter(at -> at.reaches(wanted)).isPresent();
+        || (last.isPresent() && last.get().reaches(wanted));
   }
 
   /** On the candidate: its position when it last looked for the final one. */
@@ -183,10 +182,8 @@ final class FinalPosition {
 
   /** Whether a verdict demands a position that this one does not reach. */
   static boolean isLacking(PromotionVerdict.Allowed verdict, Optional<Position> own) {
-    return verdict
-        .atLeast()
-        .filter(wanted -> own.filter(at -> at.reaches(parsed(wanted))).isEmpty())
-        .isPresent();
+    return verdict.atLeast().isPresent()
+        && (own.isEmpty() || !own.get().reaches(parsed(verdict.atLeast().get())));
   }
 
   private static Position parsed(String recorded) {

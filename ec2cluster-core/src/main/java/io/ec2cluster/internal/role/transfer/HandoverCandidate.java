@@ -88,7 +88,8 @@ final class HandoverCandidate {
     if (!asksAgents()) {
       return best;
     }
-    boolean present = roster.find(best).filter(this::hasAgent).isPresent();
+    Optional<Member> member = roster.find(best);
+    boolean present = member.isPresent() && hasAgent(member.get());
     if (present && roster.find(best).filter(this::isReady).isPresent()) {
       return best;
     }

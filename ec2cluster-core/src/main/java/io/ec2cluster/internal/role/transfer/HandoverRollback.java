@@ -84,7 +84,7 @@ final class HandoverRollback {
   }
 
   private void resume(StepContext step) throws InterruptedException {
-    if (tenure.filter(Tenure::isPublished).isPresent()) {
+    if (tenure.isPresent() && tenure.get().isPublished()) {
       return;
     }
     if (stopping) {

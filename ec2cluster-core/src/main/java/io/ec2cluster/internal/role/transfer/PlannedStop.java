@@ -131,8 +131,9 @@ public final class PlannedStop {
     if (assignment.role() != Role.PRIMARY) {
       return;
     }
+    Optional<RoleRecord> record = published();
     Optional<String> refusal =
-        published().filter(this::isOwn).isEmpty()
+        record.isEmpty() || !isOwn(record.get())
             ? Optional.of(
                 "the role record no longer names this node as the primary: run 'ec2cluster init'")
             : node.outdatedReturn(new LastReplicas(context, node.port()).all());

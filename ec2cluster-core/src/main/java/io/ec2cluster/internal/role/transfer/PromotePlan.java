@@ -199,9 +199,8 @@ public final class PromotePlan {
   /** Whether a running primary has invited a candidate, which this node may be. */
   private boolean isAsked(RoleView view) {
     return offer.isInvited(view)
-        && view.record()
-            .filter(now -> node.standingOf(PoolMembers.of(now.owner())).isPrimary())
-            .isPresent();
+        && view.record().isPresent()
+        && node.standingOf(PoolMembers.of(view.record().get().owner())).isPrimary();
   }
 
   /** Refuses if this node could not take the role of a primary that invites it. */
@@ -490,7 +489,7 @@ public final class PromotePlan {
   /** The init system may have started a crashed engine again since, from older files. */
   private void requireData(Position had) {
     Standing now = node.standing();
-    if (now.position().filter(at -> at.reaches(had)).isEmpty()) {
+    if (now.position().isEmpty() || !now.position().get().reaches(had)) {
       throw new RefusedException(
           "this node was chosen at %s, and no longer shows that it has that much: %s"
               .formatted(had.text(), now.description()));

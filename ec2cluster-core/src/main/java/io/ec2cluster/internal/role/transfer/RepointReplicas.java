@@ -115,7 +115,7 @@ final class RepointReplicas {
       List<Member> others = others(primary, returning);
       Optional<Set<String>> connected = connected(primary);
       for (Member member : others) {
-        if (connected.filter(ids -> ids.contains(member.instanceId())).isPresent()) {
+        if (connected.isPresent() && connected.get().contains(member.instanceId())) {
           step.note(member.instanceId() + " follows " + primary.instanceId());
         } else {
           missing.accept(

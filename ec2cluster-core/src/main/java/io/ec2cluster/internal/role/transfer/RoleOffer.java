@@ -45,7 +45,8 @@ final class RoleOffer {
 
   /** Whether waiting can end: the role is offered to this node or already belongs to it. */
   boolean isDecided(RoleView view) {
-    return view.record().filter(now -> now.isOwnedBy(self) || now.isOfferedTo(self)).isPresent();
+    return view.record().isPresent()
+        && (view.record().get().isOwnedBy(self) || view.record().get().isOfferedTo(self));
   }
 
   /** Whether the primary is looking for a candidate and this node may accept. */

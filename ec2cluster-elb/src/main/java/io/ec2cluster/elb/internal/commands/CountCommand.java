@@ -2,6 +2,7 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.TextTable;
 import io.ec2cluster.elb.balancer.BalancerId;
+import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
@@ -86,17 +87,15 @@ public final class CountCommand {
 
   private static List<Row> rows(BalancerStatus standing) {
     List<Row> rows = new ArrayList<>();
-    standing
-        .targets()
-        .forEach(
-            target ->
-                rows.add(
-                    new Row(
-                        target.instance(),
-                        target.membership().toString(),
-                        Optional.of(target.state().word()),
-                        standing.ledger().find(target.instance()).map(CountCommand::stateLabel),
-                        target.words())));
+    for (Target target : standing.targets()) {
+      rows.add(
+          new Row(
+              target.instance(),
+              target.membership().toString(),
+              Optional.of(target.state().word()),
+              standing.ledger().find(target.instance()).map(CountCommand::stateLabel),
+              target.words()));
+    }
     for (Entry entry : standing.ledger().entries()) {
       if (!standing.view().registered().contains(entry.id())) {
         rows.add(new Row(entry.id(), "", Optional.empty(), Optional.of(stateLabel(entry)), ""));

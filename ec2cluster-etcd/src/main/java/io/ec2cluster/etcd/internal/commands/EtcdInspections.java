@@ -75,17 +75,15 @@ public final class EtcdInspections {
     all.add(port("metrics", settings.ports().metrics()));
     all.add(
         new Inspection("group", "check etcd.group and the permissions to read it", this::group));
-    settings
-        .tls()
-        .ifPresent(
-            tls ->
-                all.add(
-                    Inspection.of(
-                        "certificates",
-                        "put good files where etcd.tls says, readable by etcd's user",
-                        factory::address,
-                        "metadata",
-                        address -> () -> certificates(tls))));
+    if (settings.tls().isPresent()) {
+      all.add(
+          Inspection.of(
+              "certificates",
+              "put good files where etcd.tls says, readable by etcd's user",
+              factory::address,
+              "metadata",
+              address -> () -> certificates(settings.tls().get())));
+    }
     if (settings.zone().isPresent()) {
       all.add(new Inspection("zone of records", "check etcd.zone", this::zone));
     }

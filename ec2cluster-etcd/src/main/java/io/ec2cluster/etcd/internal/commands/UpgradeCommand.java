@@ -189,7 +189,8 @@ public final class UpgradeCommand {
       try {
         EtcdStatus status = node.access().at(node.self().clientUrl()).status();
         requireTarget(status);
-        if (probeCluster().filter(cluster -> isFullyHealthy(cluster, status)).isPresent()) {
+        Optional<ClusterView> cluster = probeCluster();
+        if (cluster.isPresent() && isFullyHealthy(cluster.get(), status)) {
           step.note("this member runs " + target);
           return;
         }

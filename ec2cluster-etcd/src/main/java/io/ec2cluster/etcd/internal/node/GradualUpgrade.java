@@ -105,15 +105,13 @@ public final class GradualUpgrade {
   }
 
   private boolean runs(UpgradeRules.MemberVersion member) {
-    return member.version().filter(this::isEnough).isPresent();
+    return member.version().isPresent() && isEnough(member.version().get());
   }
 
   private boolean couldRun(EtcdApi own, UpgradeRules.MemberVersion member)
       throws InterruptedException {
-    return own.get(PREFIX + member.name())
-        .flatMap(EtcdVersion::parse)
-        .filter(this::isEnough)
-        .isPresent();
+    Optional<EtcdVersion> version = own.get(PREFIX + member.name()).flatMap(EtcdVersion::parse);
+    return version.isPresent() && isEnough(version.get());
   }
 
   private boolean isEnough(EtcdVersion version) {

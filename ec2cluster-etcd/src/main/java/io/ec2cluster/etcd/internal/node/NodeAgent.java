@@ -151,12 +151,8 @@ public final class NodeAgent {
   }
 
   private void join(EtcdId cluster, Situation situation) throws InterruptedException {
-    boolean listed =
-        situation
-            .sighting()
-            .find(cluster)
-            .filter(view -> !view.membersOf(node.self()).isEmpty())
-            .isPresent();
+    Optional<ClusterView> view = situation.sighting().find(cluster);
+    boolean listed = view.isPresent() && !view.get().membersOf(node.self()).isEmpty();
     Duration pause = joinPause.current(listed);
     if (!pause.isZero()) {
       reporter.accept(
@@ -165,7 +161,7 @@ public final class NodeAgent {
       pace = Pace.LATER;
       return;
     }
-    boolean open = situation.record().filter(NodeAgent::isTheOnlyOne).isPresent();
+    boolean open = situation.record().isPresent() && isTheOnlyOne(situation.record().get());
     Optional<EtcdLaunch> joined = membership.join(cluster, urls(situation.group()), open, learners);
     if (joined.isEmpty()) {
       pace = Pace.LATER;
@@ -346,10 +342,10 @@ public final class NodeAgent {
   /** While all members restart for clients there is no quorum, and this step needs none. */
   private boolean mayOpen(Optional<EtcdStatus> own, Optional<FoundingRecord> record) {
     return !node.server().isOpen()
-        && record
-            .filter(FoundingRecord::isFormed)
-            .filter(formed -> own.isPresent() && formed.cluster().equals(own.get().clusterId()))
-            .isPresent();
+        && record.isPresent()
+        && record.get().isFormed()
+        && own.isPresent()
+        && record.get().cluster().equals(own.get().clusterId());
   }
 
   private void retrying(boolean done) {

@@ -152,7 +152,7 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
     // good.
     boolean hopeless =
         record.hasStarted(situation.self())
-            || situation.group().filter(group -> !record.canFormWith(group)).isPresent();
+            || (situation.group().isPresent() && !record.canFormWith(situation.group().get()));
     if (hopeless && situation.recordUnchanged().compareTo(formingTimeout) >= 0) {
       return found(situation, Duration.ZERO);
     }

@@ -59,13 +59,13 @@ final class RoleAndDatabaseCatalog {
   }
 
   boolean mayLogIn(String role) {
-    return row("role", role).filter(row -> row.get(2).equals("t")).isPresent();
+    Optional<List<String>> row = row("role", role);
+    return row.isPresent() && row.get().get(2).equals("t");
   }
 
   boolean hasPassword(String role, Secret password) {
-    return row("role", role)
-        .filter(row -> PasswordVerifier.matches(row.get(3), role, password))
-        .isPresent();
+    Optional<List<String>> row = row("role", role);
+    return row.isPresent() && PasswordVerifier.matches(row.get().get(3), role, password);
   }
 
   /** Empty if there is no such database. */

@@ -115,9 +115,10 @@ public final class UsersAndDatabases {
   }
 
   private boolean isAsSet() throws InterruptedException {
-    return RoleAndDatabaseCatalog.find(server)
-        .filter(catalog -> missing(catalog).isEmpty() && differences(catalog).isEmpty())
-        .isPresent();
+    Optional<RoleAndDatabaseCatalog> catalog = RoleAndDatabaseCatalog.find(server);
+    return catalog.isPresent()
+        && missing(catalog.get()).isEmpty()
+        && differences(catalog.get()).isEmpty();
   }
 
   private void create(StepContext step) throws InterruptedException {
@@ -141,7 +142,8 @@ public final class UsersAndDatabases {
       server.sql(server.startTimeout()).administer(statement);
     } catch (EnvironmentException failed) {
       // The server goes on with the statement of a run that was killed, and may have been first.
-      if (RoleAndDatabaseCatalog.find(server).filter(entry::isIn).isEmpty()) {
+      Optional<RoleAndDatabaseCatalog> catalog = RoleAndDatabaseCatalog.find(server);
+      if (catalog.isEmpty() || !entry.isIn(catalog.get())) {
         throw new EnvironmentException(
             "creating %s failed: %s. Run init again to continue"
                 .formatted(entry.title(), failed.getMessage()),

@@ -1,12 +1,14 @@
 package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Iterables;
+import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.format.TimelineHistory.Fork;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -53,7 +55,9 @@ record Era(TimelineHistory history, Instant began) {
 
   private static boolean continues(
       TimelineHistory history, int before, List<BackupSet> backups, ArchivedLog log) {
-    return history.endOf(before).filter(fork -> !log.goesOnAfter(before, fork)).isPresent()
+    Optional<Lsn> fork = history.endOf(before);
+    return fork.isPresent()
+        && !log.goesOnAfter(before, fork.get())
         && Stream.concat(
                 history.forks().stream().map(Fork::timeline), Stream.of(history.timeline()))
             .noneMatch(timeline -> timeline > before && log.beganByRestore(timeline))

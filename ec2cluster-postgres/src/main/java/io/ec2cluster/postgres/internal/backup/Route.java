@@ -116,7 +116,7 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
     List<Route> usable =
         Stream.concat(
                 Lists.reverse(all).stream().filter(route -> time.map(route::mayReach).orElse(true)),
-                all.stream().filter(route -> time.filter(route::endsItsBackup).isPresent()))
+                all.stream().filter(route -> time.isPresent() && route.endsItsBackup(time.get())))
             .toList();
     Set<String> chains = new HashSet<>();
     return usable.stream()

@@ -8,6 +8,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -222,11 +223,8 @@ final class ScratchServer implements AutoCloseable {
         PostgresBackups.TRANSFER_TIMEOUT,
         () -> {
           requireReserve();
-          return server
-              .processes()
-              .postmaster()
-              .filter(file -> !file.status().equals("ready"))
-              .isEmpty();
+          Optional<PostmasterPidFile> postmaster = server.processes().postmaster();
+          return postmaster.isEmpty() || postmaster.get().status().equals("ready");
         });
     return new RecoveryLog(OwnedFiles.read(log));
   }

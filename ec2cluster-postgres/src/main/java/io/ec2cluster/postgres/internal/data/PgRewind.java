@@ -119,10 +119,8 @@ final class PgRewind {
 
   private static boolean rewinds(ProcessHandle process, Path target) {
     ProcessHandle.Info info = process.info();
-    return info.command().filter(command -> command.endsWith(NAME)).isPresent()
-        && info.arguments()
-            .filter(arguments -> Arrays.asList(arguments).contains(target.toString()))
-            .isPresent();
+    return info.command().orElse("").endsWith(NAME)
+        && Arrays.asList(info.arguments().orElse(new String[0])).contains(target.toString());
   }
 
   private Command withTimeout(Command command) {

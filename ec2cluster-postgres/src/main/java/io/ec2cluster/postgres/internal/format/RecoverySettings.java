@@ -36,11 +36,6 @@ public record RecoverySettings(Map<String, String> settings, List<String> notes)
     return new RecoverySettings(changed, notes);
   }
 
-  /** Whether this makes a standby, which keeps asking for more at the end of the log. */
-  boolean isStandby() {
-    return find(STANDBY_MODE).map(RecoveryTemplate::isOn).orElse(false);
-  }
-
   /**
    * The settings by their names in a version. {@code pause_at_recovery_target} became {@code
    * recovery_target_action} in 9.5. In 12 {@code standby_mode} became standby.signal and {@code

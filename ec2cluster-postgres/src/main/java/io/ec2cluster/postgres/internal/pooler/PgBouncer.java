@@ -356,12 +356,11 @@ public final class PgBouncer implements Pooler {
   private Command psql(String input, Duration timeout) {
     Map<String, String> environment = new HashMap<>();
     environment.put("PGCONNECT_TIMEOUT", "3");
-    settings
-        .passwordFile()
-        .ifPresent(
-            file ->
-                environment.put(
-                    "PGPASSWORD", PasswordFile.read(key + ".password-file", file).reveal()));
+    if (settings.passwordFile().isPresent()) {
+      environment.put(
+          "PGPASSWORD",
+          PasswordFile.read(key + ".password-file", settings.passwordFile().get()).reveal());
+    }
     List<String> arguments =
         List.of(
             "-XqAtw",

@@ -63,7 +63,7 @@ public final class ReplicationStatusReader {
       return running(CandidateStatus.of(reply.answer().get().get(0)));
     }
     Optional<PostmasterPidFile> postmaster = server.processes().postmaster();
-    if (reply.isAlive() && postmaster.filter(PostmasterPidFile::isStopping).isPresent()) {
+    if (reply.isAlive() && postmaster.isPresent() && postmaster.get().isStopping()) {
       return Standing.denied("the server of " + server.data().path() + " is shutting down");
     }
     Optional<Role> serves =

@@ -82,7 +82,7 @@ public final class SlotPruning {
   }
 
   private void requirePrimary() throws InterruptedException {
-    boolean primary = ServerState.ask(server).filter(state -> !state.inRecovery()).isPresent();
+    boolean primary = ServerState.isPrimary(server);
     if (!primary) {
       throw new RefusedException(
           "no primary runs in "

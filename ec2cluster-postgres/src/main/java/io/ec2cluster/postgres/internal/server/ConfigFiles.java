@@ -268,7 +268,8 @@ public final class ConfigFiles {
   private void removeFromAutoConf(Set<String> names) {
     List<String> kept = new ArrayList<>();
     for (String line : Splitter.on('\n').split(OwnedFiles.read(autoConf()))) {
-      if (ConfFile.entry(line, 0).filter(entry -> names.contains(entry.name())).isEmpty()) {
+      Optional<ConfFile.Entry> entry = ConfFile.entry(line, 0);
+      if (entry.isEmpty() || !names.contains(entry.get().name())) {
         kept.add(line);
       }
     }

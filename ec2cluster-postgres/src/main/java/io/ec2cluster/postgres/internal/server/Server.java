@@ -136,7 +136,7 @@ public final class Server {
   }
 
   private boolean isOwn(RecordSet set) {
-    return set.weighted().filter(w -> w.setIdentifier().equals(instanceId())).isPresent();
+    return set.key().setIdentifier().equals(instanceId());
   }
 
   /** A server's address with the credentials of the replication user. */

@@ -219,7 +219,8 @@ public final class ServerControl {
    * starts.
    */
   public Optional<ControlFile> shutDown() throws InterruptedException {
-    if (processes.postmaster().filter(file -> !file.isStopping()).isPresent()) {
+    Optional<PostmasterPidFile> postmaster = processes.postmaster();
+    if (postmaster.isPresent() && !postmaster.get().isStopping()) {
       return Optional.empty();
     }
     return Optional.of(new DataDirectory(layout, programs).control())

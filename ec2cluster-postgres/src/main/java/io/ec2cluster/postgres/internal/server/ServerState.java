@@ -64,6 +64,12 @@ public record ServerState(
     return server.sql().ask(QUESTION).map(rows -> of(rows.get(0)));
   }
 
+  /** Whether the server answers, and is not in recovery. */
+  public static boolean isPrimary(Server server) throws InterruptedException {
+    Optional<ServerState> state = ask(server);
+    return state.isPresent() && !state.get().inRecovery();
+  }
+
   /**
    * Asks the server for a probe. The reply distinguishes a refusal from silence. An open session
    * may answer, which reads changed settings later than the server does: see {@link #ask} for

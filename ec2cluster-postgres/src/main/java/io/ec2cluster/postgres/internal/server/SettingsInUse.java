@@ -117,9 +117,9 @@ public final class SettingsInUse {
 
   /** Whether the configuration has other settings or lines than those that last worked. */
   public boolean hasUntried(List<String> hba) {
-    return working()
-        .filter(kept -> !untried().isEmpty() || !kept.detail(HBA).equals(String.join("\n", hba)))
-        .isPresent();
+    Optional<WorkingSettings.Snapshot> kept = working();
+    return kept.isPresent()
+        && (!untried().isEmpty() || !kept.get().detail(HBA).equals(String.join("\n", hba)));
   }
 
   /** The names of the settings in which the configuration differs from what last worked. */
@@ -138,7 +138,8 @@ public final class SettingsInUse {
 
   /** Whether the configuration has other users or databases than when it last worked. */
   public boolean hasUntriedUsers() {
-    return noted().filter(kept -> !kept.detail(USERS).equals(users())).isPresent();
+    Optional<WorkingSettings.Snapshot> kept = noted();
+    return kept.isPresent() && !kept.get().detail(USERS).equals(users());
   }
 
   /** Whether a setting in the generated file comes from the role, not from the configuration. */

@@ -27,6 +27,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -97,10 +98,10 @@ public final class FollowPrimary {
         || sender.equals(plan.safeName(assignment.get()))) {
       return false;
     }
-    return new ConnectedReplicas(server)
-        .of(new Member(primary.instanceId(), primary.address(), primary.port()))
-        .filter(connected -> !connected.contains(server.instanceId()))
-        .isPresent();
+    Optional<Set<String>> connected =
+        new ConnectedReplicas(server)
+            .of(new Member(primary.instanceId(), primary.address(), primary.port()));
+    return connected.isPresent() && !connected.get().contains(server.instanceId());
   }
 
   private void repoint(StepContext step) throws InterruptedException {
@@ -140,14 +141,13 @@ public final class FollowPrimary {
     try (ReplicationConnection connection =
         new PrimaryLink(server).open(assignment.get().primary(), step)) {
       ReplicationConnection.Identity primary = connection.identify();
-      own.dataIdentity()
-          .ifPresent(
-              identity ->
-                  DivergenceCheck.requireSame(
-                      server.data().path(),
-                      identity,
-                      primary.systemIdentifier(),
-                      assignment.get().primary().address()));
+      if (own.dataIdentity().isPresent()) {
+        DivergenceCheck.requireSame(
+            server.data().path(),
+            own.dataIdentity().get(),
+            primary.systemIdentifier(),
+            assignment.get().primary().address());
+      }
       TimelineHistory history = connection.history(primary.timeline());
       own.position()
           .filter(at -> at.timeline() != primary.timeline())

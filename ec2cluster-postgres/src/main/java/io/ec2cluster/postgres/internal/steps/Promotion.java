@@ -110,7 +110,8 @@ public final class Promotion {
    * this. Any other pause would outlast the promotion before version 13 (release notes).
    */
   private void endPause(StepContext step) throws InterruptedException {
-    if (state().filter(ServerState::replayPaused).isEmpty()) {
+    Optional<ServerState> state = state();
+    if (state.isEmpty() || !state.get().replayPaused()) {
       return;
     }
     if (StandbyLimits.lacking(server).isEmpty()) {

@@ -61,7 +61,8 @@ public final class StartSteps {
   }
 
   private void startOrApply(StepContext step) throws InterruptedException {
-    if (server.processes().postmaster().filter(PostmasterPidFile::isStopping).isPresent()) {
+    Optional<PostmasterPidFile> file = server.processes().postmaster();
+    if (file.isPresent() && file.get().isStopping()) {
       new StopSteps(server).stopAndProve(step);
     }
     if (server.processes().postmaster().isEmpty()) {

@@ -89,7 +89,7 @@ public final class StopSteps {
   }
 
   private boolean runsAsPrimary() throws InterruptedException {
-    return ServerState.ask(server).filter(state -> !state.inRecovery()).isPresent();
+    return ServerState.isPrimary(server);
   }
 
   void stopAndProve(StepContext step) throws InterruptedException {

@@ -70,10 +70,9 @@ final class SwitchToPrimaryName {
    * pg_stat_wal_receiver).
    */
   private boolean streamsFrom(String host) {
-    return Interruptible.ask(() -> ServerState.ask(server))
-        .flatMap(ServerState::sender)
-        .filter(sender -> sender.host().equals(host))
-        .isPresent();
+    Optional<ServerState.Sender> sender =
+        Interruptible.ask(() -> ServerState.ask(server)).flatMap(ServerState::sender);
+    return sender.isPresent() && sender.get().host().equals(host);
   }
 
   private void applySettings(StepContext step) throws InterruptedException {

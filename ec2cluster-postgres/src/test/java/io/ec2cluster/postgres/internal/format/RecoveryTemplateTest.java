@@ -37,7 +37,7 @@ class RecoveryTemplateTest {
             """,
             Map.of());
 
-    assertThat(recovery.isStandby()).isTrue();
+    assertThat(recovery.find("standby_mode")).contains("on");
     assertThat(recovery.translatedFor(11).settings())
         .containsEntry("standby_mode", "on")
         .containsEntry("trigger_file", "/tmp/trigger")

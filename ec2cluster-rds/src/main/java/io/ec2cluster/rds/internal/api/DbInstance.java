@@ -107,9 +107,8 @@ public record DbInstance(
 
   /** Whether it is a replica of another instance. */
   public boolean follows(DbInstance master) {
-    return source
-        .filter(given -> given.equals(master.id()) || given.equals(master.arn()))
-        .isPresent();
+    return source.isPresent()
+        && (source.get().equals(master.id()) || source.get().equals(master.arn()));
   }
 
   /** Whether it has a class and no other one is pending. */

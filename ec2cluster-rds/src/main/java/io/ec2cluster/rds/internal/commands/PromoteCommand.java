@@ -188,10 +188,9 @@ public final class PromoteCommand {
 
   private static boolean isOurs(DbInstance replica, Ownership ownership) {
     String master = ownership.settings().master().instanceId();
-    return replica
-        .source()
-        .filter(source -> source.equals(master) || source.endsWith(":db:" + master))
-        .isPresent();
+    return replica.source().isPresent()
+        && (replica.source().get().equals(master)
+            || replica.source().get().endsWith(":db:" + master));
   }
 
   /** The cluster that the replica's tag names. */

@@ -52,11 +52,7 @@ public record ScheduleCommand(List<String> program, List<String> clustersFile) {
     }
     ConfiguredClusters configured =
         ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
-    Map<String, RdsClusterSettings> asked =
-        options
-            .cluster()
-            .map(name -> Map.of(name, configured.get(name)))
-            .orElseGet(configured::all);
+    Map<String, RdsClusterSettings> asked = configured.oneOrAll(options.cluster());
     ScheduleCommand schedule =
         new ScheduleCommand(
             context.program(),

@@ -56,11 +56,7 @@ public final class StatusCommand {
   public static Query.Answer answer(OperationContext context, Options options) {
     ConfiguredClusters configured =
         ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
-    Map<String, RdsClusterSettings> asked =
-        options
-            .cluster()
-            .map(name -> Map.of(name, configured.get(name)))
-            .orElseGet(configured::all);
+    Map<String, RdsClusterSettings> asked = configured.oneOrAll(options.cluster());
     List<Cluster> clusters = new ArrayList<>();
     Map<Optional<String>, RdsApi> regions = new HashMap<>();
     Map<Optional<String>, CloudWatchApi> lags = new HashMap<>();
@@ -99,7 +95,7 @@ public final class StatusCommand {
     }
     fleet.others().values().stream()
         .filter(other -> !ownership.isListed(other.id()))
-        .filter(other -> fleet.master().filter(other::follows).isPresent())
+        .filter(other -> fleet.followsMaster(other))
         .forEach(other -> instances.add(instance(other.id(), Kind.REPLICA, owner(other))));
     return new Cluster(
         ownership.cluster(),
@@ -113,11 +109,8 @@ public final class StatusCommand {
   }
 
   private Kind kind(String replica) {
-    boolean foreign =
-        fleet
-            .find(replica)
-            .filter(found -> fleet.master().filter(found::follows).isEmpty())
-            .isPresent();
+    Optional<DbInstance> found = fleet.find(replica);
+    boolean foreign = found.isPresent() && !fleet.followsMaster(found.get());
     return foreign ? Kind.FOREIGN : Kind.REPLICA;
   }
 

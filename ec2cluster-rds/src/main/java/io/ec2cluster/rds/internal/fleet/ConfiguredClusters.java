@@ -96,4 +96,8 @@ public record ConfiguredClusters(String origin, Map<String, RdsClusterSettings> 
         .findFirst()
         .map(cluster -> new Ownership(cluster.getKey(), cluster.getValue()));
   }
+
+  public Map<String, RdsClusterSettings> oneOrAll(Optional<String> name) {
+    return name.isPresent() ? Map.of(name.get(), get(name.get())) : all();
+  }
 }

@@ -24,4 +24,12 @@ public record Fleet(Optional<DbInstance> master, Map<String, DbInstance> others)
         .filter(instance -> instance.id().equals(id))
         .or(() -> Optional.ofNullable(others.get(id)));
   }
+
+  public boolean isAvailable(String id) {
+    return find(id).map(DbInstance::isAvailable).orElse(false);
+  }
+
+  public boolean followsMaster(DbInstance replica) {
+    return master.isPresent() && replica.follows(master.get());
+  }
 }

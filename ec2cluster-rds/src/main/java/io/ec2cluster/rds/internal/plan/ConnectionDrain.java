@@ -89,7 +89,7 @@ public record ConnectionDrain(
       Optional<Count> count = counter.count(replica.get());
       String message = description(replica.get(), counter, count, begun, step.time().now());
       // A number from before this wait says nothing about clients that came until it began.
-      if (count.filter(now -> now.clients() == 0 && !now.at().isBefore(begun)).isPresent()) {
+      if (count.isPresent() && count.get().clients() == 0 && !count.get().at().isBefore(begun)) {
         step.note(message);
         return;
       }

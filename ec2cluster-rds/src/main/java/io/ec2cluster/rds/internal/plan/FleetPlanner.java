@@ -100,7 +100,7 @@ public final class FleetPlanner {
   }
 
   private void planUnlisted(DbInstance other) {
-    boolean follows = fleet.master().filter(other::follows).isPresent();
+    boolean follows = fleet.followsMaster(other);
     if (!follows || !ownership.isMarked(other)) {
       if (follows) {
         notes.add(
@@ -128,7 +128,7 @@ public final class FleetPlanner {
       if (found.isEmpty()) {
         continue;
       }
-      if (fleet.master().filter(source -> ownership.isOurs(found.get(), source)).isPresent()) {
+      if (fleet.master().isPresent() && ownership.isOurs(found.get(), fleet.master().get())) {
         remove(found.get(), Reason.ABOVE_LIMIT);
       } else {
         notes.add(

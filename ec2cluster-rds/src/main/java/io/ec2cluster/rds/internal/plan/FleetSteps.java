@@ -133,16 +133,13 @@ public record FleetSteps(
             .map(DbInstance::securityGroups)
             .orElseGet(() -> ownership.settings().master().securityGroups());
     ReplicaCreation creation = new ReplicaCreation(ownership, api, waiter, groups);
-    plan.creations()
-        .forEach(
-            create ->
-                steps.step(
-                    Step.named("create " + create.instance())
-                        .description(creation.description(create.replica()))
-                        .action(step -> creation.create(step, create.replica()))));
-    boolean allThere =
-        plan.kept().stream()
-            .allMatch(id -> fleet.find(id).filter(DbInstance::isAvailable).isPresent());
+    for (FleetAction.Create create : plan.creations()) {
+      steps.step(
+          Step.named("create " + create.instance())
+              .description(creation.description(create.replica()))
+              .action(step -> creation.create(step, create.replica())));
+    }
+    boolean allThere = plan.kept().stream().allMatch(id -> fleet.isAvailable(id));
     if (!allThere) {
       steps.step(
           pool.map(readers -> awaitReaders(plan.kept(), readers))
@@ -157,10 +154,7 @@ public record FleetSteps(
         plan.removals().stream().map(FleetAction::instance).collect(Collectors.toSet());
     boolean isNew = fleet.master().isEmpty() || !plan.creations().isEmpty();
     if (isNew || !proxy.isCurrent(fleet, going)) {
-      List<String> coming =
-          plan.kept().stream()
-              .filter(id -> fleet.find(id).filter(DbInstance::isAvailable).isEmpty())
-              .toList();
+      List<String> coming = plan.kept().stream().filter(id -> !fleet.isAvailable(id)).toList();
       steps.step(proxy.refresh(going, coming, waiter));
     }
   }

@@ -76,10 +76,7 @@ record ReplicaRemoval(
 
   /** Readers need enough replicas to read from. */
   private Optional<String> tooFewLeft(Fleet fleet) {
-    long usable =
-        plan.kept().stream()
-            .filter(id -> fleet.find(id).filter(DbInstance::isAvailable).isPresent())
-            .count();
+    long usable = plan.kept().stream().filter(id -> fleet.isAvailable(id)).count();
     int floor = ownership.settings().floor();
     return usable < floor
         ? Optional.of(

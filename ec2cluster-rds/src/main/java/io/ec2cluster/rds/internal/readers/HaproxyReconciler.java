@@ -185,7 +185,9 @@ public record HaproxyReconciler(
   private List<String> available(Fleet fleet, Set<String> leftOut) {
     Set<String> listed = file.servers();
     return fleet.others().values().stream()
-        .filter(replica -> fleet.master().filter(m -> ownership.isOurs(replica, m)).isPresent())
+        .filter(
+            replica ->
+                fleet.master().isPresent() && ownership.isOurs(replica, fleet.master().get()))
         .filter(replica -> !leftOut.contains(replica.id()))
         .filter(replica -> serves(replica, listed) && replica.endpoint().isPresent())
         .map(DbInstance::id)

@@ -3,9 +3,9 @@ package io.ec2cluster.rds.internal.readers;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
+import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -84,7 +84,8 @@ public final class ReaderPool {
           "a pool, and no hosted zone for it",
           "dns.zone-id or dns.zone beside it (%s)".formatted(none.getMessage()));
     }
-    boolean outside = zone.name().filter(top -> !settings.name().isAtOrBelow(top)).isPresent();
+    Optional<DnsName> top = zone.name();
+    boolean outside = top.isPresent() && !settings.name().isAtOrBelow(top.get());
     if (outside) {
       throw problem(
           ownership,
@@ -116,10 +117,8 @@ public final class ReaderPool {
 
   /** Whether a replica is in the pool with its present endpoint. */
   public boolean holds(PoolView view, DbInstance replica) {
-    return replica
-        .endpoint()
-        .filter(at -> records.isMember(view.members(), replica.id(), at.host()))
-        .isPresent();
+    return replica.endpoint().isPresent()
+        && records.isMember(view.members(), replica.id(), replica.endpoint().get().host());
   }
 
   /** Adds a replica. */
@@ -137,7 +136,7 @@ public final class ReaderPool {
     return records.leave(
         seen.members(),
         ids,
-        set -> set.weighted().map(Weighted::setIdentifier).filter(fit).isPresent(),
+        set -> set.weighted().isPresent() && fit.test(set.weighted().get().setIdentifier()),
         allowEmpty);
   }
 

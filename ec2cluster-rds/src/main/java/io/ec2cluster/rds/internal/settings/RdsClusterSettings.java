@@ -62,13 +62,11 @@ public record RdsClusterSettings(
     replicas = List.copyOf(replicas);
     schedule = List.copyOf(schedule);
     List<InvalidSettingException> found = new ArrayList<>();
-    duplicates(master, replicas)
-        .forEach(
-            id ->
-                found.add(
-                    new InvalidSettingException(
-                        "replicas",
-                        "found the instance id '%s' twice, expected each once".formatted(id))));
+    for (String id : duplicates(master, replicas)) {
+      found.add(
+          new InvalidSettingException(
+              "replicas", "found the instance id '%s' twice, expected each once".formatted(id)));
+    }
     if (replicas.size() > MOST_REPLICAS) {
       found.add(
           new InvalidSettingException(

@@ -67,7 +67,7 @@ public record ScheduleEntry(
     List<InvalidSettingException> found = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       ScheduleEntry entry = entries.get(i);
-      if (entry.maxReplicas().filter(most -> most < floor).isPresent()) {
+      if (entry.maxReplicas().isPresent() && entry.maxReplicas().get() < floor) {
         found.add(
             new InvalidSettingException(
                 "schedule",

@@ -140,7 +140,7 @@ public final class RedisConf {
   }
 
   public boolean isYes(String name) {
-    return value(name).filter(value -> Ascii.equalsIgnoreCase(value, "yes")).isPresent();
+    return Ascii.equalsIgnoreCase(value(name).orElse(""), "yes");
   }
 
   public boolean has(String name) {

@@ -47,7 +47,7 @@ record ReplicaData(Member member, ServerInfo info, Optional<Instant> kept) {
     if (other.contains(this) || !other.info.hasNeverLinked() || other.kept.isEmpty()) {
       return false;
     }
-    return !info.hasNeverLinked() || kept.filter(at -> !at.isBefore(other.kept.get())).isPresent();
+    return !info.hasNeverLinked() || (kept.isPresent() && !kept.get().isBefore(other.kept.get()));
   }
 
   private boolean contains(ReplicaData other) {

@@ -37,7 +37,7 @@ public final class ServerProbe {
           Running.UNKNOWN, "the server of " + server.layout().directory() + " saves its data");
     }
     Reply<ServerInfo> reply = server.reply();
-    if (reply.answer().filter(ServerInfo::isLoading).isPresent()) {
+    if (reply.answer().isPresent() && reply.answer().get().isLoading()) {
       return Probe.of(
           Running.UNKNOWN, "the server of " + server.layout().directory() + " loads its data");
     }

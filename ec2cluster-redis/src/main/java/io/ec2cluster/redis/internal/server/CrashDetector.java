@@ -5,6 +5,7 @@ import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * How the server's last run ended. A server removes its pid file when it is shut down (server.c,
@@ -46,7 +47,8 @@ public final class CrashDetector {
     if (server.isRunning()) {
       return false;
     }
-    if (server.pidFile().filter(Files::exists).isPresent()) {
+    Optional<Path> pidFile = server.pidFile();
+    if (pidFile.isPresent() && Files.exists(pidFile.get())) {
       return true;
     }
     if (server.layout().isOwn()) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -77,7 +78,8 @@ public final class RuntimeConfig {
   }
 
   private boolean has(String name, String value) throws ServerException {
-    return connection.setting(name).filter(found -> isSame(name, found, value)).isPresent();
+    Optional<String> found = connection.setting(name);
+    return found.isPresent() && isSame(name, found.get(), value);
   }
 
   private void requireTaken(String name, String value) throws ServerException {

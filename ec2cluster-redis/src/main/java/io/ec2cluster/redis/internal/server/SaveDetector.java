@@ -32,7 +32,8 @@ public final class SaveDetector {
 
   /** Whether the server saves, and gets on with it. */
   public boolean makesProgress() {
-    return process().filter(pid -> Interruptible.ask(() -> isBusy(pid))).isPresent();
+    Optional<Long> pid = process();
+    return pid.isPresent() && Interruptible.ask(() -> isBusy(pid.get()));
   }
 
   private boolean isBusy(long pid) throws InterruptedException {

@@ -149,11 +149,9 @@ public final class ServerProcesses {
   }
 
   private static boolean isChildOf(long pid, List<Long> servers) {
-    return ProcessHandle.of(pid)
-        .flatMap(ProcessHandle::parent)
-        .map(ProcessHandle::pid)
-        .filter(servers::contains)
-        .isPresent();
+    Optional<Long> parent =
+        ProcessHandle.of(pid).flatMap(ProcessHandle::parent).map(ProcessHandle::pid);
+    return parent.isPresent() && servers.contains(parent.get());
   }
 
   private static List<Long> processes() {

@@ -248,7 +248,8 @@ public final class SettingsInUse {
 
   /** The server writes its pid file once it listens (source, {@code main}). */
   private boolean wasRestarted() {
-    return server.pidFile().filter(note()::isOlderThan).isPresent();
+    Optional<Path> pidFile = server.pidFile();
+    return pidFile.isPresent() && note().isOlderThan(pidFile.get());
   }
 
   private Optional<WorkingSettings.Snapshot> noted() {

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -13,6 +14,7 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +45,8 @@ public final class Promotion {
   }
 
   private boolean isPromoted() {
-    return server.ask().filter(info -> info.role() == Role.PRIMARY).isPresent();
+    Optional<ServerInfo> info = server.ask();
+    return info.isPresent() && info.get().role() == Role.PRIMARY;
   }
 
   private void promote(StepContext step) throws InterruptedException {
