@@ -113,11 +113,6 @@ public record AgentSettings(
   }
 
   private static Optional<InvalidSettingException> address(String listen, boolean open) {
-    // The default is not parsed: Guava's parser starts java.util.logging, which adds 5 ms to every
-    // start.
-    if (listen.equals(LISTEN)) {
-      return Optional.empty();
-    }
     Optional<InetAddress> address = parsed(listen);
     if (address.isEmpty()) {
       return Optional.of(

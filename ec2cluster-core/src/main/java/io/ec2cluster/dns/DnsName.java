@@ -88,20 +88,6 @@ public record DnsName(String text) implements Comparable<DnsName> {
     return Integer.compare(mine, theirs);
   }
 
-  /**
-   * Written by hand, because the generated methods of a record are linked on first use, which adds
-   * 5 ms to every start.
-   */
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof DnsName name && text.equals(name.text);
-  }
-
-  @Override
-  public int hashCode() {
-    return text.hashCode();
-  }
-
   @Override
   public String toString() {
     return text;

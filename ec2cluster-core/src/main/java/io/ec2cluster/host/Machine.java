@@ -32,8 +32,9 @@ public record Machine(Path root, List<Path> searchPath, String user, boolean pri
   /** This machine. */
   public static Machine current() {
     String user = effectiveUser().orElseGet(() -> System.getProperty("user.name", ""));
+    String path = System.getenv().getOrDefault("PATH", "");
     List<Path> searchPath =
-        Splitter.on(':').omitEmptyStrings().splitToStream(path()).map(Path::of).toList();
+        Splitter.on(':').omitEmptyStrings().splitToStream(path).map(Path::of).toList();
     return new Machine(Path.of("/"), searchPath, user, user.equals(ROOT));
   }
 
@@ -98,13 +99,5 @@ public record Machine(Path root, List<Path> searchPath, String user, boolean pri
     } catch (IOException noProc) {
       return Optional.empty();
     }
-  }
-
-  /**
-   * Does not use Guava's Strings, whose first use starts java.util.logging and adds 5 ms to every
-   * start.
-   */
-  private static String path() {
-    return Optional.ofNullable(System.getenv("PATH")).orElse("");
   }
 }

@@ -13,6 +13,7 @@ import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
@@ -60,14 +61,9 @@ public final class NodeLock implements AutoCloseable {
   public static NodeLock acquire(
       Path stateDirectory, String cluster, String instance, String operation, Time time) {
     Path file = fileOf(stateDirectory, cluster, instance);
-    // Avoids %d, which makes Java 25 load its locales and adds 4 ms to every start.
+    Instant since = time.now().truncatedTo(ChronoUnit.SECONDS);
     String holder =
-        "'"
-            + operation
-            + "' in process "
-            + ProcessHandle.current().pid()
-            + ", since "
-            + time.now().truncatedTo(ChronoUnit.SECONDS);
+        "'%s' in process %s, since %s".formatted(operation, ProcessHandle.current().pid(), since);
     Optional<String> other = Optional.ofNullable(HELD.putIfAbsent(file, holder));
     if (other.isPresent()) {
       throw refused(cluster, instance, other.get(), file);

@@ -38,10 +38,7 @@ public final class ResultText {
     };
   }
 
-  /**
-   * A duration, such as {@code 0.2 s} or {@code 4 min 10 s}. It avoids a Formatter, which would
-   * load the locales to find the decimal separator and add 5 ms to every start.
-   */
+  /** A duration, such as {@code 0.2 s} or {@code 4 min 10 s}. */
   public static String of(Duration elapsed) {
     if (elapsed.toMinutes() > 0) {
       return elapsed.toMinutes() + " min " + elapsed.toSecondsPart() + " s";

@@ -77,7 +77,7 @@ public record OptionComponent(
   public List<String> given(ParseResult command) {
     Optional<ArgSpec> matched =
         Stream.concat(command.matchedOptions().stream(), command.matchedPositionals().stream())
-            .filter(argument -> isOf(argument.userObject()))
+            .filter(argument -> equals(argument.userObject()))
             .findFirst();
     if (matched.isEmpty()) {
       return isSwitchedOffUnlessGiven() ? List.of("false") : List.of();
@@ -86,14 +86,6 @@ public record OptionComponent(
     return given instanceof List<?> list
         ? list.stream().map(String::valueOf).toList()
         : List.of(String.valueOf(given));
-  }
-
-  /**
-   * Compares only the keys, which are unique within a command. Comparing the whole records would
-   * make the start 10 ms slower.
-   */
-  private boolean isOf(Object argument) {
-    return argument instanceof OptionComponent other && key.equals(other.key);
   }
 
   private OptionSpec option() {
