@@ -26,11 +26,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged. Without {@code --force} no two servers ever accept writes, in no cell; a handover,
  * a primary that stopped in order, and the synchronous mode lose nothing.
  *
- * <p>In six shares {@code mvn -Pci verify} runs a selection in which every two values meet; {@code
- * mvn -Pci,full verify} runs every cell, and a part of them on other releases. {@code
- * -Dec2cluster.test.cells=REGEX} runs some of these, {@code -Dec2cluster.test.postgres-bin=FOLDER}
- * takes the servers from a folder. What was measured is printed, and written to {@code
- * target/postgres-matrix.md}.
+ * <p>{@code mvn -Pci verify} runs a sample; {@code mvn -Pci,full verify} runs every cell, and a
+ * part of them on other releases. {@code -Dec2cluster.test.cells=REGEX} runs some of these, {@code
+ * -Dec2cluster.test.postgres-bin=FOLDER} takes the servers from a folder. What was measured is
+ * printed, and written to {@code target/postgres-matrix.md}.
  */
 @Tag("ci")
 @Timeout(300)

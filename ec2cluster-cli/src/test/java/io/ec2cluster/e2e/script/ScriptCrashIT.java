@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code init} of the script engine, killed or told to end before and after every step, and run
- * again. The steps are those that an undisturbed run reports; each is in one of six shares.
+ * again. The steps are those that an undisturbed run reports.
  */
 @Tag("ci")
 @Tag("full")

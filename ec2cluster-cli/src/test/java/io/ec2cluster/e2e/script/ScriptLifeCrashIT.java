@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every operation of the role's life, whose process is killed after each of its steps, and run
  * again: it ends like a run that nobody disturbs. The steps are those that the report of such a run
- * lists, finalizers included, so that a new step cannot be forgotten. Each is in one of six shares.
+ * lists, finalizers included, so that a new step cannot be forgotten.
  */
 @Tag("ci")
 @Tag("full")
