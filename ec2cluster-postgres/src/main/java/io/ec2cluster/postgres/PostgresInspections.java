@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The checks of {@code doctor} for this node's server. */
@@ -47,12 +48,9 @@ final class PostgresInspections {
 
   List<Inspection> all() {
     List<Inspection> all = new ArrayList<>(ofServer());
-    all.add(
-        Inspection.of(
-            "certificates", "", server, PROGRAMS, here -> () -> new Certificates(here).finding()));
-    all.add(Inspection.of("settings", "", server, PROGRAMS, here -> () -> settings(here)));
-    all.add(
-        Inspection.of("pgbouncer", "", server, PROGRAMS, here -> () -> PgBouncer.finding(here)));
+    all.add(check("certificates", here -> () -> new Certificates(here).finding()));
+    all.add(check("settings", here -> () -> settings(here)));
+    all.add(check("pgbouncer", here -> () -> PgBouncer.finding(here)));
     if (context.settings().backup().to().isPresent()) {
       all.add(
           Inspection.of(
@@ -71,28 +69,24 @@ final class PostgresInspections {
             PROGRAMS,
             "install PostgreSQL 11 or newer, or set postgres.bin-directory",
             this::programs),
-        Inspection.of("data", "", server, PROGRAMS, here -> this::data),
-        Inspection.of("space for data", "", server, PROGRAMS, PostgresInspections::space),
-        Inspection.of("port", "", server, PROGRAMS, PostgresInspections::port),
-        Inspection.of("local access", "", server, PROGRAMS, here -> () -> access(here)),
-        Inspection.of(
+        check("data", here -> this::data),
+        check("space for data", PostgresInspections::space),
+        check("port", PostgresInspections::port),
+        check("local access", here -> () -> access(here)),
+        check(
             "applications",
-            "",
-            server,
-            PROGRAMS,
             here -> () -> new ApplicationAccessInspection(here).finding(asks(here))),
-        Inspection.of(
-            "users and databases",
-            "",
-            server,
-            PROGRAMS,
-            here -> () -> new UsersAndDatabases(here).finding(asks(here))),
+        check("users and databases", here -> () -> new UsersAndDatabases(here).finding(asks(here))),
         Inspection.of(
             "start at boot",
             "run 'ec2cluster init', which writes the guard",
             server,
             PROGRAMS,
             here -> new BootGuardSteps(here).inspection().look()));
+  }
+
+  private Inspection check(String subject, Function<Server, Inspection.Look> look) {
+    return Inspection.of(subject, "", server, PROGRAMS, look);
   }
 
   private Finding programs() throws InterruptedException {

@@ -167,15 +167,13 @@ final class EngineSections {
   }
 
   private void noteOldVersion(String name, String path) {
-    version(path)
-        .filter(version -> version < OLDEST)
-        .ifPresent(
-            version ->
-                note.accept(
-                    name,
-                    "names a version of PostgreSQL before "
-                        + OLDEST
-                        + ", which is not supported: upgrade first, then correct the path"));
+    if (version(path).orElse(OLDEST) < OLDEST) {
+      note.accept(
+          name,
+          "names a version of PostgreSQL before "
+              + OLDEST
+              + ", which is not supported: upgrade first, then correct the path");
+    }
   }
 
   private static Optional<Integer> version(String path) {

@@ -59,27 +59,23 @@ public final class ClusterSettingsValidator {
   }
 
   private void checkTop(Set<String> engines) {
-    settings
-        .cluster()
-        .filter(name -> !LABEL.matcher(name).matches())
-        .ifPresent(
-            name ->
-                add(
-                    "cluster",
-                    SafeText.of(name),
-                    "a DNS label in lower case: 1 to 63 of a-z, 0-9 and '-', no '-' at its ends"));
-    settings
-        .engine()
-        .filter(name -> !engines.isEmpty() && !engines.contains(name))
-        .ifPresent(
-            name ->
-                problems.add(
-                    ConfigurationProblem.of(
-                            origin("engine"),
-                            "engine",
-                            SafeText.of(name),
-                            "one of " + String.join(", ", engines))
-                        .suggesting(name, engines)));
+    Optional<String> cluster = settings.cluster();
+    if (cluster.isPresent() && !LABEL.matcher(cluster.get()).matches()) {
+      add(
+          "cluster",
+          SafeText.of(cluster.get()),
+          "a DNS label in lower case: 1 to 63 of a-z, 0-9 and '-', no '-' at its ends");
+    }
+    Optional<String> engine = settings.engine();
+    if (engine.isPresent() && !engines.isEmpty() && !engines.contains(engine.get())) {
+      problems.add(
+          ConfigurationProblem.of(
+                  origin("engine"),
+                  "engine",
+                  SafeText.of(engine.get()),
+                  "one of " + String.join(", ", engines))
+              .suggesting(engine.get(), engines));
+    }
     if (settings.cloud() == ClusterSettings.CloudKind.LOCAL && settings.localDir().isEmpty()) {
       add(
           "local-dir",
@@ -95,17 +91,13 @@ public final class ClusterSettingsValidator {
         .filter(zone -> !isName(zone))
         .ifPresent(
             zone -> add("dns.zone", SafeText.of(zone), "a domain name alone, such as example.com"));
-    settings
-        .dns()
-        .zoneId()
-        .filter(id -> !ZONE_ID.matcher(id).matches())
-        .ifPresent(
-            id ->
-                add(
-                    "dns.zone-id",
-                    SafeText.of(id),
-                    "the id of a hosted zone, such as Z0123456789ABC; its name belongs in"
-                        + " dns.zone"));
+    Optional<String> zoneId = settings.dns().zoneId();
+    if (zoneId.isPresent() && !ZONE_ID.matcher(zoneId.get()).matches()) {
+      add(
+          "dns.zone-id",
+          SafeText.of(zoneId.get()),
+          "the id of a hosted zone, such as Z0123456789ABC; its name belongs in" + " dns.zone");
+    }
   }
 
   private void checkName(String key, Optional<Template> template) {

@@ -29,14 +29,13 @@ final class ClusterNameResolver {
       return checked(fromUserData.get().strip(), "user data");
     }
     // The tag is not used in this case, because the user data may name another cluster.
-    node.unreadUserData()
-        .ifPresent(
-            note -> {
-              throw new UsageException(
-                  note
-                      + ". It may name the cluster: write it as {\"cluster\": \"NAME\"}, or set"
-                      + " 'cluster' in the configuration");
-            });
+    Optional<String> unread = node.unreadUserData();
+    if (unread.isPresent()) {
+      throw new UsageException(
+          unread.get()
+              + ". It may name the cluster: write it as {\"cluster\": \"NAME\"}, or set"
+              + " 'cluster' in the configuration");
+    }
     return node.findTag(KEY)
         .map(tag -> checked(tag, "the instance tag"))
         .orElseThrow(

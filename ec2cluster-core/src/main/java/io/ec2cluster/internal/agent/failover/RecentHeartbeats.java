@@ -82,16 +82,13 @@ final class RecentHeartbeats implements HeartbeatStore {
 
   private synchronized Optional<Heartbeat> remember(Optional<Heartbeat> answer) {
     answered = answer.isPresent() ? Optional.of(time.nanos()) : answered;
-    answer
-        .filter(now -> last.stream().noneMatch(now::isSameWrite))
-        .ifPresent(
-            now -> {
-              boolean unused = last.add(now);
-              changed = time.nanos();
-              if (!now.isHeldBy(samples.self())) {
-                ofAnother = Optional.of(new SeenHeartbeat(now, changed));
-              }
-            });
+    if (answer.isPresent() && last.stream().noneMatch(answer.get()::isSameWrite)) {
+      boolean unused = last.add(answer.get());
+      changed = time.nanos();
+      if (!answer.get().isHeldBy(samples.self())) {
+        ofAnother = Optional.of(new SeenHeartbeat(answer.get(), changed));
+      }
+    }
     return answer;
   }
 

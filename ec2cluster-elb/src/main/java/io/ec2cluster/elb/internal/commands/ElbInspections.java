@@ -61,16 +61,15 @@ public final class ElbInspections {
     all.add(
         new Inspection(
             "service manager", "start it, or set elb.service-manager", this::serviceManager));
-    settings.health().stream()
-        .findFirst()
-        .ifPresent(
-            program ->
-                all.add(
-                    new Inspection(
-                        "program health",
-                        "",
-                        () ->
-                            RunnableProgram.look("elb.health", context.render(program), machine))));
+    if (!settings.health().isEmpty()) {
+      all.add(
+          new Inspection(
+              "program health",
+              "",
+              () ->
+                  RunnableProgram.look(
+                      "elb.health", context.render(settings.health().get(0)), machine)));
+    }
     all.add(
         Inspection.ofWrites(
             "elasticloadbalancing:Deregister… and Register…, with elb.auto-scaling: standby"

@@ -105,14 +105,10 @@ final class RollFleet {
     long least = Integer.MAX_VALUE;
     for (BalancerStatus standing : standings) {
       long size = standing.view().size(standing.ledger());
-      factory
-          .settings()
-          .floor()
-          .findRefusal(size, false)
-          .ifPresent(
-              message -> {
-                throw new RefusedException(standing.post().balancer().id() + ": " + message);
-              });
+      Optional<String> refusal = factory.settings().floor().findRefusal(size, false);
+      if (refusal.isPresent()) {
+        throw new RefusedException(standing.post().balancer().id() + ": " + refusal.get());
+      }
       least = Math.min(least, factory.settings().floor().mayBeOut(size));
     }
     return (int) least;

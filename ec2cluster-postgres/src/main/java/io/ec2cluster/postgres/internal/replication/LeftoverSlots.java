@@ -1,8 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -111,15 +109,7 @@ public final class LeftoverSlots {
   private List<String> members() {
     Assignment now = assignment.get();
     return Stream.concat(
-            Stream.of(now.primary().instanceId(), server.instanceId()),
-            now.names().replica().stream()
-                .flatMap(
-                    name ->
-                        server.context().cloud().zone().list(name).stream()
-                            .filter(set -> set.name().equals(name))
-                            .map(RecordSet::weighted)
-                            .flatMap(Optional::stream)
-                            .map(Weighted::setIdentifier)))
+            Stream.of(now.primary().instanceId(), server.instanceId()), server.poolIds().stream())
         .map(SlotName::of)
         .toList();
   }

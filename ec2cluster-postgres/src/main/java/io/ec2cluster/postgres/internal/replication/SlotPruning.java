@@ -5,8 +5,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.replication.IdleSlots.Slot;
@@ -133,27 +131,12 @@ public final class SlotPruning {
     }
     Set<String> present =
         asked.stream().filter(id -> runs(known.get(id))).collect(Collectors.toSet());
-    present.addAll(pool());
+    present.addAll(server.poolIds());
     return present;
   }
 
   private static boolean runs(@Nullable InstanceState state) {
     return state != null && state.life() == OwnerLife.NOT_PROVEN;
-  }
-
-  private List<String> pool() {
-    return context
-        .names()
-        .replica()
-        .map(
-            name ->
-                context.cloud().zone().list(name).stream()
-                    .filter(set -> set.name().equals(name))
-                    .map(RecordSet::weighted)
-                    .flatMap(Optional::stream)
-                    .map(Weighted::setIdentifier)
-                    .toList())
-        .orElse(List.of());
   }
 
   private void drop(List<Slot> gone, StepContext step) throws InterruptedException {

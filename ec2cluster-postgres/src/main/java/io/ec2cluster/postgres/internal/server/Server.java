@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.PostgresSettings;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The server on this node: its layout and the parts that work on it. Each operation makes its own.
@@ -122,21 +124,23 @@ public final class Server {
   }
 
   private List<String> findOtherPoolHosts() {
-    return context
-        .names()
-        .replica()
-        .map(
-            name ->
-                context.cloud().zone().list(name).stream()
-                    .filter(set -> set.name().equals(name) && !isOwn(set))
-                    .flatMap(set -> set.target().stream())
-                    .sorted()
-                    .toList())
-        .orElse(List.of());
+    return readPool()
+        .filter(set -> !set.key().setIdentifier().equals(instanceId()))
+        .flatMap(set -> set.target().stream())
+        .sorted()
+        .toList();
   }
 
-  private boolean isOwn(RecordSet set) {
-    return set.key().setIdentifier().equals(instanceId());
+  /** The instances of the replica pool, read from the zone now. */
+  public List<String> poolIds() {
+    return readPool().flatMap(set -> set.weighted().stream()).map(Weighted::setIdentifier).toList();
+  }
+
+  private Stream<RecordSet> readPool() {
+    return context.names().replica().stream()
+        .flatMap(
+            name ->
+                context.cloud().zone().list(name).stream().filter(set -> set.name().equals(name)));
   }
 
   /** A server's address with the credentials of the replication user. */

@@ -233,21 +233,18 @@ public final class ReplicaPreparation {
   /** The server that answers at the recorded address must have the recorded identity. */
   private static void requireRecorded(
       PrimaryLocation primary, ReplicationConnection.Identity identity) {
-    primary
-        .dataIdentity()
-        .filter(recorded -> !recorded.equals(identity.systemIdentifier()))
-        .ifPresent(
-            recorded -> {
-              throw new EnvironmentException(
-                  ("the server at %s:%s has the system identifier %s, the role record says %s "
-                          + "for %s: another server answers there. Nothing was changed")
-                      .formatted(
-                          primary.address(),
-                          primary.port(),
-                          identity.systemIdentifier(),
-                          recorded,
-                          primary.instanceId()));
-            });
+    Optional<String> recorded = primary.dataIdentity();
+    if (recorded.isPresent() && !recorded.get().equals(identity.systemIdentifier())) {
+      throw new EnvironmentException(
+          ("the server at %s:%s has the system identifier %s, the role record says %s "
+                  + "for %s: another server answers there. Nothing was changed")
+              .formatted(
+                  primary.address(),
+                  primary.port(),
+                  identity.systemIdentifier(),
+                  recorded.get(),
+                  primary.instanceId()));
+    }
   }
 
   private boolean runsAsPrimary() throws InterruptedException {

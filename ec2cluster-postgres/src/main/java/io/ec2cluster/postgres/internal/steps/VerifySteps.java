@@ -144,17 +144,14 @@ public final class VerifySteps {
   }
 
   private void requireSame(ServerState state) {
-    assignment
-        .get()
-        .primary()
-        .dataIdentity()
-        .ifPresent(
-            identity ->
-                DivergenceCheck.requireSame(
-                    server.data().path(),
-                    state.systemIdentifier(),
-                    identity,
-                    assignment.get().primary().address()));
+    Optional<String> identity = assignment.get().primary().dataIdentity();
+    if (identity.isPresent()) {
+      DivergenceCheck.requireSame(
+          server.data().path(),
+          state.systemIdentifier(),
+          identity.get(),
+          assignment.get().primary().address());
+    }
   }
 
   private boolean follows(ServerState state) {

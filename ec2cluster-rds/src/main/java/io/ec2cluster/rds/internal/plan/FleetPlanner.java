@@ -165,13 +165,11 @@ public final class FleetPlanner {
   }
 
   private void noteKeptClass(DbInstance instance, String to) {
-    settings
-        .configuredClass(instance.id())
-        .filter(configured -> !configured.equals(to))
-        .ifPresent(
-            configured ->
-                notes.add(
-                    "%s keeps the class %s that modify-instance gave it; the configuration's is %s: 'rds modify-instance %s --as-configured' goes back to that"
-                        .formatted(instance.id(), to, configured, instance.id())));
+    Optional<String> configured = settings.configuredClass(instance.id());
+    if (configured.isPresent() && !configured.get().equals(to)) {
+      notes.add(
+          "%s keeps the class %s that modify-instance gave it; the configuration's is %s: 'rds modify-instance %s --as-configured' goes back to that"
+              .formatted(instance.id(), to, configured.get(), instance.id()));
+    }
   }
 }
