@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 /** What tests of engines put into moto's account beforehand, asked for without the SDK. */
 public final class MotoAccount {
+  private static final String FORM = "application/x-www-form-urlencoded";
   private static final Pattern INSTANCE = Pattern.compile("<instanceId>(?<id>[^<]+)<");
   private static final Pattern ZONE = Pattern.compile("<Id>/hostedzone/(?<id>[^<]+)<");
 
@@ -24,12 +25,17 @@ public final class MotoAccount {
     this.region = region;
   }
 
+  /** moto loads EC2 during its first call, which can outlast the timeout of an SDK's client. */
+  void loadEc2() {
+    String unused = send("/", "ec2", FORM, "Action=DescribeVpcs&Version=2016-11-15");
+  }
+
   /** Runs instances; their ids. */
   public List<String> runInstances(int count) {
     String form =
         "Action=RunInstances&Version=2016-11-15&ImageId=%s&MinCount=%d&MaxCount=%d"
             .formatted(MotoServer.IMAGE, count, count);
-    String answer = send("/", "ec2", "application/x-www-form-urlencoded", form);
+    String answer = send("/", "ec2", FORM, form);
     return INSTANCE.matcher(answer).results().map(found -> found.group(1)).distinct().toList();
   }
 

@@ -23,6 +23,12 @@ public final class MotoExtension implements ParameterResolver {
     return context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(MotoServer.class, key -> MotoServer.start(), MotoServer.class);
+        .getOrComputeIfAbsent(MotoServer.class, key -> start(), MotoServer.class);
+  }
+
+  private static MotoServer start() {
+    MotoServer moto = MotoServer.start();
+    new MotoAccount(moto, "eu-west-1").loadEc2();
+    return moto;
   }
 }
