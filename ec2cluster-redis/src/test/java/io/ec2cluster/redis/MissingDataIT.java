@@ -38,11 +38,20 @@ class MissingDataIT {
   }
 
   @Test
+  void aReplicaThatHasSkippedAWriteLeavesItsReadersToAnother() {
+    skipAWrite();
+    Node whole = cluster.node(13);
+    expect(cluster.init(whole), 0);
+
+    expect(cluster.poolCheck(replica), 0);
+
+    assertThat(cluster.zone()).contains(whole.address()).doesNotContain(replica.address());
+  }
+
+  @Test
   void aSkippedWriteIsRememberedAfterARestart() throws IOException, InterruptedException {
     skipAWrite();
-    assertThat(cluster.zone()).contains(replica.address());
     expect(cluster.poolCheck(replica), 0);
-    assertThat(cluster.zone()).as("the pool").doesNotContain(replica.address());
     cluster.ask(replica, "SAVE");
     cluster.kill(replica);
     startByHand();
