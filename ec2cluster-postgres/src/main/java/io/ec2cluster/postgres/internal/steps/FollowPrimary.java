@@ -43,6 +43,9 @@ public final class FollowPrimary {
   private final Server server;
   private final Supplier<Assignment> assignment;
 
+  /** What the first step has found, which spares the second one a login to the primary. */
+  private boolean followsBySlot;
+
   public FollowPrimary(Server server, Supplier<Assignment> assignment) {
     this.server = server;
     this.assignment = assignment;
@@ -58,7 +61,11 @@ public final class FollowPrimary {
             .description(
                 "Let the running server stream from the primary, "
                     + (SwitchToPrimaryName.reloads(server) ? "without a restart" : "by a restart"))
-            .check(step -> followsAlready(Optional.empty()) ? Check.State.DONE : Check.State.NEEDED)
+            .check(
+                step ->
+                    followsBySlot || followsAlready(Optional.empty())
+                        ? Check.State.DONE
+                        : Check.State.NEEDED)
             .action(this::repoint));
     steps.addAll(new VerifySteps(server, assignment).following());
     return List.copyOf(steps);
@@ -67,7 +74,8 @@ public final class FollowPrimary {
   /** If the replica streams by its slot, the slot exists and nobody can drop it. */
   private boolean hasSlot() throws InterruptedException {
     Optional<String> slot = new StandbyConfig(server).slot(assignment.get());
-    return slot.isEmpty() || followsAlready(slot);
+    followsBySlot = slot.isPresent() && followsAlready(slot);
+    return slot.isEmpty() || followsBySlot;
   }
 
   private boolean followsAlready(Optional<String> slot) throws InterruptedException {
@@ -92,7 +100,7 @@ public final class FollowPrimary {
   private boolean streamsViaFormerPrimary() throws InterruptedException {
     StandbyConfig plan = new StandbyConfig(server);
     PrimaryLocation primary = assignment.get().primary();
-    Optional<String> sender = server.sql().rowIfAnswered(RECEIVER).map(row -> row.get(0));
+    Optional<String> sender = receiver().map(row -> row.get(0));
     if (!plan.ownsConnection()
         || sender.equals(Optional.of(primary.address()))
         || sender.equals(plan.safeName(assignment.get()))) {
@@ -196,9 +204,13 @@ public final class FollowPrimary {
     }
   }
 
+  private Optional<List<String>> receiver() throws InterruptedException {
+    return server.sql().probe(RECEIVER).answer().flatMap(rows -> rows.stream().findFirst());
+  }
+
   private boolean streamsOn(int timeline, Optional<String> host, Optional<String> slot)
       throws InterruptedException {
-    Optional<List<String>> row = server.sql().rowIfAnswered(RECEIVER);
+    Optional<List<String>> row = receiver();
     Integer receiving = row.map(columns -> Ints.tryParse(columns.get(1))).orElse(null);
     return receiving != null
         && receiving >= timeline
