@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -203,13 +206,20 @@ class HostsBenchmark {
     List<Host> primaries = both.stream().map(one -> one.whole().get()).toList();
     both.forEach(one -> one.client().run("systemctl stop haproxy"));
     SECONDS.sleep(Long.getLong("ec2cluster.test.warm-up", 600));
-    List<Cost> before =
-        List.of(Cost.of(both.get(0), primaries.get(0)), Cost.of(both.get(1), primaries.get(1)));
-    MINUTES.sleep(5);
+    Map<String, Supplier<Cost>> meters = new LinkedHashMap<>();
     for (int number = 0; number < both.size(); number++) {
-      Cost now = Cost.of(both.get(number), primaries.get(number));
-      Cost then = before.get(number);
-      String name = both.get(number).name();
+      Contender one = both.get(number);
+      Host primary = primaries.get(number);
+      Host replica = one.cluster().nodesBut(primary).get(0);
+      meters.put(one.name() + ", primary", () -> Cost.of(one, primary));
+      meters.put(one.name() + ", replica", () -> Cost.of(one, replica));
+    }
+    Map<String, Cost> before = new LinkedHashMap<>();
+    meters.forEach((name, meter) -> before.put(name, meter.get()));
+    MINUTES.sleep(5);
+    for (String name : meters.keySet()) {
+      Cost now = meters.get(name).get();
+      Cost then = before.get(name);
       // Linux counts in hundredths of a second.
       figures.put(name + ", % of a core", (now.ticks - then.ticks) * 1e9 / (now.at - then.at));
       figures.put(name + ", MB", now.kilobytes * 1024 / 1e6);
@@ -221,17 +231,16 @@ class HostsBenchmark {
 
   /** Ticks include children that have ended; shared pages count in full. */
   private record Cost(long at, long ticks, long kilobytes, long sessions) {
-    static Cost of(Contender contender, Host primary) {
+    static Cost of(Contender contender, Host node) {
       String each =
           "for id in $(cat /sys/fs/cgroup/system.slice/%s/cgroup.procs); do grep -qsx postgres /proc/$id/comm || cat /proc/$id/%s 2>/dev/null || true; done | awk '%s END { print sum }'";
       String ticks = "{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 }";
       return new Cost(
           System.nanoTime(),
-          Long.parseLong(primary.run(each.formatted(contender.unit(), "stat", ticks))),
+          Long.parseLong(node.run(each.formatted(contender.unit(), "stat", ticks))),
           Long.parseLong(
-              primary.run(
-                  each.formatted(contender.unit(), "smaps_rollup", "/^Rss:/ { sum += $2 }"))),
-          Long.parseLong(primary.run(SESSIONS)));
+              node.run(each.formatted(contender.unit(), "smaps_rollup", "/^Rss:/ { sum += $2 }"))),
+          Long.parseLong(node.run(SESSIONS)));
     }
   }
 
