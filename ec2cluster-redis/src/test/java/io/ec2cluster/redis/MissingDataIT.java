@@ -4,6 +4,7 @@ import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +55,8 @@ class MissingDataIT {
     expect(cluster.poolCheck(replica), 0);
     cluster.ask(replica, "SAVE");
     cluster.kill(replica);
+    assertThat(new ReplicationStatusReader(cluster.server(replica, any -> true)).own().problem())
+        .hasValueSatisfying(problem -> assertThat(problem).startsWith("has skipped some"));
     startByHand();
     cluster.ask(primary, "SET", "later", "2");
     cluster.await(replica, "2", "GET", "later");

@@ -118,7 +118,10 @@ public final class ReplicationStatusReader {
   private Standing stopped() {
     Optional<Role> role = new DataOnDisk(server).preparedRole();
     Optional<ShutdownRecord> record = server.stopped();
-    Optional<String> missing = new MissingData(server).remembered();
+    Optional<String> missing =
+        role.equals(Optional.of(Role.PRIMARY))
+            ? Optional.empty()
+            : new MissingData(server).remembered();
     Optional<Position> position = record.map(stopped -> ReplicationHistory.of(stopped).position());
     return new Standing(
         Standing.Answer.YES,
