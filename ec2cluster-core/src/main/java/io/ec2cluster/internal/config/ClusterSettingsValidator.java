@@ -96,7 +96,7 @@ public final class ClusterSettingsValidator {
       add(
           "dns.zone-id",
           SafeText.of(zoneId.get()),
-          "the id of a hosted zone, such as Z0123456789ABC; its name belongs in" + " dns.zone");
+          "the id of a hosted zone, such as Z0123456789ABC; its name belongs in dns.zone");
     }
   }
 

@@ -224,8 +224,7 @@ public final class RestartCourse {
     }
     Optional<Entry> entry = memory.next().find(terms.self(at));
     boolean queued = entry.isPresent() && !entry.get().isOut();
-    Optional<Entry> own = memory.next().find(terms.self(at));
-    boolean taken = own.isPresent() && own.get().isOut();
+    boolean taken = entry.isPresent() && entry.get().isOut();
     if (taken) {
       return with(currentBalancer().with(Held.TAKEN).withoutConflicts())
           .with(memory.marked(now.nanos()))

@@ -178,8 +178,8 @@ final class PeerAgents implements Peers {
   }
 
   private boolean hasAnswered(String instanceId, long withinNanos) {
-    Optional<Long> at = Optional.ofNullable(attended.get(instanceId));
-    return at.isPresent() && time.nanos() - at.get() < withinNanos;
+    Long at = attended.get(instanceId);
+    return at != null && time.nanos() - at < withinNanos;
   }
 
   private void checkReachability(Member member) {

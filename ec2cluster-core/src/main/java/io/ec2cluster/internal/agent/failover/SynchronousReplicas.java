@@ -49,7 +49,7 @@ final class SynchronousReplicas implements SynchronousCommits {
   private final int replicas;
   private volatile Optional<PendingChange> pending = Optional.empty();
 
-  /** When this node's last promotion ended, by the monotonic clock. */
+  /** Until when the replicas may take to follow this node after its last promotion. */
   private volatile Deadline followTimeout = Deadline.NONE;
 
   /** The term in which commits wait for nobody now. */

@@ -268,8 +268,8 @@ public final class PostgresBackups implements Backups {
   private Survey forRestore(String location, OptionalInt own) throws InterruptedException {
     Server server = servers.get();
     Path links = server.data().path().resolve("pg_tblspc");
-    Optional<String[]> names = Optional.ofNullable(links.toFile().list());
-    if (names.isPresent() && names.get().length > 0) {
+    String[] names = links.toFile().list();
+    if (names != null && names.length > 0) {
       throw new RefusedException(
           server.data().path()
               + " has tablespaces, whose folders a restore beside it would overwrite: run this on a node without data; nothing overrides this");

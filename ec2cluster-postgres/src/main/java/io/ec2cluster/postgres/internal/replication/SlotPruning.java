@@ -80,8 +80,7 @@ public final class SlotPruning {
   }
 
   private void requirePrimary() throws InterruptedException {
-    boolean primary = ServerState.isPrimary(server);
-    if (!primary) {
+    if (!ServerState.isPrimary(server)) {
       throw new RefusedException(
           "no primary runs in "
               + server.data().path()

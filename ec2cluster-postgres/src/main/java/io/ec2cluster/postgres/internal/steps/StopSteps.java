@@ -74,7 +74,7 @@ public final class StopSteps {
     return List.of(
         Step.named("write a checkpoint")
             .description("Let the running primary write a checkpoint, so that it stops quickly")
-            .check(step -> runsAsPrimary() ? Check.State.NEEDED : Check.State.DONE)
+            .check(step -> ServerState.isPrimary(server) ? Check.State.NEEDED : Check.State.DONE)
             .action(this::checkpoint));
   }
 
@@ -86,10 +86,6 @@ public final class StopSteps {
                   + " pg_drop_replication_slot('%1$s')")
               .formatted(slot.get(0)));
     }
-  }
-
-  private boolean runsAsPrimary() throws InterruptedException {
-    return ServerState.isPrimary(server);
   }
 
   void stopAndProve(StepContext step) throws InterruptedException {

@@ -95,7 +95,7 @@ public final class StatusCommand {
     }
     fleet.others().values().stream()
         .filter(other -> !ownership.isListed(other.id()))
-        .filter(other -> fleet.followsMaster(other))
+        .filter(fleet::followsMaster)
         .forEach(other -> instances.add(instance(other.id(), Kind.REPLICA, owner(other))));
     return new Cluster(
         ownership.cluster(),

@@ -139,7 +139,7 @@ public record FleetSteps(
               .description(creation.description(create.replica()))
               .action(step -> creation.create(step, create.replica())));
     }
-    boolean allThere = plan.kept().stream().allMatch(id -> fleet.isAvailable(id));
+    boolean allThere = plan.kept().stream().allMatch(fleet::isAvailable);
     if (!allThere) {
       steps.step(
           pool.map(readers -> awaitReaders(plan.kept(), readers))

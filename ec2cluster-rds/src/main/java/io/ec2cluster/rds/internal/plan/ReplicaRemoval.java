@@ -76,7 +76,7 @@ record ReplicaRemoval(
 
   /** Readers need enough replicas to read from. */
   private Optional<String> tooFewLeft(Fleet fleet) {
-    long usable = plan.kept().stream().filter(id -> fleet.isAvailable(id)).count();
+    long usable = plan.kept().stream().filter(fleet::isAvailable).count();
     int floor = ownership.settings().floor();
     return usable < floor
         ? Optional.of(
