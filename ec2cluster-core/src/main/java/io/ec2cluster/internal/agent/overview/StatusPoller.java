@@ -2,7 +2,6 @@ package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.role.status.StatusSnapshot;
 import io.ec2cluster.internal.util.Durations;
 import java.time.Duration;
@@ -28,7 +27,7 @@ final class StatusPoller {
   private final Duration pause;
   private final Time time;
   private final ThreadFactory threads;
-  private volatile Deadline watched = Deadline.NONE;
+  private volatile Optional<Long> watched = Optional.empty();
   private volatile Optional<Sample> seen = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
   private volatile long ended;
@@ -63,7 +62,7 @@ final class StatusPoller {
 
   /** Somebody looks at the page. Any thread may say so. */
   void markWatched() {
-    watched = Deadline.at(time.nanos()).plus(WATCHED);
+    watched = Optional.of(time.nanos());
   }
 
   /** What is known now. Any thread may ask, and none waits. */
@@ -82,7 +81,8 @@ final class StatusPoller {
       }
       return;
     }
-    boolean wanted = watched.isAhead(now);
+    Optional<Long> last = watched;
+    boolean wanted = last.isPresent() && now - last.get() <= WATCHED.toNanos();
     if (wanted && (asking.isEmpty() || now - ended >= pause.toNanos())) {
       Thread thread = threads.newThread(this::ask);
       begun = now;
