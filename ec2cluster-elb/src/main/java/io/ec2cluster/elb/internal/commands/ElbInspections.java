@@ -62,13 +62,10 @@ public final class ElbInspections {
         new Inspection(
             "service manager", "start it, or set elb.service-manager", this::serviceManager));
     if (!settings.health().isEmpty()) {
-      all.add(
-          new Inspection(
-              "program health",
-              "",
-              () ->
-                  RunnableProgram.look(
-                      "elb.health", context.render(settings.health().get(0)), machine)));
+      Inspection.Look look =
+          () ->
+              RunnableProgram.look("elb.health", context.render(settings.health().get(0)), machine);
+      all.add(new Inspection("program health", "", look));
     }
     all.add(
         Inspection.ofWrites(

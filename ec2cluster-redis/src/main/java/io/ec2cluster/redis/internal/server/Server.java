@@ -395,16 +395,12 @@ public final class Server {
   }
 
   private List<Member> readPool() {
-    return context
-        .names()
-        .replica()
-        .map(
+    return context.names().replica().stream()
+        .flatMap(
             name ->
-                context.cloud().zone().list(name).stream()
-                    .filter(set -> set.name().equals(name))
-                    .flatMap(set -> member(set).stream())
-                    .toList())
-        .orElse(List.of());
+                context.cloud().zone().list(name).stream().filter(set -> set.name().equals(name)))
+        .flatMap(set -> member(set).stream())
+        .toList();
   }
 
   private Optional<Member> member(RecordSet set) {
