@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -219,7 +220,7 @@ class HostsBenchmark {
     MINUTES.sleep(5);
     for (String name : meters.keySet()) {
       Cost now = meters.get(name).get();
-      Cost then = before.get(name);
+      Cost then = Objects.requireNonNull(before.get(name));
       // Linux counts in hundredths of a second.
       figures.put(name + ", % of a core", (now.ticks - then.ticks) * 1e9 / (now.at - then.at));
       figures.put(name + ", MB", now.kilobytes * 1024 / 1e6);
