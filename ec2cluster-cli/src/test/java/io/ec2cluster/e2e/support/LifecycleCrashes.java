@@ -256,9 +256,13 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
   private void assertHandedOver(LifecycleNodes<N> nodes, N primary, N candidate, N third, int epoch)
       throws IOException {
     assertPublished(nodes, candidate, epoch);
-    assertThat(pool(nodes)).containsExactlyInAnyOrder(primary.id(), third.id());
     // The promotion that a killed handover has called goes on, and calls the third node in turn.
+    // That one is out of the pool while it turns to the new primary.
     NodeLocks.awaitIdle(candidate.folder());
+    NodeLocks.awaitIdle(third.folder());
+    assertThat(pool(nodes))
+        .as(deaths.toString())
+        .containsExactlyInAnyOrder(primary.id(), third.id());
     StepKiller.onceUnlocked(() -> nodes.run(third, "pool", "check")).expect(0);
     swapRoles();
     assertHealthy(nodes, epoch);
