@@ -73,8 +73,8 @@ public record Departure(Kind kind, List<RecordSet> leaving, Optional<RecordSet> 
     return set.weighted().isPresent() && set.target().isPresent();
   }
 
-  private static boolean isOneOf(RecordSet set, Set<String> instanceIds) {
-    return instanceIds.contains(set.key().setIdentifier());
+  static boolean isOneOf(RecordSet set, Set<String> instanceIds) {
+    return set.weighted().isPresent() && instanceIds.contains(set.key().setIdentifier());
   }
 
   /** The changes to apply, which can be part of a larger batch; empty unless the members leave. */

@@ -188,6 +188,6 @@ public final class ReplicaPool {
 
   /** A member's record set; empty if it is not in the pool. */
   public static Optional<RecordSet> of(List<RecordSet> members, String instanceId) {
-    return members.stream().filter(set -> set.key().setIdentifier().equals(instanceId)).findFirst();
+    return members.stream().filter(set -> Departure.isOneOf(set, Set.of(instanceId))).findFirst();
   }
 }

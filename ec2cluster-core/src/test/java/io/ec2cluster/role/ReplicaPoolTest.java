@@ -48,6 +48,15 @@ class ReplicaPoolTest {
   }
 
   @Test
+  void aRecordWithoutAWeightBelongsToNoInstance() {
+    List<RecordSet> found = List.of(RecordSet.of(NAME, RecordType.A, MINUTE, "10.0.0.1"));
+
+    assertThat(ReplicaPool.of(found, "")).isEmpty();
+    assertThat(Departure.of(found, Set.of(""), any -> true, true).kind())
+        .isEqualTo(Departure.Kind.ABSENT);
+  }
+
+  @Test
   void aMemberWithANewAddressReplacesItsRecord() throws InterruptedException {
     pool(MINUTE).join("i-1", "10.0.0.1");
     pool(MINUTE).join("i-1", "10.0.0.9");

@@ -9,6 +9,7 @@ import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -183,9 +184,7 @@ final class AllMembers {
                 record.stream().map(found -> PoolMembers.of(found.owner())),
                 Stream.concat(
                         context.cloud().metadata().address().stream(),
-                        pool.stream()
-                            .filter(set -> isOf(set, self))
-                            .flatMap(set -> set.target().stream()))
+                        ReplicaPool.of(pool, self).stream().flatMap(set -> set.target().stream()))
                     .map(host -> new Member(self, host, node.port())))
             .toList();
     return new MemberProbe(node, certain)
@@ -194,10 +193,6 @@ final class AllMembers {
                 .flatMap(Optional::stream)
                 .filter(member -> !member.instanceId().equals(self))
                 .toList());
-  }
-
-  private static boolean isOf(RecordSet set, String id) {
-    return set.key().setIdentifier().equals(id);
   }
 
   /** The replicas that the primary keeps something for and that are not connected. */

@@ -90,7 +90,7 @@ final class HandoverCandidate {
     }
     Optional<Member> member = roster.find(best);
     boolean present = member.isPresent() && hasAgent(member.get());
-    if (present && roster.find(best).filter(this::isReady).isPresent()) {
+    if (present && isReady(member.get())) {
       return best;
     }
     return FailoverCandidates.of(context, node, record).rows().stream()
