@@ -67,6 +67,13 @@ class ImdsMetadataIT {
   }
 
   @Test
+  void anAnswerThatIsTooLongIsNotCut() {
+    service.put("user-data", "{\"cluster\": \"maindb\"}" + " ".repeat(1 << 16));
+
+    assertThatThrownBy(() -> read().userData()).hasMessageContaining("more than 65536 bytes");
+  }
+
+  @Test
   void withoutPublicNameUserDataAndTagsNothingIsMadeUp() {
     InstanceMetadata metadata = read();
 

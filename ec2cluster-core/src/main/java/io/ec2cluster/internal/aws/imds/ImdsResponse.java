@@ -39,7 +39,11 @@ record ImdsResponse(int status, byte[] body) {
     int status = connection.getResponseCode();
     try (InputStream body =
         status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
-      return new ImdsResponse(status, body == null ? new byte[0] : body.readNBytes(MAX_BODY));
+      byte[] bytes = body == null ? new byte[0] : body.readNBytes(MAX_BODY + 1);
+      if (bytes.length > MAX_BODY) {
+        throw new IOException("the answer for " + path + " has more than " + MAX_BODY + " bytes");
+      }
+      return new ImdsResponse(status, bytes);
     }
   }
 
