@@ -2,12 +2,14 @@ package io.ec2cluster.postgres;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.agent.Task;
+import io.ec2cluster.api.ClusterView;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -34,6 +36,9 @@ public final class PostgresEngine implements RoleEngine {
 
   /** The default of {@code slots prune}. */
   private static final Duration SLOT_GRACE = Duration.ofHours(24);
+
+  /** A smart shutdown waits for every session (documentation, "Shutting Down the Server"). */
+  private static final Duration SESSION_LIFETIME = Duration.ofMinutes(2);
 
   private final Machine machine;
 
@@ -78,6 +83,12 @@ public final class PostgresEngine implements RoleEngine {
     return List.of(
         Task.of("slots prune", new SlotsPruneOptions(SLOT_GRACE), PRUNE_INTERVAL)
             .whileIn(Role.PRIMARY));
+  }
+
+  @Override
+  public Optional<AutoCloseable> serveClients(OperationContext context, ClusterView view) {
+    return Optional.of(
+        PrimarySession.keepFor(context.settings(PostgresSettings.class), SESSION_LIFETIME));
   }
 
   private Plan pruneSlots(OperationContext context, SlotsPruneOptions options)

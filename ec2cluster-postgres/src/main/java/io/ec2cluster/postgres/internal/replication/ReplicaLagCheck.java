@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
@@ -19,9 +20,7 @@ final class ReplicaLagCheck {
   /** Longer, because a replica whose lag is not known leaves the pool. */
   private static final Duration FITNESS_TIMEOUT = Duration.ofSeconds(4);
 
-  /**
-   * The agent asks for the probe and the fitness in a row, and each would log in to the primary.
-   */
+  /** The agent asks for the probe and the fitness in a row, and each would ask the primary. */
   private static final Duration POSITION_VALID = Duration.ofMillis(100);
 
   private final Server server;
@@ -94,13 +93,23 @@ final class ReplicaLagCheck {
   }
 
   private Optional<PrimaryPosition> askPrimary(ServerState.Sender sender, Duration timeout) {
+    ReplicationConnection.Address primary = server.address(sender.host(), sender.port());
+    Time time = server.context().time();
+    long end = time.nanos() + timeout.toNanos();
+    Optional<PrimaryPosition> found =
+        PrimarySession.find(server.settings())
+            .flatMap(session -> session.position(primary, ServerProbe.PROBE_TIMEOUT))
+            .or(() -> end - time.nanos() > 0 ? logIn(primary, timeout) : Optional.empty())
+            .map(position -> new PrimaryPosition(sender, position, time.nanos()));
+    last = found;
+    return found;
+  }
+
+  private Optional<Lsn> logIn(ReplicationConnection.Address address, Duration timeout) {
     try (ReplicationConnection primary =
         ReplicationConnection.tryOpen(
-            server.address(sender.host(), sender.port()),
-            Comparators.min(timeout, server.settings().connectTimeout()))) {
-      Lsn position = primary.identify().position();
-      last = Optional.of(new PrimaryPosition(sender, position, server.context().time().nanos()));
-      return last;
+            address, Comparators.min(timeout, server.settings().connectTimeout()))) {
+      return Optional.of(primary.identify().position());
     } catch (SQLException | EnvironmentException unreachable) {
       // An unknown lag is a valid answer. Callers that need the lag report that it is unknown.
       return Optional.empty();

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /** Probes the server without changing anything. */
 public final class ServerProbe {
   /** For the primary's position. A dead machine is silent, and a probe can do without the lag. */
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+  static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
   /** Documentation, "Wait Events of Type IO". Version 17 spells WALWrite as WalWrite. */
   private static final String WRITING_LOG =

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
@@ -83,13 +84,22 @@ public final class FollowPrimary {
       return false;
     }
     PrimaryLocation primary = assignment.get().primary();
+    Optional<Integer> timeline =
+        PrimarySession.find(server.settings())
+            .flatMap(session -> session.timeline(primary))
+            .or(() -> timelineByLogin(primary));
+    return timeline.isPresent()
+        && streamsOn(timeline.get(), Optional.empty(), slot)
+        && !streamsViaFormerPrimary();
+  }
+
+  private Optional<Integer> timelineByLogin(PrimaryLocation primary) {
     try (ReplicationConnection connection =
         server.tryOpen(server.address(primary.address(), primary.port()))) {
-      return streamsOn(connection.identify().timeline(), Optional.empty(), slot)
-          && !streamsViaFormerPrimary();
+      return Optional.of(connection.identify().timeline());
     } catch (SQLException unreachable) {
       // The step that needs the primary reports this.
-      return false;
+      return Optional.empty();
     }
   }
 

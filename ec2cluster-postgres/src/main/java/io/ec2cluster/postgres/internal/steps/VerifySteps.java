@@ -111,7 +111,7 @@ public final class VerifySteps {
           "the server to leave recovery",
           server.startTimeout(),
           "postgres.start-timeout",
-          () -> ask().filter(state -> !state.inRecovery()).isPresent());
+          () -> Interruptible.ask(() -> ServerState.isPrimary(server)));
       return server.sql().rows(WRITE);
     }
   }
@@ -137,8 +137,8 @@ public final class VerifySteps {
     requireSame(state);
   }
 
-  private Check.State streamsAlready() {
-    Optional<ServerState> state = ask().filter(this::follows);
+  private Check.State streamsAlready() throws InterruptedException {
+    Optional<ServerState> state = ServerState.reply(server).answer().filter(this::follows);
     state.ifPresent(this::requireSame);
     return state.isPresent() ? Check.State.DONE : Check.State.NEEDED;
   }
