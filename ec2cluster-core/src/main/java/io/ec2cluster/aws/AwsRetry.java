@@ -1,5 +1,6 @@
 package io.ec2cluster.aws;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.ProgressListener;
@@ -139,7 +140,7 @@ public final class AwsRetry {
     progress.onRetry(call, last, waited, deadline);
     Duration pause = pause(earlier.failed());
     try {
-      time.sleep(pause.compareTo(left) < 0 ? pause : left);
+      time.sleep(Comparators.min(pause, left));
     } catch (InterruptedException e) {
       throw interrupted(call, earlier, last);
     }

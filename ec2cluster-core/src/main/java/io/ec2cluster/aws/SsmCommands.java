@@ -1,5 +1,6 @@
 package io.ec2cluster.aws;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
@@ -157,8 +158,7 @@ final class SsmCommands {
    * more.
    */
   private static Duration delivery(Duration timeout) {
-    Duration least = timeout.compareTo(SHORTEST_DELIVERY) < 0 ? SHORTEST_DELIVERY : timeout;
-    return least.compareTo(LONGEST_DELIVERY) > 0 ? LONGEST_DELIVERY : least;
+    return Comparators.min(Comparators.max(timeout, SHORTEST_DELIVERY), LONGEST_DELIVERY);
   }
 
   /**

@@ -1,13 +1,13 @@
 package io.ec2cluster.aws;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.util.Durations;
 import io.ec2cluster.spi.CommandResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ssm.model.GetCommandInvocationResponse;
 
 /**
@@ -34,19 +34,15 @@ record SsmInvocation(
   private static final int KEPT_ERRORS = 8000;
 
   static SsmInvocation of(GetCommandInvocationResponse response) {
-    String status = text(response.statusAsString());
+    String status = Strings.nullToEmpty(response.statusAsString());
     // The console and older answers write these with spaces.
-    String details = text(response.statusDetails()).replace(" ", "");
+    String details = Strings.nullToEmpty(response.statusDetails()).replace(" ", "");
     return new SsmInvocation(
         status,
         details.isEmpty() ? status : details,
         Optional.ofNullable(response.responseCode()).orElse(-1),
-        text(response.standardOutputContent()),
-        text(response.standardErrorContent()));
-  }
-
-  private static String text(@Nullable String text) {
-    return text == null ? "" : text;
+        Strings.nullToEmpty(response.standardOutputContent()),
+        Strings.nullToEmpty(response.standardErrorContent()));
   }
 
   boolean hasEnded() {

@@ -1,5 +1,6 @@
 package io.ec2cluster.coordination;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.internal.util.Nonces;
@@ -113,8 +114,7 @@ public final class Leases {
             .map(seen -> LeaseText.of(seen.record()).length().minus(since(seen.first())))
             .filter(until -> !until.isNegative() && !until.isZero())
             .orElse(left);
-    Duration shorter = pause.compareTo(left) < 0 ? pause : left;
-    return shorter.compareTo(end) < 0 ? shorter : end;
+    return Comparators.min(Comparators.min(pause, left), end);
   }
 
   private Duration jittered(Duration pause) {

@@ -1,5 +1,6 @@
 package io.ec2cluster.local;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The local back end, which keeps everything in one directory. It is meant for trying ec2cluster
@@ -35,7 +37,7 @@ public final class LocalCloud implements Cloud {
   private final LocalDirectory instances;
   private final LocalHostedZone zone;
   private final LocalRecordTable records;
-  private final LazyMetadata metadata;
+  private final Supplier<InstanceMetadata> metadata;
   private final ProcessTable machine;
   private final Time time;
 
@@ -43,7 +45,8 @@ public final class LocalCloud implements Cloud {
     this.instances = new LocalDirectory(builder.directory.resolve("instances"));
     this.zone = new LocalHostedZone(builder.directory.resolve("zone"), zone, builder.time);
     this.records = new LocalRecordTable(builder.directory.resolve("records"), builder.time);
-    this.metadata = new LazyMetadata(builder.source);
+    Optional<MetadataSource> source = builder.source;
+    this.metadata = Suppliers.memoize(() -> source.orElseThrow(LocalCloud::noSource).read());
     this.machine = ProcessTable.of(builder.environment);
     this.time = builder.time;
   }
@@ -67,6 +70,13 @@ public final class LocalCloud implements Cloud {
   @Override
   public InstanceMetadata metadata() {
     return metadata.get();
+  }
+
+  private static UsageException noSource() {
+    return new UsageException(
+        "no instance metadata: the local back end asks no metadata service; pass --metadata FILE or"
+            + " set EC2CLUSTER_METADATA (a JSON object with at least \"instance-id\" and"
+            + " \"local-ipv4\")");
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ec2cluster.local;
 
+import com.google.common.base.Strings;
+
 /**
  * Converts escaped bytes inside quotation marks. They have three <em>octal</em> digits in the
  * values of record sets (Route 53 developer guide, TXT record type) and three <em>decimal</em>
@@ -42,7 +44,8 @@ final class OctetEscapes {
         translated.append(c);
         position++;
       } else if (isDigit(value.charAt(position + 1))) {
-        translated.append('\\').append(digits(octet(value, position + 1, from), to));
+        String digits = Integer.toString(octet(value, position + 1, from), to);
+        translated.append('\\').append(Strings.padStart(digits, DIGITS, '0'));
         position += 1 + DIGITS;
       } else {
         translated.append(c).append(value.charAt(position + 1));
@@ -72,11 +75,6 @@ final class OctetEscapes {
         + value.substring(start - 1, Math.min(value.length(), start + DIGITS))
         + "' is no escape: expected a backslash and three "
         + (radix == 8 ? "octal digits, 000 to 377" : "decimal digits, 000 to 255");
-  }
-
-  private static String digits(int octet, int radix) {
-    String digits = Integer.toString(octet, radix);
-    return "0".repeat(DIGITS - digits.length()) + digits;
   }
 
   private static boolean isDigit(char c) {

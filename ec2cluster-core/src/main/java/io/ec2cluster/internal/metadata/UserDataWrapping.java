@@ -2,8 +2,10 @@ package io.ec2cluster.internal.metadata;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -20,6 +22,8 @@ record UserDataWrapping(byte[] content, String prefix, Optional<String> fault) {
    * much.
    */
   static final int MAX_UNPACKED = 1 << 20;
+
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\r\\n]*");
 
   static UserDataWrapping of(byte[] bytes) {
     Optional<byte[]> decoded = base64(bytes);
@@ -50,10 +54,8 @@ record UserDataWrapping(byte[] content, String prefix, Optional<String> fault) {
    * The decoded content of base64, with or without line breaks; empty if the text is anything else.
    */
   private static Optional<byte[]> base64(byte[] bytes) {
-    for (byte b : bytes) {
-      if (!isBase64(b)) {
-        return Optional.empty();
-      }
+    if (!BASE64.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).matches()) {
+      return Optional.empty();
     }
     try {
       byte[] decoded = Base64.getMimeDecoder().decode(bytes);
@@ -66,16 +68,5 @@ record UserDataWrapping(byte[] content, String prefix, Optional<String> fault) {
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
-  }
-
-  private static boolean isBase64(byte b) {
-    return (b >= 'A' && b <= 'Z')
-        || (b >= 'a' && b <= 'z')
-        || (b >= '0' && b <= '9')
-        || b == '+'
-        || b == '/'
-        || b == '='
-        || b == '\n'
-        || b == '\r';
   }
 }

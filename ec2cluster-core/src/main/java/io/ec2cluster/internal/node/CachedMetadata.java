@@ -24,17 +24,13 @@ final class CachedMetadata implements MetadataSource {
       throw failure.get();
     }
     if (found.isEmpty()) {
-      found = Optional.of(ask());
+      try {
+        found = Optional.of(source.read());
+      } catch (Ec2ClusterException e) {
+        failure = Optional.of(e);
+        throw e;
+      }
     }
     return found.get();
-  }
-
-  private InstanceMetadata ask() {
-    try {
-      return source.read();
-    } catch (Ec2ClusterException e) {
-      failure = Optional.of(e);
-      throw e;
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.plan;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.util.Durations;
@@ -24,8 +25,7 @@ final class DeadlineClock implements Time {
 
   /** A deadline for a wait, limited to the time that the step has left. */
   Duration atMost(Duration deadline) {
-    Duration left = left();
-    return deadline.compareTo(left) < 0 ? deadline : left;
+    return Comparators.min(deadline, left());
   }
 
   private Duration left() {

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
@@ -191,7 +192,7 @@ final class LeavePlan {
         view.of(self)
             .map(RecordSet::ttl)
             .orElseGet(() -> new PoolLeaveTime(context).cached(context.names().replicaTtl()));
-    plan.step(readersGone(shorter(cached, options.deadline().orElse(cached))));
+    plan.step(readersGone(Comparators.min(cached, options.deadline().orElse(cached))));
   }
 
   /**
@@ -230,10 +231,6 @@ final class LeavePlan {
                   "--deadline",
                   () -> step.time().nanos() - end >= 0);
             });
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 
   /** Makes the new primary release what it keeps for this node, a stopped former primary. */

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.group;
 
+import com.google.common.base.Strings;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.aws.Ec2Lookup;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
@@ -206,18 +206,14 @@ public final class ScalingApi {
    */
   public Map<String, PublicAddress> publicAddresses(Collection<String> instanceIds) {
     return instances.find(instanceIds).complete().values().stream()
-        .filter(instance -> hasText(instance.publicDnsName()))
-        .filter(instance -> hasText(instance.publicIpAddress()))
+        .filter(instance -> !Strings.isNullOrEmpty(instance.publicDnsName()))
+        .filter(instance -> !Strings.isNullOrEmpty(instance.publicIpAddress()))
         .collect(
             Collectors.toMap(
                 Instance::instanceId,
                 instance -> new PublicAddress(instance.publicDnsName(), instance.publicIpAddress()),
                 (one, other) -> one,
                 TreeMap::new));
-  }
-
-  private static boolean hasText(@Nullable String text) {
-    return text != null && !text.isEmpty();
   }
 
   /**

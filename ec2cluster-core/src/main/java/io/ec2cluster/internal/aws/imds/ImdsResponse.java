@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.aws.imds;
 
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -32,8 +33,7 @@ record ImdsResponse(int status, byte[] body) {
     connection.setRequestMethod(method);
     connection.setUseCaches(false);
     connection.setInstanceFollowRedirects(false);
-    connection.setConnectTimeout(
-        millis(remaining.compareTo(CONNECT_TIMEOUT) < 0 ? remaining : CONNECT_TIMEOUT));
+    connection.setConnectTimeout(millis(Comparators.min(remaining, CONNECT_TIMEOUT)));
     connection.setReadTimeout(millis(remaining));
     headers.forEach(connection::setRequestProperty);
     int status = connection.getResponseCode();

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.steps;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
@@ -40,11 +41,8 @@ public final class PoolLeaveTime {
 
   private Duration rest(Instant left, Duration ttl) {
     Duration rest = ttl.minus(Duration.between(left, context.time().now()));
-    if (rest.isNegative()) {
-      return Duration.ZERO;
-    }
     // A clock that was set back must not lengthen the wait.
-    return rest.compareTo(ttl) < 0 ? rest : ttl;
+    return rest.isNegative() ? Duration.ZERO : Comparators.min(rest, ttl);
   }
 
   private static Optional<Instant> parsed(String text) {

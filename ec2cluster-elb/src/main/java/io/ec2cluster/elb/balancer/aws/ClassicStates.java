@@ -1,11 +1,11 @@
 package io.ec2cluster.elb.balancer.aws;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import io.ec2cluster.elb.balancer.Membership;
 import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.balancer.Target.State;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancing.model.InstanceState;
 
 /**
@@ -22,44 +22,36 @@ final class ClassicStates {
 
   /** Empty for an instance that is reported although it is not registered. */
   static Optional<ObservedTarget> read(InstanceState reported) {
-    String description = text(reported.description());
+    String description = Strings.nullToEmpty(reported.description());
     if (has(description, LEFT)) {
       return Optional.empty();
     }
-    State state = state(reported, description);
+    String word = Strings.nullToEmpty(reported.state());
+    State state = state(word, description);
     boolean known =
-        state != State.OUT_OF_SERVICE
-            || text(reported.state()).equals("OutOfService")
-            || has(description, ARRIVING);
+        state != State.OUT_OF_SERVICE || word.equals("OutOfService") || has(description, ARRIVING);
     return Optional.of(
         new ObservedTarget(
             new Target(
                 reported.instanceId(),
                 Membership.of(reported.instanceId()),
                 state,
-                description(reported)),
+                description(word, description)),
             known));
   }
 
-  private static State state(InstanceState reported, String description) {
+  private static State state(String word, String description) {
     if (has(description, LEAVING)) {
       return State.DRAINING;
     }
-    return text(reported.state()).equals("InService") ? State.IN_SERVICE : State.OUT_OF_SERVICE;
+    return word.equals("InService") ? State.IN_SERVICE : State.OUT_OF_SERVICE;
   }
 
-  private static String description(InstanceState reported) {
-    String description = text(reported.description());
-    return description.isEmpty() || description.equals("N/A")
-        ? text(reported.state())
-        : text(reported.state()) + ": " + description;
+  private static String description(String word, String description) {
+    return description.isEmpty() || description.equals("N/A") ? word : word + ": " + description;
   }
 
   private static boolean has(String description, String message) {
     return Ascii.toLowerCase(description).contains(message);
-  }
-
-  private static String text(@Nullable String reported) {
-    return reported == null ? "" : reported;
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.elb.internal.commands;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.elb.balancer.KnownNames;
@@ -148,8 +149,7 @@ final class RollFleet {
     Duration longest = Duration.ZERO;
     for (BalancerStatus standing : standings) {
       Duration delay = standing.post().balancer().drainDelay();
-      Duration drain = settings.drainTimeout().orElse(delay);
-      longest = drain.compareTo(longest) > 0 ? drain : longest;
+      longest = Comparators.max(longest, settings.drainTimeout().orElse(delay));
     }
     return settings
         .waiting()

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.internal.commands;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
@@ -47,7 +48,7 @@ record SnapshotSchedule(
       } catch (InterruptedOperationException interrupted) {
         throw new InterruptedException(interrupted.getMessage());
       } catch (Ec2ClusterException failed) {
-        pause = shorter(RETRY_DELAY, settings.every());
+        pause = Comparators.min(RETRY_DELAY, settings.every());
         String message =
             "no snapshot was kept, trying again in %d s: %s"
                 .formatted(pause.toSeconds(), failed.getMessage());
@@ -64,7 +65,7 @@ record SnapshotSchedule(
   /** Polls once. Returns how long to wait before the next poll. */
   Duration round() throws InterruptedException {
     if (!leads()) {
-      return shorter(LEADER_CHECK_INTERVAL, settings.every());
+      return Comparators.min(LEADER_CHECK_INTERVAL, settings.every());
     }
     List<String> names = place.names();
     series.claim(place, names, time.now());
@@ -77,7 +78,7 @@ record SnapshotSchedule(
             .filter(rest -> !rest.isNegative() && !rest.isZero())
             .filter(rest -> rest.compareTo(settings.every()) <= 0);
     if (left.isPresent()) {
-      return shorter(left.get(), settings.every());
+      return Comparators.min(left.get(), settings.every());
     }
     taker.take(
         clientUrl,
@@ -116,9 +117,5 @@ record SnapshotSchedule(
     } catch (EnvironmentException failed) {
       reporter.accept("old snapshots are still there: " + failed.getMessage());
     }
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 }

@@ -3,7 +3,7 @@ package io.ec2cluster.rds.internal.fleet;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,10 +62,8 @@ public final class FleetReader {
         .toList();
   }
 
-  private Map<String, DbInstance> described(Iterable<String> ids) {
-    List<String> asked = new ArrayList<>();
-    ids.forEach(asked::add);
-    return api.describe(asked).stream()
+  private Map<String, DbInstance> described(Collection<String> ids) {
+    return api.describe(List.copyOf(ids)).stream()
         .collect(Collectors.toMap(DbInstance::id, Function.identity(), (first, second) -> second));
   }
 

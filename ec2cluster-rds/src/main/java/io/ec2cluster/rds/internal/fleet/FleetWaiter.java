@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.fleet;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.ec2cluster.DeadlineException;
@@ -145,7 +146,7 @@ public final class FleetWaiter {
    */
   public void pauseWithin(StepContext step, Duration most, Supplier<String> left) {
     Duration jittered = Duration.ofNanos(poll.toNanos() / 2 + random.nextLong(poll.toNanos()));
-    pause(step, jittered.compareTo(most) < 0 ? jittered : most, left);
+    pause(step, Comparators.min(jittered, most), left);
   }
 
   /** Throws if the operation's deadline is over. */
@@ -166,7 +167,7 @@ public final class FleetWaiter {
     giveUpIfOver(left);
     Duration rest = deadline.left();
     try {
-      step.time().sleep(pause.compareTo(rest) < 0 ? pause : rest);
+      step.time().sleep(Comparators.min(pause, rest));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedOperationException(

@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.readers;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
@@ -81,7 +82,7 @@ public record HaproxyReconciler(
 
   /** Leads new connections elsewhere. HAProxy's old processes keep the existing ones. */
   public Step without(String id) {
-    UnaryOperator<Set<String>> out = led -> with(led, Set.of(id));
+    UnaryOperator<Set<String>> out = led -> Sets.union(led, Set.of(id));
     return step("take %s out of HAProxy".formatted(id), " without " + id, out)
         .withAction(step -> awaitReload(step, put(step, out)));
   }
@@ -98,7 +99,7 @@ public record HaproxyReconciler(
 
   /** Lists a replica again, once it has caught up. */
   private Step including(String id, FleetWaiter waiter) {
-    UnaryOperator<Set<String>> out = led -> minus(led, id);
+    UnaryOperator<Set<String>> out = led -> Sets.difference(led, Set.of(id));
     return step("put %s back into HAProxy".formatted(id), " with " + id, out)
         .withAction(step -> putWhenCaughtUp(step, out, List.of(id), waiter));
   }
@@ -235,17 +236,5 @@ public record HaproxyReconciler(
     Set<String> both = new TreeSet<>(some);
     both.retainAll(others);
     return both;
-  }
-
-  private static Set<String> with(Set<String> some, Set<String> more) {
-    Set<String> all = new TreeSet<>(some);
-    all.addAll(more);
-    return all;
-  }
-
-  private static Set<String> minus(Set<String> some, String one) {
-    Set<String> rest = new TreeSet<>(some);
-    rest.remove(one);
-    return rest;
   }
 }

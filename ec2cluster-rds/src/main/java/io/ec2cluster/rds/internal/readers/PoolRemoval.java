@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.readers;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetWaiter;
@@ -148,9 +149,7 @@ public final class PoolRemoval {
     String message = "resolvers may still answer with " + id;
     while (!limit.isOver()) {
       step.progress(limit.words(message));
-      Duration left = limit.left();
-      waiter.pause(
-          step, left.compareTo(REPORT_INTERVAL) < 0 ? left : REPORT_INTERVAL, () -> message);
+      waiter.pause(step, Comparators.min(limit.left(), REPORT_INTERVAL), () -> message);
     }
   }
 
