@@ -1,6 +1,7 @@
 package io.ec2cluster.cli;
 
 import io.ec2cluster.cli.internal.output.GlobalOption;
+import io.ec2cluster.cli.internal.parser.CommandSpecs;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +88,7 @@ record ManualPages(String date, String version) {
 
   private String page(CommandSpec command) {
     boolean whole = command.parent() == null;
-    String summary = summary(command);
+    String summary = CommandSpecs.summary(command);
     RoffWriter page = new RoffWriter(pageName(command), date, "ec2cluster " + version);
     page.section("name").text(pageName(command) + " - " + firstSentence(summary));
     page.section("synopsis");
@@ -130,25 +131,22 @@ record ManualPages(String date, String version) {
       CommandLine twin = command.root().subcommands().get(command.name());
       if (group.parent() == group.root()
           && twin != null
-          && isSame(twin.getCommandSpec(), command)) {
-        page.text(summary(command) + ". See " + pageName(twin.getCommandSpec()) + "(1).");
+          && CommandSpecs.summary(twin.getCommandSpec()).equals(CommandSpecs.summary(command))) {
+        page.text(
+            CommandSpecs.summary(command) + ". See " + pageName(twin.getCommandSpec()) + "(1).");
       } else if (command.subcommands().isEmpty()) {
         writeSynopsis(page, command);
-        page.paragraph(summary(command));
+        page.paragraph(CommandSpecs.summary(command));
         writeArguments(page, command);
         command.options().stream()
             .filter(option -> !option.hidden() && !(option.userObject() instanceof GlobalOption))
             .filter(option -> !option.usageHelp())
             .forEach(option -> option(page, command, option));
       } else {
-        page.text(summary(command));
+        page.text(CommandSpecs.summary(command));
         writeSubcommands(page, command);
       }
     }
-  }
-
-  private static boolean isSame(CommandSpec one, CommandSpec other) {
-    return summary(one).equals(summary(other));
   }
 
   private static Map<String, String> exitCodes(String command) {
@@ -158,11 +156,6 @@ record ManualPages(String date, String version) {
       codes.put("10-19", answers);
     }
     return codes;
-  }
-
-  private static String summary(CommandSpec command) {
-    String text = String.join(" ", command.usageMessage().description());
-    return text.replace("%%", "%");
   }
 
   /**
@@ -241,7 +234,7 @@ record ManualPages(String date, String version) {
     page.section("commands");
     for (CommandLine below : root.subcommands().values()) {
       CommandSpec command = below.getCommandSpec();
-      page.item(pageName(command) + "(1)", summary(command));
+      page.item(pageName(command) + "(1)", CommandSpecs.summary(command));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.demo;
 
+import io.ec2cluster.TextTable;
 import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.spi.CommandResult;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.Optional;
  * @param engine its engine's description
  */
 record NodeStatus(DemoNode node, String role, long rows, String verdict, String engine) {
-  private static final int GAP = 2;
   private static final List<String> TITLES =
       List.of("NODE", "ADDRESS", "ROLE", "ROWS", "VERDICT", "ENGINE");
 
@@ -35,24 +35,11 @@ record NodeStatus(DemoNode node, String role, long rows, String verdict, String 
     all.stream()
         .sorted(Comparator.comparing(status -> status.node().id()))
         .forEach(status -> lines.add(status.cells()));
-    StringBuilder table = new StringBuilder();
-    for (List<String> line : lines) {
-      StringBuilder text = new StringBuilder();
-      for (int column = 0; column < line.size(); column++) {
-        String cell = line.get(column);
-        text.append(cell).append(" ".repeat(width(lines, column) - cell.length() + GAP));
-      }
-      table.append(text.toString().stripTrailing()).append('\n');
-    }
-    return table.toString();
+    return TextTable.of(lines);
   }
 
   private List<String> cells() {
     return List.of(node.id(), node.endpoint(), role, String.valueOf(rows), verdict, engine);
-  }
-
-  private static int width(List<List<String>> lines, int column) {
-    return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(0);
   }
 
   private static String text(Optional<JsonTree> tree, String key) {

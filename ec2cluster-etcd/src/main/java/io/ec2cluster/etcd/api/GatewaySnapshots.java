@@ -113,10 +113,8 @@ public final class GatewaySnapshots {
 
   private static String errorMessage(JsonParser json) throws IOException {
     while (json.currentToken() != null && json.currentToken() != JsonToken.END_OBJECT) {
-      if (json.currentToken() == JsonToken.VALUE_STRING && "message".equals(json.currentName())) {
-        return json.getText();
-      }
-      if (json.currentToken() == JsonToken.VALUE_STRING && "error".equals(json.currentName())) {
+      if (json.currentToken() == JsonToken.VALUE_STRING
+          && ("message".equals(json.currentName()) || "error".equals(json.currentName()))) {
         return json.getText();
       }
       json.nextToken();

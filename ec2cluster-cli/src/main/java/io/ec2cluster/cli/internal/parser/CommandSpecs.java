@@ -60,6 +60,11 @@ public final class CommandSpecs {
     return text.replace("%", "%%");
   }
 
+  /** The summary of a command, without the escapes. */
+  public static String summary(CommandSpec command) {
+    return String.join(" ", command.usageMessage().description()).replace("%%", "%");
+  }
+
   private static CommandSpec bare(String name, String summary, Action action) {
     CommandSpec command = CommandSpec.wrapWithoutInspection(action).name(name);
     command

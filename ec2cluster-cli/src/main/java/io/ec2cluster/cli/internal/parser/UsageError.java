@@ -68,12 +68,10 @@ public record UsageError(String message, String hint) {
             .map(CommandLine::getCommandSpec);
     return unknown
         + meant
-            .map(known -> ": type '" + known.qualifiedName() + "' (" + summary(known) + ")")
+            .map(
+                known ->
+                    ": type '" + known.qualifiedName() + "' (" + CommandSpecs.summary(known) + ")")
             .orElseGet(() -> didYouMean(unmatched.getSuggestions()));
-  }
-
-  private static String summary(CommandSpec command) {
-    return String.join(" ", command.usageMessage().description()).replace("%%", "%");
   }
 
   private static String didYouMean(List<String> suggestions) {

@@ -7,9 +7,7 @@ public final class KeyPath {
   private KeyPath() {}
 
   public static String child(String path, String key) {
-    return path.isEmpty()
-        ? SafeText.plain(key, LONGEST_KEY)
-        : path + "." + SafeText.plain(key, LONGEST_KEY);
+    return (path.isEmpty() ? "" : path + ".") + SafeText.plain(key, LONGEST_KEY);
   }
 
   public static String item(String path, int index) {

@@ -122,6 +122,16 @@ public final class RdsApi {
         });
   }
 
+  /** The instance that the user has named. */
+  public DbInstance get(String id) {
+    return find(id)
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "RDS knows no instance '%s' in this region and account. Check the id, and --region"
+                        .formatted(id)));
+  }
+
   /** An answer without the requested instance proves nothing. */
   private static Optional<DbInstance> failInconclusive(String id) {
     throw new EnvironmentException(

@@ -89,7 +89,7 @@ public final class ModifyInstanceCommand {
   private Plan plan() {
     TimeLimit deadline = settings.waiting().begin(context.time());
     String wanted = options.instanceClass().orElseGet(this::configuredClass);
-    DbInstance instance = api.find(options.id()).orElseThrow(this::unknown);
+    DbInstance instance = api.get(options.id());
     Plan.Builder plan = Plan.builder();
     plan.step(options.asConfigured() ? unmark(instance) : mark(instance, wanted));
     boolean reached =
@@ -177,11 +177,5 @@ public final class ModifyInstanceCommand {
                 new UsageException(
                     "no cluster of the configuration gives '%s' a class: --as-configured has nothing to go back to. Give the class itself"
                         .formatted(options.id())));
-  }
-
-  private UsageException unknown() {
-    return new UsageException(
-        "RDS knows no instance '%s' in this region and account. Check the id, and --region"
-            .formatted(options.id()));
   }
 }

@@ -1,7 +1,6 @@
 package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.UsageException;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
@@ -66,7 +65,7 @@ public final class PromoteCommand {
     listing.ifPresent(this::checkNoMaster);
     RdsApi api =
         AwsClientFactory.open(context, listing.flatMap(found -> found.settings().region()));
-    DbInstance replica = api.find(options.id()).orElseThrow(this::unknown);
+    DbInstance replica = api.get(options.id());
     Ownership ownership = listing.or(() -> marked(replica)).orElseThrow(() -> foreign(replica));
     FleetReader reader = new FleetReader(api, ownership.settings());
     FleetWaiter waiter =
@@ -218,11 +217,5 @@ public final class PromoteCommand {
     return new RefusedException(
         "%s is no replica that is ours (%s): no cluster of the configuration lists it and its master together, or has tagged it. It is not promoted, and nothing overrides this; 'aws rds promote-read-replica' does it by hand"
             .formatted(replica.id(), replica.description()));
-  }
-
-  private UsageException unknown() {
-    return new UsageException(
-        "RDS knows no instance '%s' in this region and account. Check the id, and --region"
-            .formatted(options.id()));
   }
 }
