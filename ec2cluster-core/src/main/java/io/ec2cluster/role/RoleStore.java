@@ -75,14 +75,10 @@ final class RoleStore {
         .send(
             () -> zone.apply(first),
             view ->
-                holds(view, next)
+                view.shows(next)
                     ? Optional.empty()
                     : again.apply(view).map(batch -> () -> zone.apply(batch)))
-        .filter(view -> !holds(view, next));
-  }
-
-  private static boolean holds(RoleView view, RoleRecord next) {
-    return view.shows(next);
+        .filter(view -> !view.shows(next));
   }
 
   /**

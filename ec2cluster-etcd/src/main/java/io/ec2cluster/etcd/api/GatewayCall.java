@@ -44,7 +44,7 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
   /** From 3.5 on a quorum confirms the list; 3.4 ignores the flag. */
   static GatewayCall members() {
     return new GatewayCall(
-        "cluster/member/list", json(json -> writeFlag(json, "linearizable")), true);
+        "cluster/member/list", json(json -> json.writeBooleanField("linearizable", true)), true);
   }
 
   /** A linearizable read, which is the default of a range. */
@@ -120,7 +120,7 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
               json.writeFieldName("peerURLs");
               String[] urls = List.of(peerUrl).toArray(String[]::new);
               json.writeArray(urls, 0, urls.length);
-              writeFlag(json, "isLearner");
+              json.writeBooleanField("isLearner", true);
             }),
         false);
   }
@@ -151,10 +151,6 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
 
   private static GatewayCall ofMember(String path, String key, EtcdId member) {
     return new GatewayCall(path, json(json -> json.writeStringField(key, member.decimal())), false);
-  }
-
-  private static void writeFlag(JsonGenerator json, String name) throws IOException {
-    json.writeBooleanField(name, true);
   }
 
   private static String base64(String text) {

@@ -64,7 +64,10 @@ record ZoneDiff(Action verdict, List<RecordSet> stale, List<RecordSet> missing) 
     OwnershipMarker marker =
         new OwnershipMarker(
             owner, published.clusterId().hex(), published.index(), wanted.labels(), nonce);
-    Optional<RecordSet> stored = at(listed, names.marker(), RecordType.TXT);
+    Optional<RecordSet> stored =
+        listed.stream()
+            .filter(set -> set.name().equals(names.marker()) && set.type() == RecordType.TXT)
+            .findFirst();
     Optional<OwnershipMarker> found = stored.flatMap(OwnershipMarker::read);
     Set<DnsName> own = own(names, wanted, found);
     List<RecordSet> there = listed.stream().filter(set -> own.contains(set.name())).toList();
@@ -157,10 +160,5 @@ record ZoneDiff(Action verdict, List<RecordSet> stale, List<RecordSet> missing) 
         || (isOfOurTypes(set) && set.weighted().isPresent())
         || (set.type() == RecordType.OTHER
             && WRITTEN.stream().anyMatch(type -> value.startsWith(type + " ")));
-  }
-
-  private static Optional<RecordSet> at(
-      Collection<RecordSet> listed, DnsName name, RecordType type) {
-    return listed.stream().filter(set -> set.name().equals(name) && set.type() == type).findFirst();
   }
 }

@@ -61,7 +61,7 @@ public final class StubCertificateAuthority {
   private Optional<SSLContext> make()
       throws IOException, GeneralSecurityException, InterruptedException {
     // Read the certificates that Java trusts, as every start does.
-    context().init(null, null, null);
+    SSLContext.getInstance("TLS").init(null, null, null);
     for (String ofAws : List.of("SHA256withRSA", "RSASSA-PSS")) {
       var unused = Signature.getInstance(ofAws).getProvider();
     }
@@ -76,13 +76,9 @@ public final class StubCertificateAuthority {
     KeyManagerFactory managers =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     managers.init(keys, PASSWORD.toCharArray());
-    SSLContext context = context();
+    SSLContext context = SSLContext.getInstance("TLS");
     context.init(managers.getKeyManagers(), null, null);
     return Optional.of(context);
-  }
-
-  private static SSLContext context() throws GeneralSecurityException {
-    return SSLContext.getInstance("TLS");
   }
 
   /**

@@ -49,11 +49,7 @@ public final class AwsRegions {
    *     metadata service
    */
   public Optional<Region> known(Supplier<Optional<String>> metadata) {
-    return configured().or(() -> ofMetadata(metadata));
-  }
-
-  private static Optional<Region> ofMetadata(Supplier<Optional<String>> metadata) {
-    return metadata.get().map(text -> region(text, "the instance metadata"));
+    return configured().or(() -> metadata.get().map(text -> region(text, "the instance metadata")));
   }
 
   /**

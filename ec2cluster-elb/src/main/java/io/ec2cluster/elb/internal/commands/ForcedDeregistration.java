@@ -16,15 +16,9 @@ import java.util.List;
  * as kept out.
  */
 final class ForcedDeregistration {
-  private final RestartFactory factory;
-  private final List<Post> posts;
+  private ForcedDeregistration() {}
 
-  ForcedDeregistration(RestartFactory factory, List<Post> posts) {
-    this.factory = factory;
-    this.posts = posts;
-  }
-
-  Plan plan() {
+  static Plan plan(RestartFactory factory, List<Post> posts) {
     Plan.Builder plan = Plan.builder();
     for (Post post : posts) {
       plan.step(
@@ -32,13 +26,14 @@ final class ForcedDeregistration {
               .description(
                   "List this instance as kept out of %s, and take it out, whatever the floor"
                       .formatted(post.balancer().id()))
-              .action(step -> leave(post, step)));
+              .action(step -> leave(factory, post, step)));
     }
     return plan.build();
   }
 
   /** Writes the intent and the ledger first. From then on nobody counts on this instance. */
-  private void leave(Post post, StepContext step) throws InterruptedException {
+  private static void leave(RestartFactory factory, Post post, StepContext step)
+      throws InterruptedException {
     LoadBalancer balancer = post.balancer();
     IntentBook intents = factory.intents();
     Intent intent = FleetReading.of(balancer).into(intents.read());

@@ -135,7 +135,7 @@ public final class RestartCommand {
     RestartFactory factory = new RestartFactory(context, options.alone());
     List<Post> posts = factory.posts(Optional.empty());
     if (options.force()) {
-      return new ForcedDeregistration(factory, posts).plan();
+      return ForcedDeregistration.plan(factory, posts);
     }
     Plan plan = new RestartCommand(factory, new Absence(), posts, options.allowZero()).plan();
     factory.warnOfOthers(posts, false);
