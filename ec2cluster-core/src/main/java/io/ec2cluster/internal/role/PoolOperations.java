@@ -7,6 +7,7 @@ import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -171,7 +172,7 @@ final class PoolOperations {
   /** Makes a replica follow the record's primary. The steps do nothing if it already does. */
   private void follow(Plan.Builder plan, RoleRecord record, boolean unfit) {
     boolean follows = record.state() == RoleState.PUBLISHED && !record.isOwnedBy(self);
-    if (!follows || !pool.fitness().runsAsReplica()) {
+    if (!follows || !ServerStatus.runsAsReplica(node)) {
       return;
     }
     if (new FollowSteps(context, node).addTo(plan, record, unfit) && unfit && !absence.isByHand()) {

@@ -5,8 +5,8 @@ import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;
@@ -242,7 +242,7 @@ public final class RecoveryPlans {
         && node.standing().role().equals(Optional.of(Role.REPLICA))) {
       return true;
     }
-    return new ReplicaReadiness(node).runsAsReplica();
+    return ServerStatus.runsAsReplica(node);
   }
 
   private static boolean isDown(EngineNode node) {

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.role.maintenance;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -135,17 +134,8 @@ public final class NodeRestart {
 
   /** With automatic failover the agent does this, as soon as it has read the configuration. */
   private List<Step> synchronising() {
-    boolean needed =
-        assignment.role() == Role.PRIMARY
-            && node.canSynchronise()
-            && RoleSteps.isSynchronisedHere(context, node)
-            && context.names().replica().isPresent();
-    return needed
-        ? node.synchronise(
-            () ->
-                PoolMembers.read(context, node).others().stream()
-                    .map(Member::instanceId)
-                    .collect(ImmutableSet.toImmutableSet()))
+    return assignment.role() == Role.PRIMARY && node.canSynchronise()
+        ? RoleSteps.synchronising(context, node)
         : List.of();
   }
 

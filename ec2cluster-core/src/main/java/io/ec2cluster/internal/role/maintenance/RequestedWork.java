@@ -9,8 +9,8 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.internal.role.steps.ReplicaReadiness;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.HandoverOptions;
@@ -49,7 +49,7 @@ public final class RequestedWork {
     // Spares the primary a request to the zone.
     if (Membership.instanceId(context).isPresent()
         && new StoredRoleState(context).epoch().isPresent()
-        && !new ReplicaReadiness(engine.node(context)).runsAsReplica()) {
+        && !ServerStatus.runsAsReplica(engine.node(context))) {
       return Optional.empty();
     }
     RoleView view = RoleSteps.lease(context).view();
@@ -69,7 +69,7 @@ public final class RequestedWork {
                 .to()
                 .map(found::isOwnedBy)
                 .orElseGet(() -> UnfinishedHandover.of(context).ledTo(found))
-            && new ReplicaReadiness(engine.node(context)).runsAsReplica();
+            && ServerStatus.runsAsReplica(engine.node(context));
     return asks
         ? Optional.of(asking(context, engine.id(), found, options, options.to().or(() -> self)))
         : Optional.empty();

@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 public final class ReaderPool {
   private final OperationContext context;
   private final EngineNode node;
-  private final ReplicaReadiness fitness;
   private final ReplicaPool records;
   private final DnsName name;
   private final String self;
@@ -34,17 +33,9 @@ public final class ReaderPool {
   private ReaderPool(OperationContext context, EngineNode node, DnsName name) {
     this.context = context;
     this.node = node;
-    this.fitness = new ReplicaReadiness(node);
     this.name = name;
     this.self = context.cloud().metadata().instanceId();
-    this.records =
-        new ReplicaPool(
-            context.cloud().zone(),
-            name,
-            context.names().replicaTtl(),
-            context.settings().dns().weight(),
-            context.time(),
-            context.random());
+    this.records = RoleSteps.pool(context);
   }
 
   /** The cluster's pool, if it has one. */
@@ -100,11 +91,7 @@ public final class ReaderPool {
 
   /** Why this node is not fit for readers; empty if it is. */
   public Optional<String> unfit() {
-    return fitness.unfit();
-  }
-
-  public ReplicaReadiness fitness() {
-    return fitness;
+    return ServerStatus.unfitNow(node);
   }
 
   public DnsName name() {

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.failover.WriteFenceRelease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
+import io.ec2cluster.internal.process.CommandText;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.internal.util.Nonces;
 import io.ec2cluster.role.Candidate;
@@ -234,7 +235,7 @@ public final class RoleSteps {
               .action(step -> context.cloud().tagRole(context.cluster(), role)));
     }
     if (role == Role.PRIMARY) {
-      synchronise(plan);
+      plan.steps(synchronising(context, node));
     }
     plan.steps(schedule.steps(role));
   }
@@ -243,15 +244,15 @@ public final class RoleSteps {
    * Commits wait only for members of the pool, because these are known to be fit and can be found
    * by a node that is being promoted.
    */
-  private void synchronise(Plan.Builder plan) {
-    if (isSynchronisedHere(context, node) && context.names().replica().isPresent()) {
-      plan.steps(
-          node.synchronise(
-              () ->
-                  PoolMembers.read(context, node).others().stream()
-                      .map(Member::instanceId)
-                      .collect(ImmutableSet.toImmutableSet())));
+  public static List<Step> synchronising(OperationContext context, EngineNode node) {
+    if (!isSynchronisedHere(context, node) || context.names().replica().isEmpty()) {
+      return List.of();
     }
+    return node.synchronise(
+        () ->
+            PoolMembers.read(context, node).others().stream()
+                .map(Member::instanceId)
+                .collect(ImmutableSet.toImmutableSet()));
   }
 
   /**
@@ -307,7 +308,19 @@ public final class RoleSteps {
       // Each write of the role record disarms failover, until the agent has noticed it.
       plan.finalizer("wake the agent", step -> AgentClient.own(context, engine).wake());
     }
-    context.conclude(() -> assignment.get().map(new RoleSummary(context, node)::of));
+    context.conclude(() -> assignment.get().map(this::summary));
+  }
+
+  /** The last line of a command that gave this node a role: who is what now, and how to connect. */
+  private String summary(Assignment given) {
+    String self = context.cloud().metadata().instanceId();
+    PrimaryLocation primary = given.primary();
+    String role =
+        given.role() == Role.PRIMARY
+            ? "the primary of %s (%s)".formatted(context.cluster(), context.names().primary())
+            : "a replica of " + new Member(primary.instanceId(), primary.address(), primary.port());
+    List<String> client = node.client();
+    return self + " is " + role + (client.isEmpty() ? "" : "; connect: " + CommandText.of(client));
   }
 
   private Presence presence() {

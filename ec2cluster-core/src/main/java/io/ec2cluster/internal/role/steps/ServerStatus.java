@@ -34,6 +34,12 @@ public record ServerStatus(Probe probe, Optional<Role> role, Optional<String> un
     return probe.running() == Running.YES && role.equals(Optional.of(asked));
   }
 
+  /** Whether the engine is running as a replica. */
+  public static boolean runsAsReplica(EngineNode node) {
+    Probe probe = node.probe();
+    return probe.running() == Running.YES && role(node, probe).equals(Optional.of(Role.REPLICA));
+  }
+
   public static Optional<Role> role(EngineNode node, Probe probe) {
     return probe.role().or(() -> node.standing().role()).or(() -> node.data().madeFor());
   }
@@ -42,6 +48,27 @@ public record ServerStatus(Probe probe, Optional<Role> role, Optional<String> un
     if (new ManualPoolExclusion(context).isByHand()) {
       return Optional.of("taken out of the replica pool by hand ('ec2cluster pool leave')");
     }
+    return objection(node);
+  }
+
+  /**
+   * Why this node should not serve readers now; empty if it is fit. It is fit if its engine
+   * answers, runs as a replica and has no objection. An engine that cannot determine its lag is not
+   * fit.
+   */
+  static Optional<String> unfitNow(EngineNode node) {
+    Probe probe = node.probe();
+    if (probe.running() != Running.YES) {
+      return Optional.of("its engine does not answer (" + probe.description() + ")");
+    }
+    if (role(node, probe).equals(Optional.of(Role.PRIMARY))) {
+      return Optional.of("its engine runs as a primary (" + probe.description() + ")");
+    }
+    return objection(node);
+  }
+
+  /** The engine judges the lag: Postgres and Redis in their {@code ReplicaLagCheck}. */
+  private static Optional<String> objection(EngineNode node) {
     try {
       return node.unfitForReaders();
     } catch (EnvironmentException untold) {
