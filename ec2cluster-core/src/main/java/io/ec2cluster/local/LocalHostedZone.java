@@ -102,7 +102,7 @@ public final class LocalHostedZone implements HostedZone {
     if (result instanceof BatchResult.Applied applied) {
       return applied.contents();
     }
-    throw ((BatchResult.Refused) result).refusal().toException(id());
+    throw ((BatchResult.Refused) result).toException(id());
   }
 
   private void write(ZoneFile zone) {

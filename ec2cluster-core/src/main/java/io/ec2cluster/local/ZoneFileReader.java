@@ -174,7 +174,7 @@ final class ZoneFileReader {
     BatchResult result =
         ZoneContents.empty(zone).apply(ChangeBatch.commented("read").create(set).build());
     if (result instanceof BatchResult.Refused refused) {
-      throw damaged(String.join("; ", refused.refusal().messages()));
+      throw damaged(String.join("; ", refused.messages()));
     }
     return set;
   }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -118,22 +117,17 @@ public final class ZoneContents {
         .toList();
   }
 
-  /** The record set with this key. */
-  public Optional<RecordSet> find(RecordSet.Key key) {
-    return Optional.ofNullable(written.get(key));
-  }
-
   /** Applies a batch. The result has the new contents, or the reasons why nothing was applied. */
   public BatchResult apply(ChangeBatch batch) {
     List<String> invalid = BatchValidator.violations(zone, batch);
     if (!invalid.isEmpty()) {
-      return new BatchResult.Refused(new BatchRejection(false, invalid));
+      return new BatchResult.Refused(false, invalid);
     }
     ZoneDraft draft = new ZoneDraft(zone, new TreeMap<>(written), others);
     batch.changes().forEach(draft::apply);
     return draft.conflicts().isEmpty()
         ? new BatchResult.Applied(new ZoneContents(zone, draft.written(), others))
-        : new BatchResult.Refused(new BatchRejection(true, draft.conflicts()));
+        : new BatchResult.Refused(true, draft.conflicts());
   }
 
   /**
@@ -148,6 +142,6 @@ public final class ZoneContents {
     if (result instanceof BatchResult.Applied applied) {
       return applied.contents();
     }
-    throw ((BatchResult.Refused) result).refusal().toException("zone " + zone);
+    throw ((BatchResult.Refused) result).toException("zone " + zone);
   }
 }

@@ -29,12 +29,11 @@ class ZoneContentsTest {
     assertThat(contents.apply(batch))
         .isEqualTo(
             new BatchResult.Refused(
-                new BatchRejection(
-                    true,
-                    List.of(
-                        "Tried to create resource record set [name='one.example.com.', type='A'] but it already exists",
-                        "Tried to delete resource record set [name='two.example.com.', type='A'] but it was not found",
-                        "RRSet with DNS name one.example.com., type A, SetIdentifier i-1 cannot be created as a non-weighted set exists with the same name and type"))));
+                true,
+                List.of(
+                    "Tried to create resource record set [name='one.example.com.', type='A'] but it already exists",
+                    "Tried to delete resource record set [name='two.example.com.', type='A'] but it was not found",
+                    "RRSet with DNS name one.example.com., type A, SetIdentifier i-1 cannot be created as a non-weighted set exists with the same name and type")));
   }
 
   @Test
@@ -65,8 +64,6 @@ class ZoneContentsTest {
 
     assertThat(contents.all()).containsExactly(ONE);
     assertThat(after.all()).containsExactly(ONE, TWO);
-    assertThat(after.find(TWO.key())).contains(TWO);
-    assertThat(contents.find(TWO.key())).isEmpty();
   }
 
   @Test

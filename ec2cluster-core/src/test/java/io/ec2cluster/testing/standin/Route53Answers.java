@@ -2,7 +2,7 @@ package io.ec2cluster.testing.standin;
 
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.dns.BatchRejection;
+import io.ec2cluster.internal.dns.BatchResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ final class Route53Answers {
 
   private StandInResponse changeRecordSets(Route53Zone zone, StandInRequest request) {
     ChangeBatch batch = ChangeBatchReader.read(request.body());
-    Optional<BatchRejection> refusal = zone.apply(batch);
+    Optional<BatchResult.Refused> refusal = zone.apply(batch);
     if (refusal.isPresent()) {
       return refused(refusal.get().messages());
     }

@@ -4,7 +4,6 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
-import io.ec2cluster.internal.dns.BatchRejection;
 import io.ec2cluster.internal.dns.BatchResult;
 import io.ec2cluster.internal.dns.ZoneContents;
 import java.time.Duration;
@@ -67,13 +66,13 @@ public final class Route53Zone {
   }
 
   /** Applies a batch whole, or says why not. */
-  synchronized Optional<BatchRejection> apply(ChangeBatch batch) {
+  synchronized Optional<BatchResult.Refused> apply(ChangeBatch batch) {
     BatchResult result = contents.apply(batch);
     if (result instanceof BatchResult.Applied applied) {
       contents = applied.contents();
       return Optional.empty();
     }
-    return Optional.of(((BatchResult.Refused) result).refusal());
+    return Optional.of((BatchResult.Refused) result);
   }
 
   private static RecordSet foreign(DnsName name, Duration ttl, String... values) {
