@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
@@ -180,12 +182,25 @@ public final class AwsBalancers {
   }
 
   /**
-   * How large the fleet is, from sources other than the load balancers.
+   * How large the fleet is, from sources other than the load balancers. It is the larger of two
+   * numbers: the desired capacity of this instance's Auto Scaling group, and the running instances
+   * with the fleet's tags.
    *
    * @param tags the fleet's tags; if empty, only the Auto Scaling group counts
    */
   public FleetSize fleet(Map<String, String> tags) {
-    return new AwsFleet(scaling(), instances, tags);
+    ScalingApi api = scaling();
+    Map<String, String> wanted = Map.copyOf(tags);
+    return () -> {
+      long desired =
+          api.instance()
+              .map(AutoScalingInstanceDetails::autoScalingGroupName)
+              .flatMap(api::group)
+              .map(AutoScalingGroup::desiredCapacity)
+              .map(Integer::longValue)
+              .orElse(0L);
+      return wanted.isEmpty() ? desired : Math.max(desired, instances.running(wanted));
+    };
   }
 
   /** The standby of this instance's Auto Scaling group. */
