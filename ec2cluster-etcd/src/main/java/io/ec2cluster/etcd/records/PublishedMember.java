@@ -8,6 +8,8 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A member, as its records describe it.
@@ -20,6 +22,12 @@ import java.util.Optional;
  */
 record PublishedMember(String id, String name, String label, URI client, URI peer) {
   private static final int LONGEST = 63;
+
+  /**
+   * EC2's host names contain the address: {@code ip-10-0-0-1.ec2.internal}, {@code ec2-52-1-2-3.…}.
+   */
+  private static final Pattern EC2 =
+      Pattern.compile("(?:ip|ec2)-(\\d{1,3})-(\\d{1,3})-(\\d{1,3})-(\\d{1,3})(?:\\..*)?");
 
   /** A member; empty if its URLs name no host. */
   static Optional<PublishedMember> of(ClusterMember member) {
@@ -62,7 +70,22 @@ record PublishedMember(String id, String name, String label, URI client, URI pee
 
   /** The member's address, if its URL contains one. */
   Optional<InetAddress> address() {
-    return MemberHost.address(client.getHost());
+    return addressIn(client.getHost());
+  }
+
+  /** The address that a host is, or that its EC2 name contains. */
+  private static Optional<InetAddress> addressIn(String host) {
+    String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    if (InetAddresses.isInetAddress(bare)) {
+      return Optional.of(InetAddresses.forString(bare));
+    }
+    Matcher name = EC2.matcher(bare);
+    if (!name.matches()) {
+      return Optional.empty();
+    }
+    String text =
+        "%s.%s.%s.%s".formatted(name.group(1), name.group(2), name.group(3), name.group(4));
+    return Optional.of(text).filter(InetAddresses::isInetAddress).map(InetAddresses::forString);
   }
 
   boolean isReachedByName() {
@@ -78,9 +101,9 @@ record PublishedMember(String id, String name, String label, URI client, URI pee
     if (bare.equalsIgnoreCase(client.getHost()) || bare.equalsIgnoreCase(peer.getHost())) {
       return true;
     }
-    Optional<InetAddress> meant = MemberHost.address(bare);
+    Optional<InetAddress> meant = addressIn(bare);
     return meant.isPresent()
-        ? meant.equals(address()) || meant.equals(MemberHost.address(peer.getHost()))
+        ? meant.equals(address()) || meant.equals(addressIn(peer.getHost()))
         : Ascii.equalsIgnoreCase(bare.split("\\.", -1)[0], label);
   }
 }
