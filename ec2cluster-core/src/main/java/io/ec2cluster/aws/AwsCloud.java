@@ -261,8 +261,34 @@ public final class AwsCloud implements Cloud {
   /** Does nothing: clients are created on first use. */
   public void warmUp() {}
 
+  /**
+   * The zone that the settings name, by id or else by name. Finding it by name costs a request.
+   *
+   * @throws UsageException if the settings name no zone, or one that does not exist
+   */
   private HostedZone configuredZone() {
-    return HostedZoneResolver.of(settings.dns(), clients.route53(), retry);
+    ClusterSettings.Dns dns = settings.dns();
+    Route53Client client = clients.route53();
+    if (dns.zoneId().isPresent()) {
+      return AwsHostedZone.withId(client, dns.zoneId().get(), retry);
+    }
+    DnsName name =
+        dns.zone()
+            .map(AwsCloud::zoneName)
+            .orElseThrow(
+                () ->
+                    new UsageException(
+                        "the configuration names no hosted zone: expected dns.zone-id (its id in"
+                            + " Route 53) or dns.zone (its name)"));
+    return AwsHostedZone.named(client, name, dns.privateZone(), retry);
+  }
+
+  private static DnsName zoneName(String text) {
+    try {
+      return DnsName.of(text);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("dns.zone: " + e.getMessage(), e);
+    }
   }
 
   @Override

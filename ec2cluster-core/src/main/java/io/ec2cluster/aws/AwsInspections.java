@@ -36,7 +36,6 @@ final class AwsInspections {
 
   private final AwsClients clients;
   private final Ec2Instances instances;
-  private final Ec2DryRun dryRun;
   private final Supplier<InstanceMetadata> metadata;
   private final ClusterSettings.Aws settings;
   private final Optional<SsmCommands> remote;
@@ -56,7 +55,6 @@ final class AwsInspections {
       Time time) {
     this.clients = clients;
     this.instances = new Ec2Instances(clients::ec2, retry.atMost(CHECK_TIMEOUT));
-    this.dryRun = new Ec2DryRun(clients::ec2, retry.atMost(CHECK_TIMEOUT));
     this.metadata = metadata;
     this.settings = settings;
     this.remote = remote;
@@ -115,7 +113,7 @@ final class AwsInspections {
   }
 
   private Finding credentials() {
-    boolean allowed = dryRun.isAllowed(DESCRIBE, AwsInspections::describeNobody);
+    boolean allowed = instances.isAllowed(DESCRIBE, AwsInspections::describeNobody);
     return Finding.ok(
         "EC2 in " + clients.region() + " knows them" + (allowed ? "" : ", and allows them little"));
   }
@@ -138,7 +136,7 @@ final class AwsInspections {
    */
   private Finding stop(String instanceId) {
     boolean allowed =
-        dryRun.isAllowed(
+        instances.isAllowed(
             STOP, ec2 -> ec2.stopInstances(r -> r.dryRun(true).instanceIds(instanceId)));
     return Finding.ok(
         allowed
@@ -149,7 +147,7 @@ final class AwsInspections {
   private Finding tag(String instanceId) {
     Tag tag = Tag.builder().key(Ec2Instances.ROLE_TAG).value("replica").build();
     boolean allowed =
-        dryRun.isAllowed(
+        instances.isAllowed(
             TAG, ec2 -> ec2.createTags(r -> r.dryRun(true).resources(instanceId).tags(tag)));
     return allowed
         ? Finding.ok("allowed on this instance, by a dry run")

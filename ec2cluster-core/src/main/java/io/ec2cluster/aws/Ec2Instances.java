@@ -3,6 +3,7 @@ package io.ec2cluster.aws;
 import io.ec2cluster.role.OwnerLife;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Ec2Exception;
@@ -11,7 +12,9 @@ import software.amazon.awssdk.services.ec2.model.InstanceStateName;
 import software.amazon.awssdk.services.ec2.model.StopInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.Tag;
 
-/** The EC2 calls that core makes for a single instance: its state, the role tag, a stop. */
+/**
+ * The EC2 calls that core makes for a single instance: its state, the role tag, a stop, dry runs.
+ */
 final class Ec2Instances {
   static final String ROLE_TAG = "ec2cluster:role";
 
@@ -184,5 +187,31 @@ final class Ec2Instances {
         .filter(instance -> instance.state() != null)
         .<Description>map(Description.Known::new)
         .orElseGet(Description.Unclear::new);
+  }
+
+  /**
+   * Whether the present credentials allow a request. With its parameter {@code DryRun}, EC2 checks
+   * credentials and permissions but does nothing (EC2 API reference, "Common parameters").
+   *
+   * @param action the permission that the request needs
+   * @param request makes the request, which must set {@code dryRun(true)}
+   * @throws io.ec2cluster.EnvironmentException if EC2 gives another answer
+   */
+  boolean isAllowed(String action, Function<Ec2Client, ?> request) {
+    AwsCall call = AwsCall.reading("try whether " + action + " is allowed", action);
+    return retry.run(call, earlier -> isAllowed(request));
+  }
+
+  private boolean isAllowed(Function<Ec2Client, ?> request) {
+    try {
+      Object unused = request.apply(client.get());
+      return true;
+    } catch (Ec2Exception e) {
+      return switch (AwsFailure.code(e)) {
+        case "DryRunOperation" -> true;
+        case "UnauthorizedOperation" -> false;
+        default -> throw e;
+      };
+    }
   }
 }
