@@ -1,11 +1,15 @@
 package io.ec2cluster.script;
 
+import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.host.RunnableProgram;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An engine for any software with one primary. The user's own programs operate the software;
@@ -54,7 +58,30 @@ public final class ScriptEngine implements RoleEngine {
   /** Checks that the programs exist. It does not run them, because their effects are unknown. */
   @Override
   public List<Inspection> inspections(OperationContext context) {
-    return ScriptInspections.of(context.settings(ScriptSettings.class), Machine.current());
+    ScriptSettings settings = context.settings(ScriptSettings.class);
+    Machine machine = Machine.current();
+    Map<String, List<String>> programs =
+        ImmutableMap.<String, List<String>>builder()
+            .put("primary", settings.primary())
+            .put("replica", settings.replica())
+            .put("promote", settings.promote())
+            .put("demote", settings.demote())
+            .put("start", settings.start())
+            .put("stop", settings.stop())
+            .put("check", settings.check())
+            .buildOrThrow();
+    List<Inspection> inspections = new ArrayList<>();
+    programs.forEach(
+        (setting, arguments) -> {
+          if (!arguments.isEmpty()) {
+            inspections.add(
+                new Inspection(
+                    "program " + setting,
+                    "",
+                    () -> RunnableProgram.look("script." + setting, arguments.get(0), machine)));
+          }
+        });
+    return inspections;
   }
 
   @Override
