@@ -27,6 +27,8 @@ public record ConfTree(List<Found> settings, Set<Path> files) {
   private static final Set<String> INCLUDES =
       ImmutableSet.of("include", "include_if_exists", "include_dir");
 
+  private static final FileCache<List<ConfFile.Entry>> ENTRIES = new FileCache<>(ConfFile::entries);
+
   public ConfTree {
     settings = List.copyOf(settings);
     files = ImmutableSet.copyOf(files);
@@ -49,7 +51,7 @@ public record ConfTree(List<Found> settings, Set<Path> files) {
     if (depth > DEEPEST || !Files.isReadable(file)) {
       return;
     }
-    for (ConfFile.Entry entry : ConfFile.entries(OwnedFiles.read(file))) {
+    for (ConfFile.Entry entry : ENTRIES.read(file)) {
       if (INCLUDES.contains(entry.name())) {
         included(file, entry).forEach(next -> collect(next, depth + 1, settings, files));
       } else {

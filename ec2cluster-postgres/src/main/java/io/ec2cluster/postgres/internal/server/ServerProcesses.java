@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.server;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.postgres.internal.format.FileCache;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -11,14 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -32,20 +29,10 @@ public final class ServerProcesses {
 
   private static final int LONGEST = 1024;
   private static final boolean HAS_PROC = Files.isDirectory(PROC);
-
-  /** A file that is younger may be written again without getting a new time stamp. */
-  private static final Duration SETTLED = Duration.ofSeconds(2);
+  private static final FileCache<Optional<PostmasterPidFile>> PID_FILES =
+      new FileCache<>(PostmasterPidFile::parse);
 
   private final Path dataDirectory;
-  private volatile Optional<Reading> last = Optional.empty();
-
-  /** The text of postmaster.pid, and the attributes that the file had before it was read. */
-  private record Reading(String text, BasicFileAttributes of) {
-    boolean isCurrent(BasicFileAttributes now) {
-      return Objects.equals(of.fileKey(), now.fileKey())
-          && of.lastModifiedTime().equals(now.lastModifiedTime());
-    }
-  }
 
   public ServerProcesses(Path dataDirectory) {
     this.dataDirectory = dataDirectory;
@@ -61,27 +48,9 @@ public final class ServerProcesses {
   }
 
   private Optional<PostmasterPidFile> recorded() {
-    return PostmasterPidFile.parse(pidFile()).filter(file -> isServer(file.pid()));
-  }
-
-  /** The agent asks every second, and reading as root opens each folder on the way. */
-  private String pidFile() {
-    Path file = dataDirectory.resolve("postmaster.pid");
-    Instant settled = Instant.now().minus(SETTLED);
-    BasicFileAttributes now;
-    try {
-      now = Files.readAttributes(file, BasicFileAttributes.class);
-    } catch (IOException absent) {
-      return OwnedFiles.read(file);
-    }
-    Reading reading =
-        last.filter(known -> known.isCurrent(now))
-            .orElseGet(() -> new Reading(OwnedFiles.read(file), now));
-    last =
-        now.lastModifiedTime().toInstant().isBefore(settled)
-            ? Optional.of(reading)
-            : Optional.empty();
-    return reading.text();
+    return PID_FILES
+        .read(dataDirectory.resolve("postmaster.pid"))
+        .filter(file -> isServer(file.pid()));
   }
 
   /**
