@@ -33,6 +33,10 @@ public final class DiskSampler {
   /** For what costs a process or a query. */
   private static final Duration SELDOM = Duration.ofSeconds(15);
 
+  /** So many free inodes are hardly used up in a minute, and are counted only that often. */
+  private static final long AMPLE_INODES = 100_000;
+
+  private static final Duration WHILE_AMPLE = Duration.ofMinutes(1);
   private static final String SUBJECT = "disks";
 
   private final Samples samples;
@@ -40,7 +44,7 @@ public final class DiskSampler {
   private final OperationContext context;
   private final Time time;
   private final AgentLog log;
-  private final Map<Path, Optional<Inodes>> inodes = new HashMap<>();
+  private final Map<Path, Count> inodes = new HashMap<>();
 
   private long refreshed;
   private boolean refusesWrites;
@@ -54,6 +58,8 @@ public final class DiskSampler {
    */
   public record Sample(
       List<Volume> volumes, Optional<String> obstacle, boolean refusesWrites, long begun) {}
+
+  private record Count(Optional<Inodes> inodes, long expires) {}
 
   public DiskSampler(ManagedEngine engine, Samples samples, AgentLog log) {
     this.samples = samples;
@@ -76,9 +82,9 @@ public final class DiskSampler {
     boolean primary = samples.lastState() == ServerState.PRIMARY;
     if (begun - refreshed >= SELDOM.toNanos()) {
       refreshed = begun;
-      inodes.clear();
       refusesWrites = primary && refusesWrites(node);
     }
+    inodes.values().removeIf(count -> begun - count.expires() >= 0);
     Disks disks = Disks.of(node, context.stateDirectory(), this::inodesAt);
     List<Volume> volumes = disks.volumes();
     boolean noRoom = volumes.stream().anyMatch(volume -> volume.data() && volume.isUnwritable());
@@ -96,7 +102,14 @@ public final class DiskSampler {
   }
 
   private Optional<Inodes> inodesAt(Path directory) {
-    return inodes.computeIfAbsent(directory, any -> Inodes.at(directory, context.commands()));
+    return inodes.computeIfAbsent(directory, this::count).inodes();
+  }
+
+  private Count count(Path directory) {
+    long begun = time.nanos();
+    Optional<Inodes> found = Inodes.at(directory, context.commands());
+    boolean ample = found.isPresent() && found.get().free() >= AMPLE_INODES;
+    return new Count(found, begun + (ample ? WHILE_AMPLE : SELDOM).toNanos());
   }
 
   private Optional<String> leaseObstacle() {
