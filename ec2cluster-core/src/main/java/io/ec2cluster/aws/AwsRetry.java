@@ -126,13 +126,16 @@ public final class AwsRetry {
     Duration waited = Duration.ofNanos(time.nanos() - start);
     Duration left = deadline.minus(waited);
     if (left.isNegative() || left.isZero()) {
+      String attempts =
+          deadline.isZero()
+              ? "it failed"
+              : "%d attempts failed in %s%s, the last"
+                  .formatted(earlier.failed(), Durations.text(deadline), setting);
       throw new EnvironmentException(
-          "cannot %s: %d attempts failed in %s%s, the last with %s. %s"
+          "cannot %s: %s with %s. %s"
               .formatted(
                   call.what(),
-                  earlier.failed(),
-                  Durations.text(deadline),
-                  setting,
+                  attempts,
                   AwsFailure.describe(last),
                   call.leftBehind(earlier.open())),
           last);

@@ -69,7 +69,8 @@ class AwsRetryTest {
                       given.add(left);
                       throw service(500, "InternalFailure", "?");
                     }))
-        .isInstanceOf(EnvironmentException.class);
+        .isInstanceOf(EnvironmentException.class)
+        .hasMessageContaining(": it failed with InternalFailure");
     return given;
   }
 
