@@ -2,11 +2,17 @@ package io.ec2cluster.redis;
 
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.Report;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +86,22 @@ class MissingDataIT {
     expect(cluster.rejoin(replica, true), 0);
     expect(cluster.handover(primary, replica), 0);
     assertThat(cluster.ask(replica, "LPOP", "list")).isEqualTo("skipped");
+  }
+
+  @Test
+  void aSlowCopyIsAwaitedOnlyWhileItsPrimaryLives() {
+    cluster.start(primary);
+    cluster.ask(primary, "CONFIG", "SET", "repl-diskless-sync", "yes");
+    cluster.ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "600");
+    Node waiting = cluster.again(replica, settings -> settings.startTimeout(Duration.ofSeconds(5)));
+    CompletableFuture<Report> init = CompletableFuture.supplyAsync(() -> cluster.init(waiting));
+    cluster.await(waiting, "0", "DBSIZE");
+    assertThatThrownBy(() -> init.get(8, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+    cluster.kill(primary);
+
+    assertThat(expect(init.join(), 5).message()).contains("has stopped answering");
+    assertThat(cluster.isRunning(waiting)).isTrue();
   }
 
   @Test

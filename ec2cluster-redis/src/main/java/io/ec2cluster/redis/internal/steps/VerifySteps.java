@@ -15,6 +15,8 @@ import io.ec2cluster.redis.internal.server.StartPermit;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -28,6 +30,8 @@ public final class VerifySteps {
 
   private final Server server;
   private final Supplier<Assignment> assignment;
+
+  private long primaryAnswered;
 
   public VerifySteps(Server server, Supplier<Assignment> assignment) {
     this.server = server;
@@ -122,12 +126,13 @@ public final class VerifySteps {
 
   private void awaitLink(StepContext step) throws InterruptedException {
     long log = LogTail.size(server.layout().logFile());
+    primaryAnswered = step.time().nanos();
     try {
       step.await(
           "the replica to have its primary's data",
           server.settings().syncTimeout(),
           "redis.sync-timeout",
-          () -> isLinked() || !server.isRunning() || fullSyncFailure(log).isPresent());
+          () -> hasSyncEnded(log, step));
     } catch (DeadlineException late) {
       throw new DeadlineException(
           late.getMessage()
@@ -150,6 +155,34 @@ public final class VerifySteps {
     MoveAside.removeDiscarded(server.layout().directory())
         .forEach(old -> step.note("deleted " + old));
     requireSettings(step);
+  }
+
+  private boolean hasSyncEnded(long log, StepContext step) {
+    if (isLinked() || !server.isRunning() || fullSyncFailure(log).isPresent()) {
+      return true;
+    }
+    requireLivingPrimary(step.time().nanos());
+    return false;
+  }
+
+  /**
+   * A copy may take hours, and meanwhile this node's lock keeps it from being promoted. Most waits
+   * are short, so the primary is asked only in the second half of the timeout.
+   */
+  private void requireLivingPrimary(long now) {
+    long timeout = server.settings().startTimeout().toNanos();
+    if (now - primaryAnswered < timeout / 2) {
+      return;
+    }
+    PrimaryLocation at = assignment.get().primary();
+    Member primary = new Member(at.instanceId(), at.address(), at.port());
+    if (server.reply(primary).isAlive()) {
+      primaryAnswered = now;
+    } else if (now - primaryAnswered >= timeout) {
+      throw new EnvironmentException(
+          "the primary %s has stopped answering (redis.start-timeout). This replica is left running, and follows it if it returns: see 'ec2cluster status'"
+              .formatted(primary));
+    }
   }
 
   private void requireSettings(StepContext step) {
