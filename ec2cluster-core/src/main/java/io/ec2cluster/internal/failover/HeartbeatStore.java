@@ -18,4 +18,12 @@ public interface HeartbeatStore {
    *     still arrive
    */
   CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next);
+
+  /**
+   * Whether, by the last answer, the role record is in this store too or is being moved. An outage
+   * then takes both away. Sends no requests.
+   */
+  default boolean holdsRole() {
+    return false;
+  }
 }
