@@ -136,6 +136,18 @@ public final class RoleTransfer {
   }
 
   /**
+   * The same, but the record keeps its token: if the candidate dies, automatic failover finds
+   * another.
+   */
+  public void offerArmed(RoleView view, Handover offer) throws InterruptedException {
+    RoleRecord own = own(view);
+    write(
+        view,
+        own.change().offering(offer).nonce(store.nonce()).token(own.token()).build(),
+        "handover by " + candidate.self().instanceId());
+  }
+
+  /**
    * Begins a restore: the record becomes free in a new epoch, without a token, with this node as
    * its last owner. From then on no node gets the role with older data. The primary must be proven
    * stopped. If the record is lost, the time gives an epoch above all that old nodes have noted.

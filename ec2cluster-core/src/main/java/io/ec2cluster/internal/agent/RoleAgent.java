@@ -104,7 +104,7 @@ final class RoleAgent {
         Optional.of(engine.node())
             .filter(PoolerPause::isConfigured)
             .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
-    HandoverActions handovers = new HandoverActions(engine, samples, calls, server, time, log);
+    HandoverActions handovers = new HandoverActions(engine, samples, calls, server, lease, log);
     this.runner =
         new ActionRunner(
             new NodeActions(engine, samples, tasks, lease, handovers, work, log)::run,
@@ -213,7 +213,10 @@ final class RoleAgent {
         lease.map(
             loop ->
                 new Endpoints.Peer(
-                    () -> answers.candidacy(loop.reachability()), loop::promise, this::wake)));
+                    () -> answers.candidacy(loop.reachability()),
+                    loop::facts,
+                    Map.of("promise", loop::promise, "waive", loop::waive, "second", loop::seconds),
+                    this::wake)));
   }
 
   /** What {@code /overview} shows. */

@@ -108,6 +108,17 @@ public final class AgentClient {
     return ask("POST", "/promise/" + engine, String.join("&", nonces), PROMISE_MILLIS);
   }
 
+  /** The same for a waiver, which the agent has to write to its disk first. */
+  public CallResult waive(Waiver waiver, List<String> nonces) {
+    return ask(
+        "POST", "/waive/" + engine, waiver.text() + "&" + String.join("&", nonces), TIMEOUT_MILLIS);
+  }
+
+  /** Whether the agent agrees that this node takes a lease. */
+  public CallResult second(Heartbeat lease) {
+    return ask("POST", "/second/" + engine, lease.nonce(), TIMEOUT_MILLIS);
+  }
+
   /** Makes the agent probe its engine and the role record now, if it runs. */
   public void wake() {
     CallResult unused = wake("");

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  * @param peers the other nodes
  * @param engine this node's engine
  * @param commits for which replicas its commits wait
+ * @param waivers those that this node has given
  * @param clock measures how long leases last
  * @param wall the wall clock, for times that people read
  * @param nonces a fresh text for each write
@@ -27,6 +28,7 @@ public record FailoverContext(
     Peers peers,
     PrimaryEngine engine,
     SynchronousCommits commits,
+    Waivers waivers,
     MachineClock clock,
     Supplier<Instant> wall,
     Supplier<String> nonces) {}

@@ -72,6 +72,31 @@ public final class FailoverNode {
     return replica.promise(after);
   }
 
+  /** The same for a waiver. */
+  public boolean waive(Waiver waiver) {
+    return replica.waive(waiver);
+  }
+
+  /** Whether this node agrees that another candidate takes this lease. */
+  public boolean seconds(Heartbeat lease) {
+    return replica.seconds(lease);
+  }
+
+  /**
+   * In place of a round: takes a role that is offered to this node, which has reached the final
+   * position.
+   *
+   * @return whether this node has the role now
+   */
+  public CompletableFuture<Boolean> takeOffer(RoleRecord offered) {
+    return replica.takeOffer(offered);
+  }
+
+  /** Called when a handover has failed, and the record names the old primary again. */
+  public void onRoleReturned() {
+    state.onRoleLost();
+  }
+
   /**
    * Called when the agent ends while the engine keeps running, so that nobody takes over because of
    * that.

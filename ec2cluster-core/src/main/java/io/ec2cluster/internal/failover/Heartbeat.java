@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
 import io.ec2cluster.spi.Position;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -41,6 +42,8 @@ import java.util.stream.Stream;
  * @param paused until when no candidates are named, because a person has asked for that
  * @param floor the position that a candidate must have reached, if the engine reports positions
  * @param givenBackFor why its holder has given it back, if that was reported
+ * @param handedOver the old primary's final position, if this grant began with a handover
+ * @param seconded whether a candidate needs the agreement of another one's agent to take the lease
  */
 public record Heartbeat(
     long version,
@@ -54,7 +57,9 @@ public record Heartbeat(
     Map<String, String> places,
     Optional<Instant> paused,
     Optional<Position> floor,
-    Optional<TakeoverCause> givenBackFor) {
+    Optional<TakeoverCause> givenBackFor,
+    Optional<Position> handedOver,
+    boolean seconded) {
   private static final String WORD = "failover";
   private static final Duration LEAST_MARGIN = Duration.ofSeconds(1);
   private static final int MARGIN = 10;
@@ -80,7 +85,9 @@ public record Heartbeat(
         Map.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /** The next grant, which names no candidates yet. For the same holder the floor stays. */
@@ -97,7 +104,9 @@ public record Heartbeat(
         Map.of(),
         paused,
         isHeldBy(newHolder) ? floor : Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /**
@@ -117,7 +126,38 @@ public record Heartbeat(
         places,
         Optional.empty(),
         floor,
-        Optional.empty());
+        Optional.empty(),
+        handedOver,
+        false);
+  }
+
+  /**
+   * The next grant, for the node that the role is offered to.
+   *
+   * @param last the old primary's final position, if its engine reports one
+   */
+  Heartbeat handedTo(
+      String newHolder,
+      CandidateSet named,
+      Map<String, String> newPlaces,
+      Optional<Position> last,
+      Instant now,
+      String newNonce) {
+    return new Heartbeat(
+        version + 1,
+        newNonce,
+        Optional.of(newHolder),
+        token + 1,
+        after,
+        seconds(now),
+        named.candidates(),
+        named.answers(),
+        newPlaces,
+        Optional.empty(),
+        last,
+        Optional.empty(),
+        last,
+        false);
   }
 
   private static Instant seconds(Instant now) {
@@ -153,11 +193,22 @@ public record Heartbeat(
         newPlaces,
         newPaused,
         floor,
-        givenBackFor);
+        givenBackFor,
+        handedOver,
+        false);
   }
 
   /** The same write with another floor. */
   Heartbeat withFloor(Position newFloor) {
+    return with(Optional.of(newFloor), seconded);
+  }
+
+  /** The same write, which does or does not demand another candidate's agreement. */
+  Heartbeat seconded(boolean demanded) {
+    return with(floor, demanded);
+  }
+
+  private Heartbeat with(Optional<Position> newFloor, boolean newSeconded) {
     return new Heartbeat(
         version,
         nonce,
@@ -169,16 +220,19 @@ public record Heartbeat(
         answers,
         places,
         paused,
-        Optional.of(newFloor),
-        givenBackFor);
+        newFloor,
+        givenBackFor,
+        handedOver,
+        newSeconded);
   }
 
   /**
    * Whether a candidate has too little data. Where commits wait for replicas, the other candidates'
-   * answers decide that instead.
+   * answers decide that for all commits since the last handover.
    */
   public boolean isBelowFloor(Optional<Position> own) {
-    return answers == 0 && floor.isPresent() && (own.isEmpty() || !own.get().reaches(floor.get()));
+    Optional<Position> least = answers == 0 ? floor : handedOver;
+    return least.isPresent() && (own.isEmpty() || !own.get().reaches(least.get()));
   }
 
   /**
@@ -208,7 +262,9 @@ public record Heartbeat(
         places,
         paused,
         floor,
-        Optional.of(cause));
+        Optional.of(cause),
+        handedOver,
+        false);
   }
 
   /** Why a candidate takes over if this is the holder's last write. */
@@ -270,7 +326,9 @@ public record Heartbeat(
                     .map(place -> "place=" + place.getKey() + "/" + place.getValue()),
                 answers > 0 ? Stream.of("answers=" + answers) : Stream.<String>empty(),
                 floor.stream().map(least -> "floor=" + least.recorded()),
-                givenBackFor.stream().map(cause -> "cause=" + cause.label()))
+                givenBackFor.stream().map(cause -> "cause=" + cause.label()),
+                handedOver.stream().map(last -> "handed-over=" + last.recorded()),
+                seconded ? Stream.of("seconded=true") : Stream.<String>empty())
             .flatMap(words -> words)
             .collect(Collectors.joining(" "));
     return new StoredRecord(key, text, version, nonce);
@@ -307,8 +365,10 @@ public record Heartbeat(
               .map(place -> Splitter.on('/').limit(2).splitToList(place))
               .collect(ImmutableMap.toImmutableMap(pair -> pair.get(0), pair -> pair.get(1))),
           fields.get("paused").stream().findFirst().map(Instant::parse),
-          fields.get("floor").stream().findFirst().map(text -> Position.parse(text).orElseThrow()),
-          fields.get("cause").stream().findFirst().flatMap(TakeoverCause::of));
+          position(fields.get("floor")),
+          fields.get("cause").stream().findFirst().flatMap(TakeoverCause::of),
+          position(fields.get("handed-over")),
+          fields.containsKey("seconded"));
     } catch (IllegalArgumentException
         | IndexOutOfBoundsException
         | DateTimeException
@@ -318,5 +378,9 @@ public record Heartbeat(
               .formatted(stored.key(), stored.value()),
           damage);
     }
+  }
+
+  private static Optional<Position> position(List<String> values) {
+    return values.stream().findFirst().map(text -> Position.parse(text).orElseThrow());
   }
 }

@@ -43,4 +43,13 @@ public interface Peers {
    * @return whether it promised; also false if no answer came within a second
    */
   CompletableFuture<Boolean> promise(String instanceId, Heartbeat lease);
+
+  /** The same for a waiver. */
+  CompletableFuture<Boolean> waive(String instanceId, Waiver waiver);
+
+  /** Whether another candidate's agent says within a second that it has promised nothing. */
+  CompletableFuture<Boolean> seconds(String instanceId, Heartbeat lease);
+
+  /** Whether these nodes and this one are known to have an Availability Zone each. */
+  boolean areInOwnZones(Set<String> instanceIds);
 }

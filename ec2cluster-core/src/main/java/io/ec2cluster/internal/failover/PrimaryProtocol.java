@@ -1,12 +1,17 @@
 package io.ec2cluster.internal.failover;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
+import io.ec2cluster.internal.failover.PrimaryState.Electorate;
 import io.ec2cluster.role.RoleRecord;
-import java.util.List;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The primary's part in failover. It renews the heartbeat lease, and it accepts writes only while
@@ -16,6 +21,9 @@ class PrimaryProtocol {
   private static final CompletableFuture<Boolean> NOT_DONE =
       CompletableFuture.completedFuture(false);
 
+  /** For how long an outage is bridged by promises, which keep failover armed. */
+  private static final Duration PROMISES = Duration.ofSeconds(30);
+
   private final FailoverContext context;
   private final PrimaryState state;
   private final WriteLease writes;
@@ -23,6 +31,12 @@ class PrimaryProtocol {
 
   /** The epoch that {@link #quorum} knows about. */
   private long epoch;
+
+  /** When waivers replace promises; not set while the store answers. */
+  private Deadline patience = Deadline.NONE;
+
+  /** Whether a waiver was asked for since the last confirmed heartbeat. */
+  private boolean waiving;
 
   PrimaryProtocol(FailoverContext context, PrimaryState state) {
     this.context = context;
@@ -39,6 +53,12 @@ class PrimaryProtocol {
   void onTakeover() {
     epoch = state.record().epoch();
     quorum.inherit(lease());
+    onConfirmed();
+  }
+
+  private void onConfirmed() {
+    patience = Deadline.NONE;
+    waiving = false;
   }
 
   /**
@@ -71,11 +91,15 @@ class PrimaryProtocol {
             now ->
                 now.isPresent()
                     ? CompletableFuture.completedFuture(now)
-                    : askPromises().thenApply(any -> now))
+                    : bridgeOutage().thenApply(any -> now))
         .thenCompose(now -> mustDisarm(now) ? disarm() : NOT_DONE);
   }
 
   private boolean mustDisarm(Optional<Heartbeat> now) {
+    if (now.isEmpty() && context.heartbeats().holdsRole()) {
+      // The record is out of reach too, and the attempt would use up the write lease.
+      return false;
+    }
     boolean taken = now.isPresent() && !now.get().isHeldBy(context.self());
     return taken
         || state.isDisarming()
@@ -97,17 +121,24 @@ class PrimaryProtocol {
     }
     return beat(CandidateSet.NOBODY)
         .thenCompose(
-            now -> state.named().isEmpty() ? CompletableFuture.completedFuture(true) : disarm());
+            now -> {
+              if (state.named().isEmpty()) {
+                return CompletableFuture.completedFuture(true);
+              }
+              return now.isEmpty() && context.heartbeats().holdsRole() ? askWaivers() : disarm();
+            });
   }
 
   private CompletableFuture<Optional<Heartbeat>> beat() {
     Set<String> fit = context.peers().fit();
     CandidateSet next = attending(quorum.next(fit));
-    return beat(lease().isPaused(context.wall().get()) ? CandidateSet.NOBODY : next)
+    return beat(waiving || lease().isPaused(context.wall().get()) ? CandidateSet.NOBODY : next)
         .thenApply(
             now -> {
               if (now.isPresent() && state.isNamed(now.get())) {
                 quorum.adapt(fit, CandidateSet.by(now.get()));
+              } else if (waiving && state.named().isEmpty()) {
+                quorum.adapt(fit, CandidateSet.NOBODY);
               }
               return now;
             });
@@ -132,7 +163,7 @@ class PrimaryProtocol {
     if (!named.candidates().isEmpty()) {
       writes.limit(sent, lease().writeLease());
     }
-    state.addCandidates(named.candidates());
+
     Heartbeat next =
         context
             .peers()
@@ -143,14 +174,29 @@ class PrimaryProtocol {
                 named.candidates(),
                 named.answers(),
                 context.peers().places(),
-                context.nonces().get());
+                context.nonces().get())
+            .seconded(needsSecond(named));
+    state.onSending(next);
     return context.heartbeats().replace(lease(), next).thenCompose(now -> beaten(now, next, sent));
+  }
+
+  /**
+   * Where no candidate may take over alone, the primary outlasts the loss of one of them together
+   * with the store. That is worth its price only if no single zone holds two of the nodes, or if a
+   * takeover needs several answers anyway.
+   */
+  private boolean needsSecond(CandidateSet named) {
+    return context.heartbeats().holdsRole()
+        && named.candidates().size() > 1
+        && !named.candidates().contains(context.self())
+        && (named.answers() > 1 || context.peers().areInOwnZones(named.candidates()));
   }
 
   private CompletableFuture<Optional<Heartbeat>> beaten(
       Optional<Heartbeat> now, Heartbeat next, long sent) {
     if (next.isStoredAs(now)) {
       state.beat(next);
+      onConfirmed();
       if (next.candidates().isEmpty()) {
         writes.makeEndless();
       } else {
@@ -168,36 +214,80 @@ class PrimaryProtocol {
     return CompletableFuture.completedFuture(now);
   }
 
-  /** Asks the candidates to promise not to take over, because the lease's store does not answer. */
-  private CompletableFuture<Boolean> askPromises() {
+  /** Keeps the write lease although the lease's store does not answer. */
+  private CompletableFuture<Boolean> bridgeOutage() {
+    long now = context.clock().nanos();
+    patience = patience.set() ? patience : Deadline.at(now).plus(PROMISES);
+    boolean caughtUp = context.peers().areCaughtUp(state.named());
+    if (!context.heartbeats().holdsRole()) {
+      return askPromises(caughtUp);
+    }
+    if (caughtUp && !waiving && patience.isAhead(now)) {
+      return askPromises(true);
+    }
+    // A candidate whose disk is full can still promise.
+    return askWaivers()
+        .thenCompose(
+            done -> done ? CompletableFuture.completedFuture(true) : askPromises(caughtUp));
+  }
+
+  /**
+   * Promises do not count while a candidate falls behind, because it could take over afterwards.
+   */
+  private CompletableFuture<Boolean> askPromises(boolean caughtUp) {
     long sent = context.clock().nanos();
-    Set<String> asked = asked(state);
-    boolean caughtUp = context.peers().areCaughtUp(asked);
-    List<CompletableFuture<Boolean>> answers =
-        asked.stream().map(id -> context.peers().promise(id, lease())).toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+    return ask(id -> context.peers().promise(id, lease()))
         .thenApply(
-            all -> {
-              boolean agreed =
-                  caughtUp && agree(answers.stream().map(CompletableFuture::join).toList());
-              if (agreed) {
+            agreed -> {
+              if (agreed && caughtUp) {
                 writes.extend(sent, lease().writeLease());
+              }
+              return agreed && caughtUp;
+            });
+  }
+
+  private CompletableFuture<Boolean> askWaivers() {
+    waiving = true;
+    Waiver waiver = waiver(lease());
+    return ask(id -> context.peers().waive(id, waiver))
+        .thenApply(
+            agreed -> {
+              if (agreed) {
+                state.markWaived();
               }
               return agreed;
             });
   }
 
-  /** Every node that may take over, including those named only by a heartbeat without an answer. */
-  Set<String> asked(PrimaryState current) {
-    return current.named();
+  Waiver waiver(Heartbeat confirmed) {
+    return Waiver.after(confirmed);
   }
 
-  /**
-   * Whether all candidates have promised. A single one that has not may take over while the others
-   * wait.
-   */
-  boolean agree(List<Boolean> promises) {
-    return promises.stream().allMatch(promise -> promise);
+  /** Whether enough candidates say yes, whichever heartbeat the store holds. */
+  private CompletableFuture<Boolean> ask(Function<String, CompletableFuture<Boolean>> question) {
+    Map<String, CompletableFuture<Boolean>> answers = Maps.toMap(state.named(), question::apply);
+    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              Set<String> agreed = Maps.filterValues(answers, CompletableFuture::join).keySet();
+              return isInTime() && asked(state).stream().allMatch(one -> areEnough(agreed, one));
+            });
+  }
+
+  /** Once the write lease is over, a candidate may have seconded a takeover before it answered. */
+  private boolean isInTime() {
+    return writes.lasts(context.clock().nanos());
+  }
+
+  /** Includes the heartbeats without an answer. */
+  Set<Electorate> asked(PrimaryState current) {
+    return current.electorates();
+  }
+
+  /** A candidate that has not agreed may take over, unless it needs another one to second that. */
+  boolean areEnough(Set<String> agreed, Electorate electorate) {
+    return Sets.difference(electorate.candidates(), agreed).size()
+        <= (electorate.seconded() ? 1 : 0);
   }
 
   /**

@@ -15,8 +15,20 @@ public final class PrimaryState {
   private final WriteLease writes;
   private Optional<RoleRecord> record = Optional.empty();
   private Optional<Heartbeat> lease = Optional.empty();
-  private Set<String> named = Set.of();
+  private Set<Electorate> electorates = Set.of();
   private boolean disarming;
+
+  /**
+   * Who may take over because of one heartbeat.
+   *
+   * @param seconded see {@link Heartbeat#seconded()}
+   */
+  record Electorate(Set<String> candidates, boolean seconded) {
+
+    static Electorate of(Heartbeat lease) {
+      return new Electorate(lease.candidates(), lease.seconded());
+    }
+  }
 
   /** The state of a node that has just booted. */
   public PrimaryState(WriteLease writes) {
@@ -50,7 +62,14 @@ public final class PrimaryState {
 
   /** The candidates of every heartbeat that may have arrived. Each of them could take over. */
   Set<String> named() {
-    return named;
+    return electorates.stream()
+        .flatMap(one -> one.candidates().stream())
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
+  /** The same, for each of these heartbeats. */
+  Set<Electorate> electorates() {
+    return electorates;
   }
 
   /** Whether this node has begun to write the record without its token and has no answer yet. */
@@ -76,18 +95,24 @@ public final class PrimaryState {
   void markArmed(Heartbeat grant, Set<String> candidates) {
     disarming = false;
     lease = Optional.of(grant);
-    named = ImmutableSet.copyOf(candidates);
+    electorates = Set.of(new Electorate(ImmutableSet.copyOf(candidates), false));
   }
 
-  /** Called before a heartbeat that names these candidates is sent. */
-  void addCandidates(Set<String> candidates) {
-    named = Sets.union(named, candidates).immutableCopy();
+  /** Called before a heartbeat is sent. */
+  void onSending(Heartbeat next) {
+    electorates = Sets.union(electorates, Set.of(Electorate.of(next))).immutableCopy();
+  }
+
+  /** Called when so many candidates have given a waiver that none can take over. */
+  void markWaived() {
+    electorates = Set.of();
+    writes.makeEndless();
   }
 
   /** Called when the store has confirmed a heartbeat. */
   void beat(Heartbeat arrived) {
     lease = Optional.of(arrived);
-    named = arrived.candidates();
+    electorates = Set.of(Electorate.of(arrived));
   }
 
   /** Called when the store holds an earlier heartbeat of this node, whose answer was lost. */

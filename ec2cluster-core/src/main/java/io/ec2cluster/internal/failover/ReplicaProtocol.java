@@ -3,8 +3,10 @@ package io.ec2cluster.internal.failover;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The part of a node that may not accept writes. It watches the heartbeat lease and takes over when
@@ -28,6 +30,7 @@ class ReplicaProtocol {
   private final PrimaryProtocol primary;
   private final Takeover takeover;
   private final LeaseExpiryTimer expiry = new LeaseExpiryTimer();
+  private final Deadline started;
   private Deadline promised = Deadline.NONE;
   private Deadline suspended = Deadline.NONE;
   private Deadline lastRead = Deadline.NONE;
@@ -50,6 +53,7 @@ class ReplicaProtocol {
     this.state = state;
     this.primary = primary;
     this.takeover = takeover;
+    this.started = Deadline.at(context.clock().nanos());
   }
 
   /** Called when the role record names this node, or may name it. */
@@ -88,7 +92,7 @@ class ReplicaProtocol {
       }
     }
     boolean over = lease.isPresent() && isOver(expiry, lease.get(), now);
-    boolean mayTake = over && isNamed(lease.get()) && isFreeOfPromises(now);
+    boolean mayTake = over && isNamed(lease.get()) && isFree(lease.get(), now);
     boolean doubtful = over && isOld(lease.get().after(), now);
     if (!(mayTake || mustReadRecord || doubtful) || suspended.isAhead(now)) {
       return NOT_DONE;
@@ -204,13 +208,57 @@ class ReplicaProtocol {
   }
 
   private CompletableFuture<Boolean> takeOver(Heartbeat free, RoleRecord record) {
-    if (!beginsToTake(context.clock().nanos())) {
+    Deadline before = promised();
+    if (!isFree(free, context.clock().nanos())) {
       return NOT_DONE;
     }
+    return isSeconded(free)
+        .thenCompose(
+            seconded ->
+                seconded && beginsToTake(free, before)
+                    ? take(() -> takeover.run(free, record))
+                    : NOT_DONE);
+  }
+
+  /** The write lease is over once two candidates are free of promises at the same time. */
+  CompletableFuture<Boolean> isSeconded(Heartbeat free) {
+    if (!free.seconded()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return free.candidates().stream()
+        .filter(id -> !id.equals(context.self()))
+        .map(id -> context.peers().seconds(id, free))
+        .reduce(NOT_DONE, (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+  }
+
+  /**
+   * Takes a role that is offered to this node, which must have reached the final position. Nothing
+   * is waited for: the token of the offer shows that the holder of that grant has stopped, and it
+   * needs a new grant to go on.
+   */
+  CompletableFuture<Boolean> takeOffer(RoleRecord offered) {
+    return context
+        .heartbeats()
+        .read()
+        .thenCompose(
+            lease ->
+                lease.isPresent()
+                        && offered.isOfferedTo(context.self())
+                        && isEndedBy(lease.get(), offered)
+                        && !lease.get().isPaused(context.wall().get())
+                    ? take(() -> takeover.succeed(lease.get(), offered))
+                    : NOT_DONE);
+  }
+
+  private static boolean isEndedBy(Heartbeat lease, RoleRecord offered) {
+    return offered.token().equals(OptionalLong.of(lease.token()));
+  }
+
+  private CompletableFuture<Boolean> take(Supplier<CompletableFuture<Boolean>> attempt) {
     // After a crash or a lost answer, only the record shows who has the role.
     mustReadRecord = true;
-    return takeover
-        .run(free, record)
+    return attempt
+        .get()
         .thenApply(
             done -> {
               endTakeover();
@@ -221,8 +269,12 @@ class ReplicaProtocol {
             });
   }
 
-  private synchronized boolean beginsToTake(long now) {
-    taking = isFreeOfPromises(now);
+  private synchronized Deadline promised() {
+    return promised;
+  }
+
+  private synchronized boolean beginsToTake(Heartbeat free, Deadline before) {
+    taking = promised.equals(before) && isFree(free, context.clock().nanos());
     return taking;
   }
 
@@ -253,6 +305,10 @@ class ReplicaProtocol {
     return lease.candidates().contains(context.self());
   }
 
+  private boolean isFree(Heartbeat lease, long now) {
+    return isFreeOfPromises(now) && !context.waivers().cover(lease);
+  }
+
   /** Whether no promise keeps this node from taking over. */
   synchronized boolean isFreeOfPromises(long now) {
     return !promised.isAhead(now);
@@ -271,5 +327,21 @@ class ReplicaProtocol {
     }
     promised = Deadline.at(now).plus(after);
     return true;
+  }
+
+  /** The same for a waiver. */
+  synchronized boolean waive(Waiver waiver) {
+    return !taking
+        && !state.writes().lasts(context.clock().nanos())
+        && context.waivers().add(waiver);
+  }
+
+  /**
+   * Whether another candidate may take this lease. The agent before this one may just have
+   * promised.
+   */
+  synchronized boolean seconds(Heartbeat lease) {
+    long now = context.clock().nanos();
+    return !started.plus(lease.after()).isAhead(now) && isFree(lease, now);
   }
 }

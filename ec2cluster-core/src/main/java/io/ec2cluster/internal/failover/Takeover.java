@@ -2,10 +2,18 @@ package io.ec2cluster.internal.failover;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.net.HostAndPort;
+import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
+import io.ec2cluster.internal.failover.CommitQuorum.Copies;
+import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,8 +43,47 @@ class Takeover {
    * @return whether this node has the role now
    */
   CompletableFuture<Boolean> run(Heartbeat free, RoleRecord record) {
+    return takeLease(
+        free, free.takenOver(context.self(), context.wall().get(), context.nonces().get()), record);
+  }
+
+  /**
+   * The same for a role that is offered. From the first write on, others can take this node's
+   * place.
+   */
+  CompletableFuture<Boolean> succeed(Heartbeat ended, RoleRecord offered) {
+    Owner old = offered.owner();
+    Map<String, String> places = new HashMap<>(ended.places());
+    places.put(old.instanceId(), HostAndPort.fromParts(old.address(), old.port()).toString());
+    Heartbeat mine =
+        ended.handedTo(
+            context.self(),
+            heirs(ended, old.instanceId()),
+            places,
+            TakeoverPriority.finalPosition(offered),
+            context.wall().get(),
+            context.nonces().get());
+    return takeLease(ended, mine, offered);
+  }
+
+  /**
+   * The other candidates and the old primary. Where commits wait for them, a takeover would need
+   * the answer of the old primary's stopped server, so that is named only if there is nobody else.
+   */
+  CandidateSet heirs(Heartbeat ended, String old) {
+    Set<String> heirs = new TreeSet<>(ended.candidates());
+    heirs.removeAll(List.of(context.self(), old));
+    int copies = context.commits().replicas();
+    if (copies == 0 || heirs.isEmpty()) {
+      heirs.add(old);
+    }
+    return copies == 0
+        ? new CandidateSet(heirs, 0)
+        : new Copies(heirs, Math.min(copies, heirs.size())).named();
+  }
+
+  private CompletableFuture<Boolean> takeLease(Heartbeat free, Heartbeat mine, RoleRecord record) {
     long sent = context.clock().nanos();
-    Heartbeat mine = free.takenOver(context.self(), context.wall().get(), context.nonces().get());
     return context
         .heartbeats()
         .replace(free, mine)

@@ -1,6 +1,9 @@
 package io.ec2cluster.internal.failover;
 
+import io.ec2cluster.role.Handover;
+import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.util.HashMap;
@@ -19,10 +22,30 @@ public enum TakeoverPriority {
    */
   NEVER;
 
+  /** The final position in the offer of an engine that reports no positions. */
+  public static final String UNTOLD = "0:0";
+
+  /** Where the data of a primary ends that has offered its role, until a successor is published. */
+  public static Optional<Position> finalPosition(RoleRecord record) {
+    return record
+        .handover()
+        .map(Handover::position)
+        .or(() -> record.previous().flatMap(Previous::position))
+        .filter(text -> !text.equals(UNTOLD))
+        .flatMap(Position::parse);
+  }
+
+  /** Whether this is the primary that has handed its role over, and has not run since. */
+  public static boolean isPredecessor(Heartbeat lease, Standing own) {
+    return own.isPrimary()
+        && own.position().isPresent()
+        && own.position().equals(lease.handedOver());
+  }
+
   /** Why this node must not take over, whatever the others answer; empty if it may. */
   public static Optional<String> whyNot(Heartbeat lease, Standing own) {
     boolean isFitReplica = own.role().equals(Optional.of(Role.REPLICA)) && own.unfit().isEmpty();
-    if (!isFitReplica && own.answer() != Standing.Answer.UNTOLD) {
+    if (!isFitReplica && !isPredecessor(lease, own) && own.answer() != Standing.Answer.UNTOLD) {
       return Optional.of(own.unfit().orElse(own.description()));
     }
     if (lease.isBelowFloor(own.position())) {
@@ -58,7 +81,9 @@ public enum TakeoverPriority {
             answer.position().ifPresent(position -> positions.put(id, position));
           }
         });
-    return byPosition(lease, self, own.position(), positions);
+    TakeoverPriority priority = byPosition(lease, self, own.position(), positions);
+    // A running replica is promoted sooner than a stopped server starts.
+    return priority == FIRST && own.isPrimary() && !positions.isEmpty() ? LATER : priority;
   }
 
   /** The priority of a node that could not ask the others. */

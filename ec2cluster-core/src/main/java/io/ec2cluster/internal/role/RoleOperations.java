@@ -17,15 +17,16 @@ import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.Membership;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerClaim;
-import io.ec2cluster.internal.role.transfer.HandoverAgent;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PromotePlan;
 import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.RemotePromotePlan;
-import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.FailoverPauseOptions;
@@ -41,6 +42,7 @@ import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.role.RoleElection;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StatusOptions;
@@ -58,6 +60,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -221,7 +224,7 @@ public final class RoleOperations {
         (context, options) -> {
           LocalEngine local = LocalEngine.of(context, engine);
           Candidate candidate = new LocalCandidate(context).of(local.node());
-          return PromotePlan.afterTakeover(local, candidate, transfer(context, candidate), taken);
+          return new TakeoverPlan(local, candidate, transfer(context, candidate), taken).plan();
         });
   }
 
@@ -231,7 +234,10 @@ public final class RoleOperations {
    * @param view is asked once the node is locked
    */
   public static Change<NoSettings> partInHandover(
-      RoleEngine engine, Supplier<RoleView> view, HandoverAgent agent) {
+      RoleEngine engine,
+      Supplier<RoleView> view,
+      Optional<PoolMembers> pool,
+      Consumer<RoleRecord> onProgress) {
     return byHand(
         "promote",
         "Accept the invitation of the primary, or the role that it offers",
@@ -241,7 +247,7 @@ public final class RoleOperations {
           Candidate candidate = new LocalCandidate(context).of(local.node());
           return new PromotePlan(
                   local, candidate, transfer(context, candidate), PromoteOptions.plain())
-              .partInHandover(view.get(), agent);
+              .partInHandover(view.get(), pool, onProgress);
         });
   }
 

@@ -7,13 +7,11 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.RoleSteps;
-import io.ec2cluster.internal.role.transfer.OfferNotice;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
-import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,11 +19,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent of i-1 does what the role record asks of it, and nothing that only a caller does. */
 class AgentHandoverTest {
+  /** How an earlier release calls when it has offered its role. */
+  private static final String NOTICE = "invited&0123456789abcdef&1:6&2026-01-01T00:00:00Z";
+
   private final TwoNodes nodes;
   private final RoleTransfer other;
 
@@ -64,40 +63,16 @@ class AgentHandoverTest {
   }
 
   @Test
-  void anOfferThatTheCallTellsOfIsTakenWithoutAReading() throws Exception {
-    accept("invited");
-    RoleRecord offered = offerTo("i-1");
-    nodes.broken = true;
-
-    assertThat(call(OfferNotice.text("stranger", offered))).isEmpty();
-    assertThat(call(OfferNotice.text("invited", offered)).map(Health::yes)).contains(true);
-
-    assertThat(nodes.first.running).contains(Role.PRIMARY);
-    assertThat(nodes.samples().isPublished(record())).isTrue();
-  }
-
-  @Test
   void aCallThatTellsOfAnOfferWhichWasNeverWrittenPromotesNothing() throws Exception {
     accept("invited");
     RoleRecord before = record();
 
-    assertThat(call(OfferNotice.text("invited", madeUpOffer())).map(Health::yes)).contains(false);
+    assertThat(call(NOTICE)).isEmpty();
     nodes.watchFor30Seconds();
 
     assertThat(record()).isEqualTo(before);
     assertThat(nodes.samples().record()).contains(before);
     assertThat(nodes.first.running).contains(Role.REPLICA);
-  }
-
-  @Test
-  void nobodyWaitsForAPositionThatWasOnlyTold() throws Exception {
-    accept("invited");
-    nodes.first.standing = at(5);
-    Duration before = nodes.time.elapsed();
-
-    assertThat(call("invited&0123456789abcdef&1:6&2026-01-01T00:00:00Z").orElseThrow().reason())
-        .contains("does not show the offer");
-    assertThat(nodes.time.elapsed()).isEqualTo(before);
   }
 
   @Test
@@ -112,35 +87,14 @@ class AgentHandoverTest {
     assertThat(record().isOfferedTo("i-1")).isTrue();
   }
 
-  private static Standing at(long offset) {
-    return new Standing(
-        Standing.Answer.YES,
-        Optional.of(Role.REPLICA),
-        Optional.of("data-1"),
-        Optional.of(new Position(1, offset, "")),
-        Optional.empty(),
-        Optional.empty(),
-        "in memory",
-        Optional.empty());
-  }
-
   @Test
   void anOfferThatDiffersFromWhatWasToldIsRead() throws Exception {
     accept("invited");
     offerTo("i-1");
 
-    assertThat(call(OfferNotice.text("invited", madeUpOffer())).map(Health::yes)).contains(true);
+    assertThat(call(NOTICE).map(Health::yes)).contains(true);
 
     assertThat(nodes.first.running).contains(Role.PRIMARY);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"&&&", "&a&0:0&soon", "&a b&0:0&2026-01-01T00:00:00Z", "&a&0:0"})
-  void aGarbledNoticeIsAnOrdinaryCall(String rest) throws Exception {
-    accept("invited");
-    offerTo("i-1");
-
-    assertThat(call("invited" + rest).map(Health::yes)).contains(true);
   }
 
   @Test
@@ -243,11 +197,6 @@ class AgentHandoverTest {
     other.invite(other.observe(), Optional.of("i-1"));
     assertThat(call(call).map(Health::yes)).contains(true);
     nodes.watchOnce();
-  }
-
-  private RoleRecord madeUpOffer() {
-    Handover offer = new Handover("0:0", "i-1", nodes.time.now());
-    return other.observe().withOffer(offer, "0123456789abcdef").record().orElseThrow();
   }
 
   private RoleRecord offerTo(String candidate) throws InterruptedException {

@@ -1,9 +1,11 @@
 package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.internal.agent.rules.NodeAction;
+import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
+import io.ec2cluster.internal.failover.CommitQuorum.Copies;
+import io.ec2cluster.internal.failover.PrimaryState.Electorate;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -105,15 +107,26 @@ final class BrokenRules {
     }
 
     @Override
-    Set<String> asked(PrimaryState current) {
+    Set<Electorate> asked(PrimaryState current) {
       return lack(SafetyRule.MAYBE_NAMED)
-          ? current.lease().orElseThrow().candidates()
+          ? Set.of(Electorate.of(current.lease().orElseThrow()))
           : super.asked(current);
     }
 
     @Override
-    boolean agree(List<Boolean> promises) {
-      return super.agree(promises) || (lack(SafetyRule.ALL_PROMISE) && promises.contains(true));
+    boolean areEnough(Set<String> agreed, Electorate electorate) {
+      return lack(SafetyRule.ALL_BUT_ONE)
+          ? agreed.containsAll(electorate.candidates())
+          : super.areEnough(agreed, electorate)
+              || (lack(SafetyRule.ALL_PROMISE) && !agreed.isEmpty());
+    }
+
+    @Override
+    Waiver waiver(Heartbeat confirmed) {
+      Waiver right = super.waiver(confirmed);
+      return lack(SafetyRule.WAIVER_COVERS)
+          ? new Waiver(right.token(), right.since(), confirmed.version())
+          : right;
     }
 
     @Override
@@ -172,6 +185,21 @@ final class BrokenRules {
     synchronized boolean isFreeOfPromises(long now) {
       return super.isFreeOfPromises(now) || lack(SafetyRule.OWN_PROMISE);
     }
+
+    @Override
+    synchronized boolean waive(Waiver waiver) {
+      return !lack(SafetyRule.WAIVED) && super.waive(waiver);
+    }
+
+    @Override
+    CompletableFuture<Boolean> isSeconded(Heartbeat free) {
+      return lack(SafetyRule.SECONDED) ? DONE : super.isSeconded(free);
+    }
+
+    @Override
+    synchronized boolean seconds(Heartbeat lease) {
+      return super.seconds(lease) || lack(SafetyRule.SECOND_IS_FREE);
+    }
   }
 
   private final class BrokenTakeover extends Takeover {
@@ -182,6 +210,11 @@ final class BrokenRules {
     @Override
     boolean mayTake(RoleRecord found, Heartbeat mine) {
       return super.mayTake(found, mine) || lack(SafetyRule.LOWER_TOKEN);
+    }
+
+    @Override
+    CandidateSet heirs(Heartbeat ended, String old) {
+      return lack(SafetyRule.INHERITED) ? CandidateSet.NOBODY : super.heirs(ended, old);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ec2cluster.internal.failover.SimulatedCluster.Kind;
 import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.Map;
@@ -51,7 +52,7 @@ class FailoverSimulationTest {
   @Test
   void nobodyTakesOverFromAPrimaryThatIsHealthy() {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      SimulatedCluster world = SimulatedCluster.harmless(seed);
+      SimulatedCluster world = SimulatedCluster.of(Kind.HARMLESS, seed);
       Optional<Throwable> broken = world.run();
       if (broken.isPresent()) {
         fail(story(seed, world, broken.get()), broken.get());
@@ -73,11 +74,36 @@ class FailoverSimulationTest {
     heal(FIRST_SEED + SEEDS / 10, Sample.count(OTHERS / 10, 3));
   }
 
+  @Test
+  void neverTwoPrimariesWithTheRoleInTheTable() {
+    play(Kind.TABLE, SEEDS);
+  }
+
+  @Test
+  void thePrimaryOutlastsTheTableAndThenItsReplicas() {
+    play(Kind.OUTAGE, SEEDS / 10);
+  }
+
+  @Test
+  void anyOneNodeMayDieAtAnyMomentOfAHandover() {
+    play(Kind.DEATH, SEEDS / 5);
+  }
+
+  private static void play(Kind kind, long count) {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(1, count); seed++) {
+      SimulatedCluster world = SimulatedCluster.of(kind, seed);
+      Optional<Throwable> broken = world.run();
+      if (broken.isPresent()) {
+        fail(story(seed, world, broken.get()), broken.get());
+      }
+    }
+  }
+
   /** Returns the number of handovers. */
   private static long heal(long first, long count) {
     long handovers = 0;
     for (long seed = first; seed < first + Math.max(1, count); seed++) {
-      SimulatedCluster world = SimulatedCluster.healing(seed);
+      SimulatedCluster world = SimulatedCluster.of(Kind.HEALING, seed);
       Optional<Throwable> broken = world.run();
       if (broken.isPresent()) {
         fail(story(seed, world, broken.get()), broken.get());

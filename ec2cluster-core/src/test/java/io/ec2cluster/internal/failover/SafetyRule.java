@@ -23,22 +23,27 @@ enum SafetyRule {
   NAMED_FIRST("heartbeats name the replicas before commits wait for others"),
   CAUGHT_UP("and leave the former ones out once the others have every earlier commit"),
   AWAITED_FIRST("after a takeover the first commit waits already"),
+  WAIVED("where the table holds the role, waivers keep the primary going in its outage"),
+  WAIVER_ON_DISK("a waiver outlasts a reboot"),
+  WAIVER_COVERS("and covers the heartbeat that had no answer"),
+  ALL_BUT_ONE("where a takeover has to be seconded, one candidate's promise may be missing"),
+  SECONDED("such a takeover needs another candidate's agreement"),
+  SECOND_IS_FREE("which none gives against its own promise or waiver"),
   PROMOTION_GUARDED("a promotion ends with the write lease, and the watchdog outlasts it"),
   RESTARTED("a crashed or fenced engine that nobody has replaced is started again"),
   RESUMED("a takeover that a reboot has cut off is finished"),
   FOLLOWED("a replica turns to each new primary"),
   WITHDRAWN("an invitation does not outlive its handover"),
   BROUGHT_BACK("nor does the stop of the engine"),
-  OFFER_TAKEN("a candidate finishes a handover although nobody calls it any more");
+  OFFER_TAKEN("a candidate finishes a handover although nobody calls it any more"),
+  OFFER_ARMED("an offer keeps the token"),
+  INHERITED("the successor names the others in its first write"),
+  STAY_NAMED("candidates stay named while servers stop and turn"),
+  STANDS_BY("the old primary can take over before it is a replica");
 
   final String text;
 
   SafetyRule(String text) {
     this.text = text;
-  }
-
-  /** Whether it shows only where the agent's rules decide. */
-  boolean needsRules() {
-    return compareTo(PROMOTION_GUARDED) >= 0;
   }
 }

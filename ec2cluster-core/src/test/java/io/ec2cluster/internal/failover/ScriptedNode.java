@@ -49,6 +49,12 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   Set<String> fit = Set.of();
   Set<String> withoutAgent = Set.of();
   Set<String> promising = Set.of();
+  Set<String> waiving = Set.of();
+  Set<String> seconding = Set.of();
+  Runnable whileAsking = () -> {};
+  final WaiversInMemory waivers = new WaiversInMemory();
+  boolean holdsRole;
+  boolean ownZones;
   boolean caughtUp = true;
   Optional<Position> floor = Optional.empty();
   TakeoverPriority priority = TakeoverPriority.FIRST;
@@ -92,6 +98,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
             this,
             this,
             this,
+            waivers,
             () -> now,
             () -> Instant.EPOCH.plusNanos(now),
             () -> "n" + ++nonces),
@@ -218,7 +225,32 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
 
   @Override
   public CompletableFuture<Boolean> promise(String instanceId, Heartbeat held) {
-    return completedFuture(promising.contains(instanceId));
+    return ask(instanceId, promising);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
+    return ask(instanceId, waiving);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> seconds(String instanceId, Heartbeat free) {
+    return ask(instanceId, seconding);
+  }
+
+  private CompletableFuture<Boolean> ask(String instanceId, Set<String> agreeing) {
+    whileAsking.run();
+    return completedFuture(agreeing.contains(instanceId));
+  }
+
+  @Override
+  public boolean areInOwnZones(Set<String> instanceIds) {
+    return ownZones;
+  }
+
+  @Override
+  public boolean holdsRole() {
+    return holdsRole;
   }
 
   @Override

@@ -122,6 +122,14 @@ final class SimulatedCluster {
   final Random random;
   final boolean heals;
 
+  /** Whether the role record is in the store of the heartbeats. */
+  final boolean inTable;
+
+  /** Whether each node has an Availability Zone of its own. */
+  final boolean ownZones;
+
+  private final Kind plot;
+
   /** How many replicas each commit waits for. */
   final int replicas;
 
@@ -155,19 +163,49 @@ final class SimulatedCluster {
     this(seed, missing, missing, missing.map(Kind::of).orElse(Kind.PROTOCOL));
   }
 
-  private enum Kind {
+  /** What a schedule is about. */
+  enum Kind {
     PROTOCOL,
+    /** Nothing happens that a primary should be replaced for. */
     HARMLESS,
-    HEALING;
+    /** The real rules of the agent decide. */
+    HEALING,
+    /**
+     * The same faults as for {@link #PROTOCOL}, with the role in the table, which the primary often
+     * loses.
+     */
+    TABLE,
+    /**
+     * The table holds the role and is down for good, and replicas die. The primary must never stop.
+     */
+    OUTAGE,
+    /**
+     * One node dies for good during a handover, and nothing else goes wrong. No person may be
+     * needed.
+     */
+    DEATH;
 
     static Kind of(SafetyRule rule) {
-      return rule.needsRules() ? HEALING : PROTOCOL;
+      return switch (rule) {
+        case WAIVED, ALL_BUT_ONE -> OUTAGE;
+        case WAIVER_ON_DISK, WAIVER_COVERS, SECONDED, SECOND_IS_FREE -> TABLE;
+        case OFFER_ARMED, INHERITED, STAY_NAMED, STANDS_BY -> DEATH;
+        case PROMOTION_GUARDED,
+            RESTARTED,
+            RESUMED,
+            FOLLOWED,
+            WITHDRAWN,
+            BROUGHT_BACK,
+            OFFER_TAKEN ->
+            HEALING;
+        default -> PROTOCOL;
+      };
     }
   }
 
-  /** One in which the agent's real rules decide. */
-  static SimulatedCluster healing(long seed) {
-    return new SimulatedCluster(seed, Optional.empty(), Optional.empty(), Kind.HEALING);
+  /** One with every rule in force. */
+  static SimulatedCluster of(Kind kind, long seed) {
+    return new SimulatedCluster(seed, Optional.empty(), Optional.empty(), kind);
   }
 
   /** The faults that are tried against the lack of a rule, with every rule in force. */
@@ -175,15 +213,13 @@ final class SimulatedCluster {
     return new SimulatedCluster(seed, Optional.empty(), Optional.of(rule), Kind.of(rule));
   }
 
-  /** One in which nothing happens that a primary should be replaced for. */
-  static SimulatedCluster harmless(long seed) {
-    return new SimulatedCluster(seed, Optional.empty(), Optional.empty(), Kind.HARMLESS);
-  }
-
   private SimulatedCluster(
       long seed, Optional<SafetyRule> missing, Optional<SafetyRule> tried, Kind kind) {
-    boolean harmless = kind == Kind.HARMLESS;
-    heals = kind == Kind.HEALING;
+    plot = kind;
+    boolean harmless = kind == Kind.HARMLESS || isOrderly();
+    heals = kind == Kind.HEALING || kind == Kind.DEATH;
+    inTable = kind == Kind.TABLE || kind == Kind.OUTAGE || (heals && seed % 3 == 0);
+    ownZones = kind == Kind.OUTAGE || seed % 5 > 1;
     random = new Random(seed);
     late = new Random(~seed);
     replicas = Math.max(0, Math.floorMod(seed, 4) - 1);
@@ -206,14 +242,57 @@ final class SimulatedCluster {
             ? Optional.empty()
             : Optional.of(Step.values()[random.nextInt(Step.values().length)]);
     trapFrom = between(5, 70);
-    if (harmless) {
-      planTroubles();
-    } else {
-      planFaults(tried);
+    switch (kind) {
+      case HARMLESS -> planTroubles();
+      case OUTAGE -> planOutage();
+      case DEATH -> planDeath();
+      case PROTOCOL, HEALING, TABLE -> planFaults(tried);
     }
-    if (heals && random.nextBoolean()) {
+    if (kind == Kind.HEALING && random.nextBoolean()) {
       planHandover();
     }
+    if (kind == Kind.TABLE && random.nextBoolean()) {
+      at(
+          between(10, 20),
+          () -> cut(List.of(owner()), new ArrayList<>(List.of(LEASES)), between(60, 78)));
+    }
+  }
+
+  /** Whether only the planned faults happen, and no message is lost by chance. */
+  private boolean isOrderly() {
+    return plot == Kind.OUTAGE || plot == Kind.DEATH;
+  }
+
+  private boolean isStormy() {
+    return now < FAULTS_END && !isOrderly();
+  }
+
+  /** Where the requests for the role record go. */
+  int records() {
+    return inTable ? LEASES : ZONE;
+  }
+
+  /** Where a takeover has to be seconded, one replica is lost at the same moment. */
+  private void planOutage() {
+    at(
+        between(20, 25),
+        () -> {
+          cut(nodes, new ArrayList<>(List.of(LEASES)), FOREVER);
+          if (leases.value().seconded()) {
+            fault(nodes.get(1), FaultKind.NODE_DIES, FOREVER);
+          }
+        });
+    nodes.stream()
+        .skip(1)
+        .forEach(node -> at(between(65, 80), () -> fault(node, FaultKind.NODE_DIES, FOREVER)));
+  }
+
+  private void planDeath() {
+    long begin = between(25, 30);
+    at(begin, () -> owner().ask(Request.HANDOVER));
+    at(
+        begin + between(0, 20),
+        () -> fault(random.nextBoolean() ? owner() : anyNode(), FaultKind.NODE_DIES, FOREVER));
   }
 
   /** Often a fault strikes in the middle of it. */
@@ -300,7 +379,7 @@ final class SimulatedCluster {
         failure = broken;
       }
     }
-    if (failure == null && writers == 0 && isSomebodyLeft()) {
+    if (failure == null && writers == 0 && (isOrderly() || isSomebodyLeft())) {
       failure = new AssertionError("no primary");
     }
     if (failure == null && heals && !isHealed()) {
@@ -316,19 +395,19 @@ final class SimulatedCluster {
         && zone.value().token().isPresent()
         && zone.value().invitation().isEmpty()
         && nodes.stream()
-            .filter(node -> node != owner)
+            .filter(node -> node != owner && node.agentIsAwake())
             .allMatch(
                 node -> node.follows(owner) && leases.value().candidates().contains(node.id()));
   }
 
   /** Whether a reading of the zone shows the record before. Nothing heals while that goes on. */
   boolean isOutdated() {
-    return random.nextInt(20) == 0 && (!heals || now < FAULTS_END);
+    return random.nextInt(20) == 0 && !inTable && (!heals || isStormy());
   }
 
   /** Now and then while the faults last. */
   boolean isUnlucky() {
-    return now < FAULTS_END && random.nextDouble() < LATE;
+    return isStormy() && random.nextDouble() < LATE;
   }
 
   /** How many accept writes until the next event. */
@@ -366,6 +445,7 @@ final class SimulatedCluster {
                 record.isOwnedBy(node.id())
                     || (record.token().isPresent()
                         && leases.value().candidates().contains(node.id())
+                        && !node.isHeldBack(leases.value())
                         && node.turn(leases.value(), record).join() != TakeoverPriority.NEVER));
   }
 
@@ -447,7 +527,7 @@ final class SimulatedCluster {
 
   /** A message arrives, soon or late, or never. */
   void send(int from, int to, Runnable arrival) {
-    double luck = now < FAULTS_END ? random.nextDouble() : 1;
+    double luck = isStormy() ? random.nextDouble() : 1;
     if (luck > LOST && !isCut(from, to)) {
       at(now + (luck < LATE ? between(0.5, 8) : between(0.005, 0.15)), arrival);
     }

@@ -88,9 +88,13 @@ final class SimulatedHandovers {
     }
     RoleRecord next =
         new RoleView(Optional.empty(), Optional.of(accepted), List.of())
-            .withOffer(new Handover("0:0", candidate, Instant.EPOCH), node.nonce())
+            .withOffer(
+                new Handover(node.position().recorded(), candidate, Instant.EPOCH), node.nonce())
             .record()
-            .orElseThrow();
+            .orElseThrow()
+            .rewritten(
+                node.nonce(),
+                world.rules.lack(SafetyRule.OFFER_ARMED) ? OptionalLong.empty() : accepted.token());
     Predicate<RoleRecord> taken =
         found -> found.epoch() > next.epoch() && found.state() == RoleState.PUBLISHED;
     return node.writes(accepted, next)
@@ -172,6 +176,22 @@ final class SimulatedHandovers {
   }
 
   private CompletableFuture<Boolean> take(RoleRecord offered) {
+    if (node.state() != ServerState.REPLICA || offered.token().isEmpty()) {
+      return takeByPlan(offered);
+    }
+    return node.takeOffer(offered)
+        .thenCompose(taken -> taken ? completedFuture(true) : node.takeOffer(offered))
+        .thenCompose(
+            taken -> {
+              if (!taken) {
+                return takeByPlan(offered);
+              }
+              world.handedOver(node);
+              return completedFuture(true);
+            });
+  }
+
+  private CompletableFuture<Boolean> takeByPlan(RoleRecord offered) {
     Optional<RoleRecord> claim = node.promotion(offered).filter(any -> node.state().isUp());
     if (claim.isEmpty()) {
       return completedFuture(false);

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -68,6 +69,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private final RoleTransfer transfer;
   private final LiveProcess agent = new LiveProcess();
   private final LiveProcess engine = new LiveProcess();
+  private final WaiversInMemory waivers = new WaiversInMemory();
   private final Map<String, Long> attended = new HashMap<>();
   private BrokenRules.Lease writes;
   private PrimaryState state;
@@ -81,6 +83,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private long timeline = 1;
 
   private long next;
+  private long promotedAt;
   private long failedUntil;
 
   /** The replicas that commits wait for, as the engine's settings say. */
@@ -104,6 +107,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private boolean fenced;
   private Optional<Heartbeat> heartbeat = Optional.empty();
   private long heard;
+  private Optional<Supplier<CompletableFuture<Duration>>> offer = Optional.empty();
 
   /** The epoch in its state directory. */
   long noted = 1;
@@ -131,6 +135,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
             this,
             this,
             this,
+            waivers,
             this::clock,
             () -> Instant.EPOCH,
             this::nonce);
@@ -230,16 +235,40 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     agent.after(Duration.ZERO, this::round);
   }
 
+  /** Has the lease loop take an offered role between two of its rounds. */
+  CompletableFuture<Boolean> takeOffer(RoleRecord offered) {
+    CompletableFuture<Boolean> taken = new CompletableFuture<>();
+    offer =
+        Optional.of(
+            () -> node.takeOffer(offered).thenAccept(taken::complete).thenApply(any -> THINKING));
+    return taken;
+  }
+
+  private CompletableFuture<Duration> nextRound() {
+    Supplier<CompletableFuture<Duration>> due = offer.orElse(node::round);
+    offer = Optional.empty();
+    return due.get();
+  }
+
+  /** As {@code FailoverLoop.standsBy} does. */
+  private boolean standsBy() {
+    return stopped
+        && (stopNoted || demoted)
+        && !world.rules.lack(SafetyRule.STANDS_BY)
+        && world.leases.value().handedOver().isPresent()
+        && world.leases.value().candidates().contains(id);
+  }
+
   private void round() {
     if (rules.isPresent() && node.role().isEmpty()) {
       rules.get().cancelsPromotion();
-      if (!rules.get().takesPart()) {
+      if (!rules.get().takesPart() && offer.isEmpty() && !standsBy()) {
         agent.after(TIMEOUT, this::round);
         return;
       }
     }
     CompletableFuture<Duration> unused =
-        node.round()
+        nextRound()
             .whenComplete(
                 (pause, error) -> {
                   if (error == null) {
@@ -260,6 +289,9 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       return;
     }
     if (all) {
+      if (world.rules.lack(SafetyRule.WAIVER_ON_DISK)) {
+        waivers.given.clear();
+      }
       // What /run held is gone.
       runs = false;
       accepts = false;
@@ -268,6 +300,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       writes = world.rules.writeLease(this::clock);
     }
     attended.clear();
+    offer = Optional.empty();
     state = new PrimaryState(writes);
     node = world.rules.node(context, state);
     start();
@@ -308,7 +341,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   /** Replaces the role record, and reports whether that is confirmed. */
   CompletableFuture<Boolean> writes(RoleRecord seen, RoleRecord next) {
-    return ask(SimulatedCluster.ZONE, () -> true, () -> Optional.of(world.zone.swap(seen, next)))
+    return ask(world.records(), () -> true, () -> Optional.of(world.zone.swap(seen, next)))
         .thenApply(
             now -> now.filter(stored -> PrimaryProtocol.isSameWrite(stored, next)).isPresent());
   }
@@ -461,6 +494,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     }
     if (!accepts && clock() >= begins) {
       accepts = true;
+      promotedAt = timeline == next ? promotedAt : has;
       timeline = next;
       world.accepts(this);
     }
@@ -553,7 +587,21 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         fit.add(other.id);
       }
     }
-    return fit;
+    return fit.isEmpty() || isPromoting() ? kept() : fit;
+  }
+
+  private boolean isPromoting() {
+    return world.heals && !accepts && node.role().flatMap(RoleRecord::previous).isPresent();
+  }
+
+  /** As {@code AbsentCandidates} does. */
+  private Set<String> kept() {
+    boolean turning = accepts && has - promotedAt <= SimulatedCluster.LAG;
+    return world.heals
+            && (stopNoted || isPromoting() || turning)
+            && !world.rules.lack(SafetyRule.STAY_NAMED)
+        ? state.lease().map(Heartbeat::candidates).orElse(Set.of())
+        : Set.of();
   }
 
   @Override
@@ -613,7 +661,9 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         TakeoverPriority.of(
             world.rules.judged(lease),
             id,
-            standing(position()),
+            standsBy() && madeFor == Role.PRIMARY
+                ? Standings.of(Role.PRIMARY, position(), Optional.empty())
+                : standing(position()),
             record.owner().instanceId(),
             answers));
   }
@@ -628,7 +678,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         isFailed() ? Optional.of("it has failed") : Optional.empty());
   }
 
-  private Position position() {
+  Position position() {
     return new Position(timeline, has, "");
   }
 
@@ -638,9 +688,42 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   @Override
   public CompletableFuture<Boolean> promise(String instanceId, Heartbeat lease) {
+    return askAgent(instanceId, other -> other.promise(lease.after()));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
+    return askAgent(instanceId, other -> other.waive(waiver));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> seconds(String instanceId, Heartbeat lease) {
+    return askAgent(instanceId, other -> other.seconds(lease));
+  }
+
+  @Override
+  public boolean areInOwnZones(Set<String> instanceIds) {
+    return world.ownZones;
+  }
+
+  @Override
+  public boolean holdsRole() {
+    return world.inTable;
+  }
+
+  /** Whether its own waiver, or the lack of a second, keeps it from taking over. */
+  boolean isHeldBack(Heartbeat lease) {
+    return waivers.cover(lease)
+        || (lease.seconded()
+            && lease.candidates().stream()
+                .map(this::find)
+                .noneMatch(
+                    other -> other != this && other.agentIsAwake() && !other.waivers.cover(lease)));
+  }
+
+  private CompletableFuture<Boolean> askAgent(String instanceId, Predicate<FailoverNode> question) {
     SimulatedNode other = find(instanceId);
-    return ask(
-            other.place, other::agentIsAwake, () -> Optional.of(other.node.promise(lease.after())))
+    return ask(other.place, other::agentIsAwake, () -> Optional.of(question.test(other.node)))
         .thenApply(answer -> answer.orElse(false));
   }
 
@@ -675,7 +758,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     @Override
     public CompletableFuture<Optional<RoleRecord>> read() {
       return ask(
-          SimulatedCluster.ZONE,
+          world.records(),
           () -> true,
           () -> Optional.of(world.isOutdated() ? world.zone.before() : world.zone.value()));
     }
@@ -690,7 +773,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       written = clock();
       return write(
           step,
-          SimulatedCluster.ZONE,
+          world.records(),
           () -> {
             boolean before = PrimaryProtocol.isSameWrite(world.zone.value(), next);
             RoleRecord now = world.zone.swap(seen, stored);

@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.monitor.HandoverCalls;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
@@ -16,8 +17,6 @@ import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
-import io.ec2cluster.internal.role.transfer.HandoverAgent;
-import io.ec2cluster.internal.role.transfer.OfferNotice;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Member;
@@ -46,6 +45,7 @@ public final class HandoverActions {
   private final Samples samples;
   private final HandoverCalls calls;
   private final ServerSampler server;
+  private final Optional<FailoverLoop> lease;
   private final Time time;
   private final AgentLog log;
   private Optional<PoolMembers> pool = Optional.empty();
@@ -56,13 +56,14 @@ public final class HandoverActions {
       Samples samples,
       HandoverCalls calls,
       ServerSampler server,
-      Time time,
+      Optional<FailoverLoop> lease,
       AgentLog log) {
     this.engine = engine;
     this.samples = samples;
     this.calls = calls;
     this.server = server;
-    this.time = time;
+    this.lease = lease;
+    this.time = engine.context().time();
     this.log = log;
   }
 
@@ -75,27 +76,11 @@ public final class HandoverActions {
     HandoverCalls.Call call = open.get();
     Runnable published = () -> calls.end(call, Health.yes("is the primary"));
     Health answer = play(reason, call.view(), call.read(), published);
-    if (!answer.yes() && isOffered(call.view())) {
-      answer = playIfMisinformed(reason, call.view(), published).orElse(answer);
-    }
     calls.end(call, answer);
     if (answer.yes() && !isOffered(call.view())) {
       readPool();
     }
     return answer.yes() ? Result.DONE : Result.FAILED;
-  }
-
-  /** The offer may differ from what the call has told. */
-  private Optional<Health> playIfMisinformed(String reason, RoleView told, Runnable published) {
-    try {
-      return Optional.of(samples.readRecord(engine.context()))
-          .filter(
-              view -> view.record().isPresent() && view.record().get().isOfferedTo(samples.self()))
-          .filter(view -> !view.stored().equals(told.stored()))
-          .map(view -> play(reason, view, time.nanos(), published));
-    } catch (EnvironmentException unread) {
-      return Optional.empty();
-    }
   }
 
   /** Now, because clients wait for whatever the promotion has to read. */
@@ -119,6 +104,27 @@ public final class HandoverActions {
 
   private Health play(String reason, RoleView view, long read, Runnable published) {
     log.info(reason);
+    Runnable tell =
+        () -> {
+          published.run();
+          wakeReplicas();
+        };
+    Health result = succeed(view, tell).orElseGet(() -> playByPlan(view, read, tell));
+    return result.yes() ? result : Health.no("has failed: " + result.reason());
+  }
+
+  /** A command that works on this node may be taking the role itself. */
+  private Optional<Health> succeed(RoleView view, Runnable published) {
+    Optional<NodeLock> free =
+        view.record()
+            .filter(record -> record.isOfferedTo(samples.self()))
+            .flatMap(any -> ActionResults.tryLock(engine));
+    free.ifPresent(NodeLock::close);
+    return free.flatMap(any -> lease).flatMap(loop -> loop.succeed(view, recentPool(), published));
+  }
+
+  /** Accepts an invitation, or takes an offer while failover is paused or not armed. */
+  private Health playByPlan(RoleView view, long read, Runnable published) {
     Supplier<RoleView> fresh =
         () ->
             isOffered(view) || time.nanos() - read < FRESH.toNanos()
@@ -129,25 +135,27 @@ public final class HandoverActions {
             RoleOperations.partInHandover(
                 engine.engine(),
                 fresh,
-                new HandoverAgent(
-                    pool.filter(any -> time.nanos() - poolRead < POOL_MAX_AGE.toNanos()),
-                    record -> {
-                      if (samples.isPublished(record)) {
-                        published.run();
-                        wakeReplicas();
-                      }
-                      samples.recordReading(Optional.of(record), time.nanos());
-                      server.sample();
-                    })));
+                recentPool(),
+                record -> {
+                  if (samples.isPublished(record)) {
+                    published.run();
+                  }
+                  samples.recordReading(Optional.of(record), time.nanos());
+                  server.sample();
+                }));
     if (report.outcome() != Outcome.DONE) {
       log.warn(HANDOVER + ": not done: " + report.message());
-      return Health.no("has failed: " + report.message());
+      return Health.no(report.message());
     }
     if (!isOffered(view)) {
-      return Health.yes(OfferNotice.ACCEPTED);
+      return Health.yes(CandidateTask.ACCEPTED);
     }
     log.info(HANDOVER + ": " + report.conclusion().orElse("done"));
     return Health.yes("has done its part");
+  }
+
+  private Optional<PoolMembers> recentPool() {
+    return pool.filter(any -> time.nanos() - poolRead < POOL_MAX_AGE.toNanos());
   }
 
   /** Commits may wait for them to follow, and the heartbeat lease would tell them seconds later. */

@@ -15,21 +15,31 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.BootClock;
+import io.ec2cluster.internal.failover.CandidateFacts;
 import io.ec2cluster.internal.failover.FailoverContext;
 import io.ec2cluster.internal.failover.FailoverNode;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.PrimaryState;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.failover.TakeoverPriority;
+import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.Watchdog;
 import io.ec2cluster.internal.failover.WriteLease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
-import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.internal.role.transfer.CandidateTask;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.internal.util.Nonces;
-import io.ec2cluster.role.Owner;
+import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Probe;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -75,6 +85,10 @@ public final class FailoverLoop {
   private final SynchronousReplicas awaited;
   private final TakeoverRecorder notes;
   private final FailoverNode node;
+  private final StateFile plannedStop;
+
+  /** What a handover to this node wants done when that is published. */
+  private volatile Optional<Runnable> handover = Optional.empty();
 
   /** Whether the heartbeat lease names another node. */
   private volatile boolean hasSuccessor;
@@ -129,10 +143,12 @@ public final class FailoverLoop {
         new TakeoverPromotion(engine, this::takenRole, () -> hasSuccessor, clock, lease, log);
     this.primary = new PrimaryServer(engine, samples, promotion, after, log);
     this.record =
-        new RoleRecordClient(engine, () -> writes.left(clock.nanos()), lease::reinstate, log);
+        new RoleRecordClient(
+            engine, () -> writes.left(clock.nanos()), lease::reinstate, this::isPredecessor, log);
     this.seen = new RecentHeartbeats(TableHeartbeatStore.of(context), samples, time);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
+    this.plannedStop = PlannedStop.note(context);
     this.others = new PeerAgents(engine, samples, members, promotion, guard, seen, log);
     this.node =
         FailoverNode.of(
@@ -144,6 +160,7 @@ public final class FailoverLoop {
                 others,
                 primary,
                 awaited,
+                new WaiverFile(context, log),
                 clock,
                 time::now,
                 () -> Nonces.fresh(context.random())),
@@ -156,14 +173,14 @@ public final class FailoverLoop {
   }
 
   /** Does this node's part. */
-  public void round() throws InterruptedException {
+  public synchronized void round() throws InterruptedException {
     next = AFTER_FAILURE;
     if (node.role().isEmpty()) {
       // Before any request, because it cancels a promotion.
       publish();
     }
     boolean resumes = resuming.getAndSet(false);
-    if (node.role().isEmpty() && !serverRuns() && !resumes) {
+    if (node.role().isEmpty() && !serverRuns() && !resumes && !standsBy()) {
       // Without a running server a node can neither be the primary nor become it, but may come
       // back.
       seen.read().join().ifPresent(this::checkForNewPrimary);
@@ -195,6 +212,24 @@ public final class FailoverLoop {
     ServerState state = samples.lastState();
     return state.isUp()
         && !(state == ServerState.PRIMARY && lease.hasEnded(clock.nanos()) && isWatched());
+  }
+
+  /** A primary that has handed over can take its successor's place even before it is a replica. */
+  private boolean standsBy() {
+    boolean demoted = samples.seen().map(sample -> sample.server().notes().demoted()).orElse(false);
+    Optional<Heartbeat> last = seen.last();
+    return samples.lastState() == ServerState.STOPPED
+        && last.isPresent()
+        && last.get().handedOver().isPresent()
+        && last.get().candidates().contains(samples.self())
+        && (demoted || plannedStop.exists());
+  }
+
+  private boolean isPredecessor(EngineNode server) {
+    Optional<Heartbeat> last = seen.last();
+    return last.isPresent()
+        && server.probe().running() == Probe.Running.NO
+        && TakeoverPriority.isPredecessor(last.get(), server.standing());
   }
 
   private boolean isWatched() {
@@ -248,9 +283,7 @@ public final class FailoverLoop {
       promotion.cancel();
       lost = now;
     }
-    if (!led && role.flatMap(RoleRecord::previous).isPresent()) {
-      onTakeover(role.get());
-    }
+
     Optional<Long> writesUntil = writes.left(clock.nanos()).map(left -> now + left.toNanos());
     samples.recordLease(
         new Samples.LeaseSample(
@@ -261,6 +294,8 @@ public final class FailoverLoop {
         now);
     if (role.isEmpty()) {
       checkServerAfterRoleLoss();
+    } else if (!led && role.get().previous().isPresent()) {
+      onTakeover(role.get());
     }
   }
 
@@ -272,19 +307,35 @@ public final class FailoverLoop {
   /** A node that is promoted by hand takes the heartbeat lease within seconds. */
   private Optional<Long> heldUntil() {
     Optional<Heartbeat> last = seen.last();
+    if (seen.holdsRole() && seen.problem().isPresent() && writes.lasts(clock.nanos())) {
+      // Nothing can say otherwise while the table is out of reach, which may be for hours.
+      return Optional.of(time.nanos() + after.toNanos());
+    }
     return writes.lasts(clock.nanos()) && last.isPresent() && last.get().isHeldBy(samples.self())
         ? seen.answered().map(moment -> moment + after.toNanos())
         : Optional.empty();
   }
 
   private void onTakeover(RoleRecord taken) {
-    Owner old = taken.previous().orElseThrow().owner();
+    seen.last()
+        .filter(grant -> taken.token().equals(OptionalLong.of(grant.token())))
+        .ifPresent(others::inherit);
+    samples.leaseWanted().raise();
+    if (CandidateTask.isBeingTaken(taken, samples.self())) {
+      return;
+    }
+    Previous before = taken.previous().orElseThrow();
+    // Until a handover is published, the record names the primary that has offered the role.
+    String old =
+        seen.lastOfAnother()
+            .filter(any -> before.state() == RoleState.HANDOVER)
+            .flatMap(last -> last.heartbeat().holder())
+            .orElse(before.owner().instanceId());
     samples.counters().takeovers.incrementAndGet();
     log.warn(
         "takes over the role of %s, epoch %d: the heartbeat lease of its primary %s is over"
             .formatted(samples.cluster(), taken.epoch(), old));
-    notes.recordStart(old.instanceId(), taken, seen.lastOfAnother());
-    samples.leaseWanted().raise();
+    notes.recordStart(old, taken, seen.lastOfAnother());
   }
 
   /** After a handover the server is a replica when the role is lost. Else the watchdog kills it. */
@@ -334,6 +385,69 @@ public final class FailoverLoop {
     return promotion.attempt();
   }
 
+  /**
+   * Takes an offered role as in a takeover, so that failover stays armed, and promotes the server.
+   *
+   * @param pool as it was read while the old primary still served
+   * @param published called as soon as this node is the published primary
+   * @return how that has ended; empty if the role cannot be taken in this way
+   */
+  public Optional<Health> succeed(
+      RoleView offered, Optional<PoolMembers> pool, Runnable published) {
+    if (seen.problem().isPresent() || !takeOffer(offered, pool)) {
+      return Optional.empty();
+    }
+    handover = Optional.of(published);
+    try {
+      boolean unused = promote();
+    } finally {
+      handover = Optional.empty();
+    }
+    Optional<String> failure = promotion.failure();
+    if (failure.isPresent()) {
+      returnRole();
+    }
+    return Optional.of(failure.map(Health::no).orElse(Health.yes("is the primary")));
+  }
+
+  private synchronized boolean takeOffer(RoleView view, Optional<PoolMembers> pool) {
+    RoleRecord offered = view.record().orElseThrow();
+    if (offered.token().isEmpty()
+        || engine.node().killCommand().isEmpty()
+        || lease.whyNotWritable().isPresent()
+        || !others.comparison().maySucceed(offered, pool)) {
+      return false;
+    }
+    record.assume(view);
+    // The old primary's heartbeats go on, and one may come between the reading and the write.
+    if (!node.takeOffer(offered).join() && !node.takeOffer(offered).join()) {
+      return false;
+    }
+    publish();
+    Optional<RoleRecord> taken = node.role();
+    if (taken.isPresent()) {
+      samples.recordReading(taken, time.nanos());
+      primary.run(taken.get());
+    }
+    return taken.isPresent();
+  }
+
+  /**
+   * A promotion that fails before it has touched the server leaves the record to the old primary.
+   */
+  private synchronized void returnRole() {
+    if (promotion.isPending() && !promotion.isRequested()) {
+      lease.retire();
+      node.onRoleReturned();
+      publish();
+    }
+  }
+
+  private void onPublished() {
+    samples.wantReading();
+    handover.orElse(others::wake).run();
+  }
+
   /** Lets commits wait for the replicas that were asked for last. */
   public void synchronise() {
     awaited.change();
@@ -357,20 +471,20 @@ public final class FailoverLoop {
         awaited.replicas() == 0
             ? Optional.empty()
             : Optional.of(
-                Sets.difference(others.compared(), ImmutableSet.of(samples.self()))
+                Sets.difference(others.comparison().candidates(), ImmutableSet.of(samples.self()))
                     .immutableCopy());
     return new TakenRole(
         nonce.flatMap(record::written),
-        nonce.isPresent() ? others.pool() : Optional.empty(),
+        nonce.isPresent() ? others.comparison().pool() : Optional.empty(),
         followers,
-        hasSuccessor ? others.own() : Optional.empty(),
+        hasSuccessor ? others.comparison().own() : Optional.empty(),
         // Where commits wait for replicas, the candidates' answers have decided instead.
         awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty(),
         promotion.isRequested(),
         this::beforePromotion,
         sampler::sample,
         this::onPromoted,
-        others::wake);
+        this::onPublished);
   }
 
   private void beforePromotion() {
@@ -416,6 +530,28 @@ public final class FailoverLoop {
   public boolean promise(List<String> nonces) {
     Optional<Heartbeat> known = seen.find(nonces);
     return known.isPresent() && node.promise(known.get().after());
+  }
+
+  /** The same for a waiver, which is the first of the words. */
+  public boolean waive(List<String> words) {
+    return seen.find(words)
+        .flatMap(any -> Waiver.parse(words.get(0)))
+        .map(node::waive)
+        .orElse(false);
+  }
+
+  /** Whether another candidate may take the lease with this nonce. Any thread may call this. */
+  public boolean seconds(List<String> nonces) {
+    return seen.find(nonces).map(node::seconds).orElse(false);
+  }
+
+  /** Any thread may call this. */
+  public CandidateFacts facts() {
+    return new CandidateFacts(
+        samples.cluster(),
+        samples.self(),
+        engine.context().cloud().metadata().availabilityZone(),
+        plannedStop.exists());
   }
 
   /** The agent ends, and the server goes on, unless the machine is being shut down. */

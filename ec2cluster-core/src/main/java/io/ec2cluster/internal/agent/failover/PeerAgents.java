@@ -4,9 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.InterruptedOperationException;
-import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -16,17 +13,14 @@ import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.CandidateFacts;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Peers;
 import io.ec2cluster.internal.failover.TakeoverPriority;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
-import io.ec2cluster.spi.Standing;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -37,12 +31,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The other nodes for automatic failover. For use by one thread. */
 final class PeerAgents implements Peers {
@@ -50,12 +43,10 @@ final class PeerAgents implements Peers {
   private static final int REACHABILITY_MILLIS = 100;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-  private static final String STAYS_OUT = "this node cannot take over";
 
-  private final TimeLimiter calls = new TimeLimiter();
   private final ManagedEngine engine;
   private final Samples samples;
-  private final String self;
+
   private final MemberSampler members;
   private final TakeoverPromotion promotion;
   private final WatchdogSupervisor guard;
@@ -73,15 +64,14 @@ final class PeerAgents implements Peers {
   /** Whose name is being looked up, so that a stalled resolver holds one thread for each. */
   private final Set<String> resolving = ConcurrentHashMap.newKeySet();
 
-  /** The last question to the old primary under this lease. */
-  private Optional<Future<Standing>> question = Optional.empty();
+  /** The Availability Zones that the agents have told; an empty one for a node without. */
+  private final Map<String, Optional<String>> zones = new ConcurrentHashMap<>();
 
-  /** The engine for all comparisons under this lease: it may remember what has cost a login. */
-  private Optional<EngineNode> comparing = Optional.empty();
+  private final AbsentCandidates absent;
+  private final CandidateComparison comparison;
 
-  private volatile Optional<Heartbeat> lease = Optional.empty();
-  private volatile Optional<PoolMembers> pool = Optional.empty();
-  private volatile Optional<Position> position = Optional.empty();
+  /** For the nodes that were last found fit; empty if the heartbeat's floor is to stay. */
+  private Optional<Position> floor = Optional.empty();
 
   /**
    * Members that do not answer hold their threads for some seconds more than they are waited for.
@@ -100,42 +90,82 @@ final class PeerAgents implements Peers {
       AgentLog log) {
     this.engine = engine;
     this.samples = samples;
-    this.self = samples.self();
+
     this.members = members;
     this.promotion = promotion;
     this.guard = guard;
     this.heartbeats = heartbeats;
     this.time = engine.context().time();
     this.log = log;
+    this.absent = new AbsentCandidates(engine.context(), samples, this::isAnyRestarting);
+    this.comparison = new CandidateComparison(engine, samples.self(), threads, log);
   }
 
-  /** The pool when this node first compared itself under this lease; empty if it was not read. */
-  Optional<PoolMembers> pool() {
-    return pool;
+  CandidateComparison comparison() {
+    return comparison;
   }
 
-  /** How far this node's data went when it last compared itself with the others. */
-  Optional<Position> own() {
-    return position;
-  }
-
-  /** The candidates of the lease when this node last compared itself with them. */
-  Set<String> compared() {
-    return lease.map(Heartbeat::candidates).orElse(Set.of());
+  /** Called when this node has taken the role with this grant, whose candidates are now its own. */
+  void inherit(Heartbeat grant) {
+    comparison.onTaken(grant);
+    absent.onInherited(grant.candidates(), grant.floor());
+    for (Member other : comparison.others()) {
+      places.put(other.instanceId(), other);
+      attended.put(other.instanceId(), time.nanos());
+    }
   }
 
   @Override
   public Set<String> fit() {
+    floor = replicas().flatMap(ReplicaSample::floor);
+    samples.term().ifPresent(term -> term.markCandidatesAbsent(false));
     if (!guard.ensureRunning()) {
-      return Set.of();
+      // A primary that has offered its role has stopped, and needs no watchdog.
+      return guard.isRetired() && absent.isStopPlanned() ? kept() : Set.of();
     }
     if (promotion.isPending()) {
       // If this node dies now, the other candidates have what they had before, and go on.
-      return compared();
+      absent.onInherited(comparison.candidates(), comparison.floor());
+      floor = absent.isWithinLag() ? Optional.empty() : floor;
+      return comparison.candidates();
     }
-    places.putAll(members.fit());
-    Set<String> fit = members.fit().keySet();
-    return samples.term().map(term -> term.candidatesAmong(fit)).orElse(Set.of());
+    Map<String, Member> fit = members.fit();
+    places.putAll(fit);
+    Set<String> present =
+        samples.term().map(term -> term.candidatesAmong(fit.keySet())).orElse(Set.of());
+    if (present.isEmpty()) {
+      return kept();
+    }
+    absent.onPresent(present, floor);
+    return present;
+  }
+
+  private Set<String> kept() {
+    Set<String> kept = absent.kept();
+    if (!kept.isEmpty()) {
+      floor = Optional.empty();
+      samples.term().ifPresent(term -> term.markCandidatesAbsent(true));
+    }
+    return kept;
+  }
+
+  private boolean isAnyRestarting(Set<String> instanceIds) {
+    List<CompletableFuture<Boolean>> answers =
+        instanceIds.stream()
+            .map(
+                id ->
+                    ask(id, member -> facts(member).map(CandidateFacts::restarting).orElse(false)))
+            .toList();
+    return answers.stream().anyMatch(CompletableFuture::join);
+  }
+
+  private Optional<CandidateFacts> facts(Member member) {
+    return agent(member).read(CandidateFacts.PATH, CandidateFacts.class);
+  }
+
+  @Override
+  public Optional<Position> floor() {
+    return floor;
   }
 
   private Optional<ReplicaSample> replicas() {
@@ -156,6 +186,7 @@ final class PeerAgents implements Peers {
   @Override
   public Set<String> attending(Set<String> instanceIds) {
     if (promotion.isPending()) {
+      comparison.others().forEach(other -> attended.put(other.instanceId(), time.nanos()));
       return instanceIds;
     }
     ClusterSettings settings = engine.context().settings();
@@ -185,6 +216,9 @@ final class PeerAgents implements Peers {
   private void checkReachability(Member member) {
     if (isYes("candidate " + member.instanceId(), agent(member).checkReachability())) {
       attended.put(member.instanceId(), time.nanos());
+      if (heartbeats.holdsRole() && !zones.containsKey(member.instanceId())) {
+        facts(member).ifPresent(told -> zones.put(member.instanceId(), told.zone()));
+      }
     }
     if (resolving.add(member.instanceId())) {
       resolve(member);
@@ -209,34 +243,66 @@ final class PeerAgents implements Peers {
   }
 
   @Override
-  public Optional<Position> floor() {
-    return replicas().flatMap(ReplicaSample::floor);
-  }
-
-  @Override
   public boolean areCaughtUp(Set<String> instanceIds) {
     return caughtUp().map(caughtUp -> caughtUp.containsAll(instanceIds)).orElse(true);
   }
 
-  /** Asks the agents, all at once. */
+  @Override
+  public boolean areInOwnZones(Set<String> instanceIds) {
+    Optional<String> own = engine.context().cloud().metadata().availabilityZone();
+    return Stream.concat(
+                Stream.of(own),
+                instanceIds.stream().map(id -> zones.getOrDefault(id, Optional.empty())))
+            .flatMap(Optional::stream)
+            .distinct()
+            .count()
+        > instanceIds.size();
+  }
+
+  @Override
+  public CompletableFuture<TakeoverPriority> turn(Heartbeat lease, RoleRecord record) {
+    return CompletableFuture.completedFuture(comparison.turn(lease, record));
+  }
+
   @Override
   public CompletableFuture<Boolean> promise(String instanceId, Heartbeat lease) {
-    Optional<Member> member = Optional.ofNullable(places.get(instanceId));
-    return member.isEmpty()
+    return ask(
+        instanceId,
+        member -> isYes("promise of " + member, agent(member).promise(heartbeats.nonces())));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
+    return ask(
+        instanceId,
+        member -> isYes("waiver of " + member, agent(member).waive(waiver, heartbeats.nonces())));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> seconds(String instanceId, Heartbeat lease) {
+    comparison.others().forEach(other -> places.put(other.instanceId(), other));
+    return ask(
+        instanceId,
+        member ->
+            isYes(
+                "agreement of " + member,
+                AgentClient.of(engine.context(), engine.id(), member).second(lease)));
+  }
+
+  /**
+   * On another thread, so that all agents are asked at once. No answer within a second is no yes.
+   */
+  private CompletableFuture<Boolean> ask(String instanceId, Predicate<Member> question) {
+    Member member = places.get(instanceId);
+    return member == null
         ? CompletableFuture.completedFuture(false)
-        : CompletableFuture.supplyAsync(() -> promises(member.get()), threads)
+        : CompletableFuture.supplyAsync(() -> question.test(member), threads)
             .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Tells the other candidates to read the record now: commits may wait for them to follow. */
   void wake() {
-    lease.stream()
-        .flatMap(last -> others(last, self).stream())
-        .forEach(member -> threads.execute(() -> agent(member).wake()));
-  }
-
-  private boolean promises(Member member) {
-    return isYes("promise of " + member, agent(member).promise(heartbeats.nonces()));
+    comparison.others().forEach(member -> threads.execute(() -> agent(member).wake()));
   }
 
   private AgentClient agent(Member member) {
@@ -247,103 +313,5 @@ final class PeerAgents implements Peers {
   private boolean isYes(String subject, AgentClient.CallResult reply) {
     reply.whyNot().ifPresentOrElse(why -> log.warn(subject, why), () -> log.clearWarning(subject));
     return reply.whyNot().isEmpty();
-  }
-
-  @Override
-  public CompletableFuture<TakeoverPriority> turn(Heartbeat now, RoleRecord record) {
-    if (!now.isStoredAs(lease)) {
-      OperationContext context = engine.context();
-      EngineNode node = engine.engine().node(context);
-      comparing = Optional.of(node);
-      lease = Optional.of(now);
-      now.holder().ifPresent(silent -> threads.execute(this::preparePromotion));
-      pool = readPool(context, node);
-      question = Optional.empty();
-    }
-    return CompletableFuture.completedFuture(compare(now, record, comparing.orElseThrow()));
-  }
-
-  /** Does, while the lease runs out, what clients would wait for afterwards. */
-  private void preparePromotion() {
-    try {
-      OperationContext context = engine.context();
-      Report unused =
-          context.run(
-              Plan.builder().steps(engine.engine().node(context).preparePromotion()).build());
-    } catch (Ec2ClusterException unprepared) {
-      // The promotion works without it, and reports what is wrong.
-    } catch (InterruptedException end) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
-    try {
-      return Optional.of(calls.within(TIMEOUT, () -> PoolMembers.read(context, node)));
-    } catch (Ec2ClusterException later) {
-      return Optional.empty();
-    }
-  }
-
-  private TakeoverPriority compare(Heartbeat free, RoleRecord record, EngineNode node) {
-    Standing own = node.standing();
-    Optional<String> whyNot = TakeoverPriority.whyNot(free, own);
-    if (whyNot.isPresent()) {
-      log.warn(STAYS_OUT, whyNot.get());
-      return TakeoverPriority.NEVER;
-    }
-    position = own.position();
-    try {
-      Member old = PoolMembers.of(record.owner());
-      Map<String, Standing> answers = ask(node, others(free, old.instanceId()), old);
-      return TakeoverPriority.of(free, self, own, old.instanceId(), answers);
-    } catch (Ec2ClusterException unknown) {
-      return TakeoverPriority.withoutAnswers(free);
-    }
-  }
-
-  private List<Member> others(Heartbeat lease, String old) {
-    return lease.places().entrySet().stream()
-        .filter(place -> !place.getKey().equals(self) && !place.getKey().equals(old))
-        .map(place -> member(place.getKey(), HostAndPort.fromString(place.getValue())))
-        .toList();
-  }
-
-  private static Member member(String instanceId, HostAndPort place) {
-    return new Member(instanceId, place.getHost(), place.getPort());
-  }
-
-  /**
-   * The answers that come within a second. A dead machine is silent: if the question that prepared
-   * the takeover is still open, clients are not kept waiting for a second one.
-   */
-  private Map<String, Standing> ask(EngineNode node, List<Member> others, Member old) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    Map<Member, Future<Standing>> asked =
-        Maps.toMap(others, other -> threads.submit(() -> node.standingOf(other)));
-    Optional<Future<Standing>> open = question.filter(earlier -> !earlier.isDone());
-    Future<Standing> toOld = open.orElseGet(() -> threads.submit(() -> node.standingOf(old)));
-    question = Optional.of(toOld);
-    Map<String, Standing> answers = new HashMap<>();
-    asked.forEach(
-        (other, answer) -> {
-          await(answer, end).ifPresent(standing -> answers.put(other.instanceId(), standing));
-          answer.cancel(true);
-        });
-    await(toOld, open.isPresent() ? System.nanoTime() : end)
-        .ifPresent(response -> answers.put(old.instanceId(), response));
-    return answers;
-  }
-
-  private static Optional<Standing> await(Future<Standing> answer, long end) {
-    try {
-      return Optional.of(answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException | ExecutionException unanswered) {
-      return Optional.empty();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException(
-          "interrupted while the other candidates were asked", interrupted);
-    }
   }
 }

@@ -62,7 +62,8 @@ final class PrimaryServer implements PrimaryEngine {
     }
     return samples
         .term()
-        .filter(term -> !term.isLeaving() && !promotion.isLastResort())
+        .filter(
+            term -> !term.isLeaving() && !term.areCandidatesAbsent() && !promotion.isLastResort())
         .flatMap(this::illness);
   }
 

@@ -63,6 +63,11 @@ final class RecentHeartbeats implements HeartbeatStore {
             });
   }
 
+  @Override
+  public boolean holdsRole() {
+    return store.holdsRole();
+  }
+
   private CompletableFuture<Optional<Heartbeat>> timed(
       Supplier<CompletableFuture<Optional<Heartbeat>>> call) {
     try {

@@ -10,12 +10,16 @@ import io.ec2cluster.internal.failover.RoleRecordStore;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.PromotionVerdict;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +54,7 @@ final class RoleRecordClient implements RoleRecordStore {
   private final String self;
   private final Supplier<Optional<Duration>> writeLease;
   private final Runnable rewritten;
+  private final Predicate<EngineNode> isPredecessor;
   private final StateFile rewrites;
   private final Time time;
   private final AgentLog log;
@@ -61,17 +66,20 @@ final class RoleRecordClient implements RoleRecordStore {
    *
    * @param writeLease how long the write lease still lasts, if it has an end
    * @param rewritten called after each write that is known to have succeeded
+   * @param isPredecessor whether this node has handed the role over, and has not run since
    */
   RoleRecordClient(
       ManagedEngine engine,
       Supplier<Optional<Duration>> writeLease,
       Runnable rewritten,
+      Predicate<EngineNode> isPredecessor,
       AgentLog log) {
     OperationContext context = engine.context();
     this.engine = engine;
     this.self = context.cloud().metadata().instanceId();
     this.writeLease = writeLease;
     this.rewritten = rewritten;
+    this.isPredecessor = isPredecessor;
     this.rewrites = new StateFile(context, "takeover");
     this.time = context.time();
     this.log = log;
@@ -82,6 +90,11 @@ final class RoleRecordClient implements RoleRecordStore {
   Optional<RoleView> written(String nonce) {
     return Optional.of(last)
         .filter(view -> view.record().isPresent() && view.record().get().nonce().equals(nonce));
+  }
+
+  /** Spares the next write its own reading. */
+  void assume(RoleView read) {
+    last = read;
   }
 
   /** When this node last tried to write the record, by the monotonic clock. */
@@ -189,7 +202,7 @@ final class RoleRecordClient implements RoleRecordStore {
           new RoleTransfer(
               context.cloud().zone(),
               context.names(),
-              new LocalCandidate(context).of(engine.engine().node(context)),
+              candidate(context),
               context.time(),
               context.random());
       PromotionVerdict verdict =
@@ -202,6 +215,18 @@ final class RoleRecordClient implements RoleRecordStore {
       log.warn("takeover", "not possible: " + unreadable.getMessage());
     }
     return Optional.empty();
+  }
+
+  /** A primary that has handed over, and has not run since, has the same data as a replica. */
+  private Candidate candidate(OperationContext context) {
+    EngineNode node = engine.engine().node(context);
+    Candidate own = new LocalCandidate(context).of(node);
+    NodeData data = own.data();
+    return data.madeFor().equals(Optional.of(Role.PRIMARY)) && isPredecessor.test(node)
+        ? own.withData(
+            new NodeData(
+                data.kind(), data.identity(), Optional.of(Role.REPLICA), data.description()))
+        : own;
   }
 
   private RoleLease lease() {

@@ -11,8 +11,10 @@ import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.internal.role.transfer.CandidateTask;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.time.Duration;
@@ -43,6 +45,8 @@ final class TakeoverPromotion {
   private volatile Optional<Long> firstAttempt = Optional.empty();
   private volatile boolean requested;
   private volatile boolean failed;
+  private volatile String subject = RoleChange.TAKEOVER;
+  private volatile Optional<String> failure = Optional.empty();
 
   /**
    * Creates it.
@@ -75,6 +79,10 @@ final class TakeoverPromotion {
       }
       // The role is kept, so a promotion that has failed is tried again.
       failed = false;
+      subject =
+          CandidateTask.isBeingTaken(record, record.owner().instanceId())
+              ? RoleChange.HANDOVER
+              : RoleChange.TAKEOVER;
       ordered = Optional.of(record.nonce());
     }
   }
@@ -111,6 +119,11 @@ final class TakeoverPromotion {
     requested = true;
   }
 
+  /** Why the last attempt has not succeeded; empty if it has. */
+  Optional<String> failure() {
+    return failure;
+  }
+
   /** Whether an attempt is to be made. */
   boolean isDue() {
     return isPending() && !failed;
@@ -127,15 +140,16 @@ final class TakeoverPromotion {
     firstAttempt = Optional.of(first);
     Report report =
         cancellation.run(() -> engine.run(RoleOperations.afterTakeover(engine.engine(), role)));
-    if (report.outcome() == Outcome.DONE) {
+    failure = report.outcome() == Outcome.DONE ? Optional.empty() : Optional.of(report.message());
+    if (failure.isEmpty()) {
       finish(taken);
-      log.clearWarning("takeover");
-      log.info("takeover: " + report.conclusion().orElse("done"));
+      log.clearWarning(subject);
+      log.info(subject + ": " + report.conclusion().orElse("done"));
       role.promoted().run();
     } else if (report.outcome() == Outcome.INTERRUPTED) {
-      log.warn("takeover", "cancelled: " + report.message());
+      log.warn(subject, "cancelled: " + report.message());
     } else {
-      log.warn("takeover", "not done, tried again: " + report.message());
+      log.warn(subject, "not done, tried again: " + report.message());
       if (report.outcome() == Outcome.REFUSED) {
         note(report.message());
       }

@@ -51,6 +51,10 @@ final class WatchdogSupervisor {
     }
   }
 
+  boolean isRetired() {
+    return lease.isRetired();
+  }
+
   synchronized void end() {
     watchdog.ifPresent(Watchdog::end);
   }

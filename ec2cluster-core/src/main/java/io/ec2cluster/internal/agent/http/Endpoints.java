@@ -8,7 +8,9 @@ import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
+import io.ec2cluster.internal.failover.CandidateFacts;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -29,8 +31,9 @@ public final class Endpoints {
   private static final String READINESS = "readiness";
   private static final String HEALTH = "health";
   private static final String FAILOVER = "failover";
-  private static final String PROMISE = "promise";
+
   private static final String WAKE = "wake";
+  private static final Set<String> POSTED = ImmutableSet.of(WAKE, "promise", "waive", "second");
   private static final String LAG = "lag=";
 
   private final List<Engine> engines;
@@ -64,18 +67,20 @@ public final class Endpoints {
    * What answers the requests of {@link io.ec2cluster.internal.failover.AgentClient}.
    *
    * @param reachability whether the heartbeat lease is watched
-   * @param promise whether this node promises to take nothing over, to whoever knows these nonces
+   * @param questions by the first word of their path: whether this node agrees, given the words of
+   *     the query
    * @param wake takes a call, and reports how it has ended; empty if it has not
    */
   public record Peer(
       Supplier<Health> reachability,
-      Predicate<List<String>> promise,
+      Supplier<CandidateFacts> facts,
+      Map<String, Predicate<List<String>>> questions,
       Function<String, Optional<Health>> wake) {}
 
   /** The answer to a POST request; empty if there is none for this path. */
   Optional<HttpResponse> post(String path, String query) {
     List<String> words = Splitter.on('/').splitToList(path.substring(1));
-    if (words.size() != 2 || !Set.of(PROMISE, WAKE).contains(words.get(0))) {
+    if (words.size() != 2 || !POSTED.contains(words.get(0))) {
       return Optional.empty();
     }
     Optional<Engine> engine = engine(words.get(1));
@@ -88,7 +93,7 @@ public final class Endpoints {
     Optional<Health> result =
         words.get(0).equals(WAKE)
             ? peer.get().wake().apply(query)
-            : Optional.of(promise(peer.get(), query));
+            : Optional.of(decide(peer.get(), words.get(0), query));
     return Optional.of(
         about(
             engine.get(),
@@ -96,10 +101,12 @@ public final class Endpoints {
             result.orElse(Health.no("is at work"))));
   }
 
-  private static Health promise(Peer peer, String nonces) {
-    return peer.promise().test(Splitter.on('&').splitToList(nonces))
-        ? Health.yes("takes nothing over")
-        : Health.no("gives no promise");
+  private static Health decide(Peer peer, String question, String query) {
+    return peer.questions()
+            .getOrDefault(question, any -> false)
+            .test(Splitter.on('&').splitToList(query))
+        ? Health.yes("agrees")
+        : Health.no("does not agree");
   }
 
   /**
@@ -153,6 +160,9 @@ public final class Endpoints {
   }
 
   private Optional<HttpResponse> checked(Engine engine, String check, OptionalLong lag) {
+    if (check.equals(CandidateFacts.PATH)) {
+      return engine.peer().map(peer -> HttpResponse.json(HttpResponse.OK, peer.facts().get()));
+    }
     return health(engine, check, lag)
         .map(health -> about(engine, status(health), health))
         .or(() -> engine.outside().answer(check));

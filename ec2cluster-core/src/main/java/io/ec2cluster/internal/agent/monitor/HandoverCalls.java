@@ -3,8 +3,6 @@ package io.ec2cluster.internal.agent.monitor;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.role.transfer.CandidateTask;
-import io.ec2cluster.internal.role.transfer.OfferNotice;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,9 +24,6 @@ public final class HandoverCalls {
   private boolean changed;
   private Optional<Call> open = Optional.empty();
   private Optional<FinishedCall> ended = Optional.empty();
-
-  /** The call by which this node has accepted an invitation, until its offer is told. */
-  private Optional<Call> accepted = Optional.empty();
 
   /** From when on a call is admitted, by the monotonic clock. */
   private long free;
@@ -91,27 +86,13 @@ public final class HandoverCalls {
     return call;
   }
 
-  /** The offer that a call tells of. Only the first call that does so is believed. */
-  synchronized Optional<RoleView> takeOffer(String id) {
-    Optional<RoleView> told =
-        accepted.flatMap(before -> OfferNotice.read(id, before.id(), before.view(), self));
-    accepted = accepted.filter(any -> told.isEmpty());
-    return told;
-  }
-
   /** A reading that shows nothing to do may be out of date, so it does not end the call. */
   synchronized void onRecord(Optional<String> call, RoleView view, long now) {
-    accepted =
-        accepted.filter(any -> view.record().isPresent() && isHandingOver(view.record().get()));
     open =
         call.filter(id -> !id.isEmpty())
             .or(() -> open.map(Call::id))
             .filter(any -> CandidateTask.of(view.record(), self) != CandidateTask.NONE)
             .map(id -> new Call(id, view, now));
-  }
-
-  private boolean isHandingOver(RoleRecord record) {
-    return record.invitation().isPresent() || record.isOfferedTo(self);
   }
 
   /** The call that waits for its answer. */
@@ -125,8 +106,6 @@ public final class HandoverCalls {
       free -= BETWEEN_CALLS.toNanos();
     }
     ended = Optional.of(new FinishedCall(call.id(), result));
-    boolean invited = CandidateTask.of(call.view().record(), self) == CandidateTask.ACCEPT;
-    accepted = Optional.of(call).filter(any -> invited && result.yes());
     open = open.filter(next -> !next.id().equals(call.id()));
   }
 }

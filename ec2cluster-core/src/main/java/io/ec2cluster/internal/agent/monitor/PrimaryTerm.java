@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent.monitor;
 import com.google.common.collect.Sets;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,8 @@ public final class PrimaryTerm {
   private final Member self;
   private final long begun;
   private volatile Optional<ReplicaSample> replicas = Optional.empty();
+  private volatile Optional<Position> position = Optional.empty();
+  private volatile boolean candidatesAbsent;
   private volatile boolean unreported;
   private volatile Optional<Long> unanswered = Optional.empty();
   private final DiskStallDetector disk = new DiskStallDetector();
@@ -58,6 +61,21 @@ public final class PrimaryTerm {
         : Sets.intersection(fit, Sets.union(known.caughtUp(), known.slipping()));
   }
 
+  /** How far the server was when it last said so. */
+  public Optional<Position> position() {
+    return position;
+  }
+
+  /** Whether the candidates are named although none of them is connected. */
+  public boolean areCandidatesAbsent() {
+    return candidatesAbsent;
+  }
+
+  /** Called by the lease loop. */
+  public void markCandidatesAbsent(boolean absent) {
+    candidatesAbsent = absent;
+  }
+
   /** Since when a question to the server has been waiting for its answer. */
   public Optional<Long> unanswered() {
     return unanswered;
@@ -85,8 +103,9 @@ public final class PrimaryTerm {
     unanswered = Optional.empty();
   }
 
-  void markReported(boolean anything) {
-    unreported = !anything;
+  void markReported(Standing own) {
+    unreported = own.answer() == Standing.Answer.UNTOLD;
+    position = own.position().or(this::position);
   }
 
   /** A server that is dying has no followers either, so only the second such answer counts. */

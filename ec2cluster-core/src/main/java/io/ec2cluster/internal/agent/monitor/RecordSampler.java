@@ -10,7 +10,6 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Member;
 import java.time.Duration;
 import java.util.List;
@@ -84,10 +83,7 @@ public final class RecordSampler {
     samples.clearReadingWanted();
     last = Optional.of(now);
     try {
-      Optional<RoleView> told = call.flatMap(calls::takeOffer);
-      told.ifPresent(view -> samples.recordReading(view.record(), now));
-      calls.onRecord(
-          call, told.orElseGet(() -> samples.readRecord(engine.context())), time.nanos());
+      calls.onRecord(call, samples.readRecord(engine.context()), time.nanos());
       samples.changed().raise();
       log.clearWarning(RECORD);
       noteReplicas();

@@ -191,7 +191,7 @@ public final class ServerSampler {
   }
 
   private void askReplicas(EngineNode node, PrimaryTerm term, Standing own) {
-    term.markReported(own.answer() != Standing.Answer.UNTOLD);
+    term.markReported(own);
     if (own.answer() != Standing.Answer.YES) {
       return;
     }

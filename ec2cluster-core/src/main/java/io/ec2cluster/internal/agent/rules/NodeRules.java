@@ -135,7 +135,8 @@ public final class NodeRules {
       // A handover has stopped the server before the role moves, whatever the last sample says.
       case DEMOTE ->
           running.action() != NodeAction.DEMOTE && running.action() != NodeAction.HAND_OVER;
-      case PROMOTE, ANSWER, TAKE_OFFER -> running.action().isMaintenance();
+      case PROMOTE -> running.action().isMaintenance() || running.action() == NodeAction.HAND_OVER;
+      case ANSWER, TAKE_OFFER -> running.action().isMaintenance();
       case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, OFFER, START ->
           running.action() == NodeAction.RUN_TASK && now.hasPassed(GRACE, running.begun());
       default -> false;
@@ -319,8 +320,7 @@ public final class NodeRules {
                   case FREE -> Optional.empty();
                   case HANDOVER ->
                       when(
-                          (now.state() == ServerState.STOPPED || isKilled(now))
-                              && isTakeoverOverdue(now),
+                          isOfferOverdue(now),
                           "nobody has taken the role that this node offered: it takes it back");
                   case CLAIMED, PUBLISHED ->
                       when(
@@ -351,10 +351,19 @@ public final class NodeRules {
         && now.hasLasted(now.history().roles().isEmpty() ? BOOT : RESTART);
   }
 
+  /** After a stop in order the heartbeats go on until a successor takes the lease. */
+  private static boolean isOfferOverdue(RuleContext now) {
+    return now.state() == ServerState.STOPPED && now.lease().leads()
+        ? now.hasLasted(takeoverTime(now))
+        : (now.state() == ServerState.STOPPED || isKilled(now)) && isTakeoverOverdue(now);
+  }
+
+  private static Duration takeoverTime(RuleContext now) {
+    return Comparators.max(BOOT, now.policy().failoverAfter().plus(TAKEOVER));
+  }
+
   private static boolean isTakeoverOverdue(RuleContext now) {
-    return now.hasPassed(
-        Comparators.max(BOOT, now.policy().failoverAfter().plus(TAKEOVER)),
-        later(now.server().since(), now.history().ledAt()));
+    return now.hasPassed(takeoverTime(now), later(now.server().since(), now.history().ledAt()));
   }
 
   private static Optional<String> newPrimary(RuleContext now) {

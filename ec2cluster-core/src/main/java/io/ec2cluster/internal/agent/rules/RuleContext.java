@@ -73,7 +73,9 @@ record RuleContext(NodePolicy policy, NodeSnapshot snapshot, RuleState memory) {
 
   /** What a handover expects of this node's agent. */
   CandidateTask part() {
-    return policy.automatic() ? CandidateTask.of(record(), self()) : CandidateTask.NONE;
+    return policy.automatic() && !isAskedFor(NodeSnapshot.Request.PROMOTION)
+        ? CandidateTask.of(record(), self())
+        : CandidateTask.NONE;
   }
 
   /** The epoch in which the server is the published primary, or a replica, now. */

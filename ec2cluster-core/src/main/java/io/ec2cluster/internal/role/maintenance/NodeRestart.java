@@ -170,7 +170,7 @@ public final class NodeRestart {
         .build();
   }
 
-  /** The agent names no candidate for a server that has stopped in order, so nobody takes over. */
+  /** The agent's heartbeats go on meanwhile, so a replica takes over only if the machine dies. */
   private void addPrimaryRestart(Plan.Builder plan) {
     PoolerPause clients = new PoolerPause(local);
     plan.steps(node.prepareHandover()).steps(hooks.beforeStop());

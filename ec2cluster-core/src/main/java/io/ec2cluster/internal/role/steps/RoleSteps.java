@@ -191,6 +191,12 @@ public final class RoleSteps {
     return ReplicaStepContext.around(node.follow(assignment), context, assignment);
   }
 
+  /** The same steps of a replica, which fail instead of waiting once its primary is replaced. */
+  public static List<Step> whilePrimaryLasts(
+      OperationContext context, List<Step> steps, Supplier<Assignment> assignment) {
+    return ReplicaStepContext.around(steps, context, assignment);
+  }
+
   private Step joining(DnsName name, Duration deadline) {
     return Step.named("join the replica pool")
         .description("Add " + candidate.target() + " to " + name)

@@ -5,7 +5,6 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.AgentClient.CallResult;
 import io.ec2cluster.internal.failover.AgentClient.Status;
 import io.ec2cluster.internal.util.Nonces;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -31,7 +30,7 @@ final class AgentCall implements CandidateCall {
   private final OperationContext context;
   private final AgentClient agent;
   private String call = "";
-  private Optional<String> told = Optional.empty();
+
   private boolean checksItself;
   private boolean offered;
   private boolean ended;
@@ -55,22 +54,17 @@ final class AgentCall implements CandidateCall {
 
   @Override
   public void onInvited(StepContext step) throws InterruptedException {
-    begin(Nonces.fresh(context.random()), step);
-  }
-
-  @Override
-  public void tell(RoleRecord offer) {
-    told = Optional.of(OfferNotice.text(call, offer));
+    begin(step);
   }
 
   @Override
   public void onOffered(StepContext step) throws InterruptedException {
     offered = true;
-    begin(told.orElseGet(() -> Nonces.fresh(context.random())), step);
+    begin(step);
   }
 
-  private void begin(String text, StepContext step) throws InterruptedException {
-    call = text;
+  private void begin(StepContext step) throws InterruptedException {
+    call = Nonces.fresh(context.random());
     answered = context.time().nanos();
     ask();
     if (!ended) {
@@ -99,7 +93,8 @@ final class AgentCall implements CandidateCall {
     boolean failed = reply.verdict() == Status.NO || now - answered > LONGEST_ABSENCE.toNanos();
     failure = failed ? reply.whyNot() : Optional.empty();
     ended = failed || reply.verdict() == Status.YES;
-    checksItself |= reply.verdict() == Status.YES && reply.reason().endsWith(OfferNotice.ACCEPTED);
+    checksItself |=
+        reply.verdict() == Status.YES && reply.reason().endsWith(CandidateTask.ACCEPTED);
   }
 
   @Override

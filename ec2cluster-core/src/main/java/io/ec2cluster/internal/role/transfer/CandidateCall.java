@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.transfer;
 
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.StepContext;
 
 /** How a primary that hands its role over makes the candidate do its part. */
@@ -15,9 +14,6 @@ interface CandidateCall {
 
   /** Called when the role record invites the candidate. */
   void onInvited(StepContext step) throws InterruptedException;
-
-  /** Passes on the offer that this run has just written, which spares the candidate a reading. */
-  default void tell(RoleRecord offered) {}
 
   /** Called when the role record offers it the role. */
   default void onOffered(StepContext step) throws InterruptedException {}

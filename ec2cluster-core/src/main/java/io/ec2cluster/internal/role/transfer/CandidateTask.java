@@ -12,13 +12,21 @@ public enum CandidateTask {
   /** The primary has stopped and offers its role to this node, which may have begun to take it. */
   PROMOTE;
 
+  /**
+   * An agent's answer to an invitation. One that answers otherwise is older, and takes a position
+   * that it does not know for the final one.
+   */
+  public static final String ACCEPTED = "has accepted, and will check the final position";
+
   /** The part of one node. */
   public static CandidateTask of(Optional<RoleRecord> record, String self) {
     if (record.isPresent() && invites(record.get(), self)) {
       return ACCEPT;
     }
+    // A claim with a token is finished like any takeover.
     return record.isPresent()
-            && (record.get().isOfferedTo(self) || isBeingTaken(record.get(), self))
+            && (record.get().isOfferedTo(self)
+                || (isBeingTaken(record.get(), self) && record.get().token().isEmpty()))
         ? PROMOTE
         : NONE;
   }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
@@ -23,9 +24,6 @@ import java.util.function.Supplier;
 final class FinalPosition {
   private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Recorded if the engine does not report positions. */
-  private static final String UNTOLD = "0:0";
-
   private final EngineNode node;
   private Optional<Position> last = Optional.empty();
 
@@ -35,7 +33,7 @@ final class FinalPosition {
 
   /** The final position of this node's stopped engine, in the form of the role record. */
   String recorded() {
-    return last.or(this::ofStopped).map(Position::recorded).orElse(UNTOLD);
+    return last.or(this::ofStopped).map(Position::recorded).orElse(TakeoverPriority.UNTOLD);
   }
 
   /**
@@ -181,7 +179,7 @@ final class FinalPosition {
   }
 
   /** Whether a verdict demands a position that this one does not reach. */
-  static boolean isLacking(PromotionVerdict.Allowed verdict, Optional<Position> own) {
+  private static boolean isLacking(PromotionVerdict.Allowed verdict, Optional<Position> own) {
     return verdict.atLeast().isPresent()
         && (own.isEmpty() || !own.get().reaches(parsed(verdict.atLeast().get())));
   }

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
@@ -108,7 +109,8 @@ public final class HandoverPlan {
   /** Brings the former primary back as a replica. */
   public static Afterwards follow(OperationContext context, EngineNode node) {
     return (plan, steps, replica) -> {
-      plan.steps(steps.demoting(node.demote(replica)));
+      plan.steps(
+          steps.demoting(RoleSteps.whilePrimaryLasts(context, node.demote(replica), replica)));
       steps.startReplica(plan, replica, context.settings().roleDeadline());
     };
   }
@@ -181,15 +183,15 @@ public final class HandoverPlan {
       BooleanSupplier leftToCandidate =
           () -> PoolerPause.isConfigured(node) && remote.isPresent() && remote.get().checksItself();
       plan.step(last.received(invitation::chosen, leftToCandidate));
-      plan.step(offer(invitation, last, remote));
+      plan.step(offer(invitation, last));
     }
     awaitTaken(plan, invitation::chosen, remote);
   }
 
   private void addPreparation(Plan.Builder plan, RoleRecord record, HandoverInvitation invitation) {
     boolean automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
-    if (!leaves && automatic) {
-      plan.step(stop.noting());
+    if (automatic) {
+      plan.step(leaves ? stop.notingDeparture() : stop.noting());
     }
     Optional<Assignment> own = Optional.of(PlannedStop.assignment(context, record));
     plan.steps(new PhaseHooks(context, local.id(), "handover", () -> own).beforeStop());
@@ -211,8 +213,7 @@ public final class HandoverPlan {
             branch(back -> wayBack.addTakeBack(back.steps(node.finishStop())))));
   }
 
-  private Step offer(
-      HandoverInvitation invitation, FinalPosition last, Optional<CandidateCall> remote) {
+  private Step offer(HandoverInvitation invitation, FinalPosition last) {
     return Step.named("offer the role")
         .description(
             "Write into the role record that %s may take the role within %s"
@@ -232,10 +233,21 @@ public final class HandoverPlan {
                           .truncatedTo(ChronoUnit.SECONDS));
               RoleView view = invitation.accepted();
               unfinished.begin(view.record().orElseThrow());
-              RoleRecord offered = transfer.offer(view, handover);
-              remote.ifPresent(call -> call.tell(offered));
+              write(view, handover);
               step.note("offered to " + chosen + " at " + handover.position());
             });
+  }
+
+  /** If one of a pair leaves, its successor must not count on it. */
+  private void write(RoleView view, Handover offer) throws InterruptedException {
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC
+        || (leaves && pool.get().others().size() < 2)) {
+      transfer.offer(view, offer);
+      return;
+    }
+    transfer.offerArmed(view, offer);
+    // The successor ends the write lease, and the server may still be archiving its log.
+    WriteLeaseFile.of(context).retire();
   }
 
   private Step awaitingTaken(Supplier<Member> chosen, Optional<CandidateCall> remote) {
@@ -281,6 +293,11 @@ public final class HandoverPlan {
     if (now.isPresent() && isOwn(now.get()) && now.get().state() == RoleState.HANDOVER) {
       return failed;
     }
+    if (now.isPresent() && isOwn(now.get()) && now.get().previous().isPresent()) {
+      // The agent needs this node's lock for that.
+      throw new DeadlineException(
+          "the candidate has not finished its promotion, so this node's agent takes the role back: see 'ec2cluster status'");
+    }
     return now.isEmpty() || now.get().state() != RoleState.CLAIMED;
   }
 
@@ -316,7 +333,17 @@ public final class HandoverPlan {
                 step -> {
                   stop.end();
                   unfinished.end();
+                  requireIntended();
                 }));
+  }
+
+  private void requireIntended() {
+    String primary = replica().primary().instanceId();
+    if (options.to().isPresent() && !options.to().get().equals(primary)) {
+      throw new DeadlineException(
+          "%s has not finished its promotion, and %s has taken over: this node is its replica. See 'ec2cluster status'"
+              .formatted(options.to().get(), primary));
+    }
   }
 
   private Assignment replica() {

@@ -90,6 +90,16 @@ final class HandoverRollback {
     if (stopping) {
       NestedStepContext.run(node.finishStop(), step);
     }
+    if (RoleSteps.lease(context)
+        .view()
+        .record()
+        .filter(now -> now.token().isPresent())
+        .flatMap(RoleRecord::previous)
+        .isPresent()) {
+      step.notDone(
+          "an agent is taking the role, and the agents do the rest: see 'ec2cluster status'");
+      return;
+    }
     if (!isWonBack(step)) {
       step.notDone("the role went to another node: run 'ec2cluster handover' again to follow it");
       return;

@@ -69,6 +69,13 @@ public final class PlannedStop {
             });
   }
 
+  /** The same for a server that is not to come back: the note has no time, so it is out of date. */
+  Step notingDeparture() {
+    return Step.named("note the stop")
+        .description("Let the agent keep its candidates while the server stops")
+        .action(step -> file.write(""));
+  }
+
   private Map<String, String> running() throws InterruptedException {
     try {
       return node.maintenance().isPresent() ? node.maintenance().get().state().pending() : Map.of();

@@ -40,7 +40,7 @@ import io.ec2cluster.internal.failover.WriteLeases;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.role.steps.RoleSteps;
-import io.ec2cluster.internal.role.transfer.TakenRole;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.RoleLease;
@@ -209,7 +209,7 @@ final class NodeInMemory {
   }
 
   RoleRecordClient recordClient(Runnable rewritten) {
-    return new RoleRecordClient(engine, Optional::empty, rewritten, log);
+    return new RoleRecordClient(engine, Optional::empty, rewritten, any -> false, log);
   }
 
   RoleRecord record() {

@@ -51,10 +51,10 @@ class PeerAgentsTest {
     node.initAsReplica();
 
     assertThat(turn(MadeUpHeartbeats.withFloor(LEASE, 101))).isEqualTo(TakeoverPriority.NEVER);
-    assertThat(peers.own()).isEmpty();
+    assertThat(peers.comparison().own()).isEmpty();
 
     assertThat(turn(MadeUpHeartbeats.withFloor(LEASE, 100))).isEqualTo(TakeoverPriority.FIRST);
-    assertThat(peers.own()).contains(Standings.at(100));
+    assertThat(peers.comparison().own()).contains(Standings.at(100));
   }
 
   @Test
@@ -98,11 +98,11 @@ class PeerAgentsTest {
   void theCandidatesAndThePoolAreThoseOfTheLatestLease() {
     node.initAsReplica();
     assertThat(turn(LEASE)).isEqualTo(TakeoverPriority.FIRST);
-    assertThat(peers.pool()).isPresent();
+    assertThat(peers.comparison().pool()).isPresent();
 
     assertThat(turn(LEASE.renewed(Set.of("i-1"), "later"))).isEqualTo(TakeoverPriority.FIRST);
 
-    assertThat(peers.compared()).containsOnly("i-1");
+    assertThat(peers.comparison().candidates()).containsOnly("i-1");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.ec2cluster.internal.agent.rules.MadeUpRecords;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.AgentClient.Status;
+import io.ec2cluster.internal.failover.CandidateFacts;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -54,7 +55,8 @@ class HttpListenerTest {
           "testdb",
           new Endpoints.Peer(
               () -> Health.yes("watches"),
-              nonces -> nonces.contains("known"),
+              () -> new CandidateFacts("maindb", "i-1", Optional.empty(), false),
+              Map.of("promise", nonces -> nonces.contains("known")),
               call -> Optional.ofNullable(CALLS.get(call))));
 
   private static final MaxAges BOUNDS =

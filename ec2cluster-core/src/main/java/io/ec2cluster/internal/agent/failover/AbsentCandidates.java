@@ -1,0 +1,105 @@
+package io.ec2cluster.internal.agent.failover;
+
+import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
+import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.failover.Deadline;
+import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Position;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Keeps failover armed while no replica is connected for a good reason: the replicas are turning to
+ * this new primary, or a server was stopped for planned work. The last candidates then stay named
+ * with their floor, until the primary is more than {@code failover-lag} ahead of that. For use by
+ * one thread.
+ */
+final class AbsentCandidates {
+  private final Samples samples;
+  private final ClusterSettings settings;
+  private final Time time;
+  private final StateFile plannedStop;
+  private final Predicate<Set<String>> restarting;
+
+  private Optional<PrimaryTerm> term = Optional.empty();
+  private Set<String> last = Set.of();
+  private Optional<Position> floor = Optional.empty();
+  private Deadline excused = Deadline.NONE;
+
+  /**
+   * Creates it.
+   *
+   * @param restarting asks whether one of these nodes has stopped its server for planned work
+   */
+  AbsentCandidates(OperationContext context, Samples samples, Predicate<Set<String>> restarting) {
+    this.samples = samples;
+    this.settings = context.settings();
+    this.time = context.time();
+    this.plannedStop = PlannedStop.note(context);
+    this.restarting = restarting;
+  }
+
+  /** Called with the candidates that are connected, if there are any. */
+  void onPresent(Set<String> candidates, Optional<Position> theirFloor) {
+    term = samples.term();
+    last = ImmutableSet.copyOf(candidates);
+    floor = theirFloor;
+    excused = Deadline.NONE;
+  }
+
+  /** Called while this node is promoted, with the candidates that still follow its predecessor. */
+  void onInherited(Set<String> candidates, Optional<Position> theirFloor) {
+    onPresent(candidates, theirFloor);
+    excuse();
+  }
+
+  /** Whether this node has stopped its own server for planned work, or is about to. */
+  boolean isStopPlanned() {
+    return plannedStop.exists();
+  }
+
+  /**
+   * Who stays named while nobody is connected. A server that has crashed loses less by a restart.
+   */
+  Set<String> kept() {
+    boolean stay =
+        !last.isEmpty()
+            && term.isPresent()
+            && term.equals(samples.term())
+            && !samples.lastState().hasFailed()
+            && isWithinLag()
+            && isExcused();
+    last = stay ? last : Set.of();
+    return last;
+  }
+
+  /** Offsets go on across a promotion, but an engine may begin at zero when it starts. */
+  boolean isWithinLag() {
+    long own = samples.term().flatMap(PrimaryTerm::position).map(Position::offset).orElse(0L);
+    long theirs = floor.map(Position::offset).filter(offset -> offset <= own).orElse(0L);
+    return own - theirs <= settings.failoverLag().bytes();
+  }
+
+  private boolean isExcused() {
+    if (isStopPlanned()
+        || (!excused.isAhead(time.nanos()) && mayWaitForReplica() && restarting.test(last))) {
+      excuse();
+    }
+    return excused.isAhead(time.nanos());
+  }
+
+  /** Synchronous commits wait for whoever is named, which only {@code strict} asks for. */
+  private boolean mayWaitForReplica() {
+    return settings.synchronous().replicas() == 0 || settings.synchronous().strict();
+  }
+
+  private void excuse() {
+    excused = Deadline.at(time.nanos()).plus(settings.failoverAfter());
+  }
+}

@@ -1,0 +1,215 @@
+package io.ec2cluster.internal.agent.failover;
+
+import com.google.common.collect.Maps;
+import com.google.common.net.HostAndPort;
+import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Report;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.TakeoverPriority;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Compares this node with the other candidates, and keeps what its promotion needs of that. One
+ * thread compares; any may read.
+ */
+final class CandidateComparison {
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final String STAYS_OUT = "this node cannot take over";
+
+  private final TimeLimiter calls = new TimeLimiter();
+  private final ManagedEngine engine;
+  private final String self;
+  private final ExecutorService threads;
+  private final AgentLog log;
+
+  /** The last question to the old primary under this lease. */
+  private Optional<Future<Standing>> question = Optional.empty();
+
+  /** The engine for all comparisons under this lease: it may remember what has cost a login. */
+  private Optional<EngineNode> comparing = Optional.empty();
+
+  private volatile Optional<Heartbeat> lease = Optional.empty();
+  private volatile Optional<PoolMembers> pool = Optional.empty();
+  private volatile Optional<Position> position = Optional.empty();
+
+  CandidateComparison(ManagedEngine engine, String self, ExecutorService threads, AgentLog log) {
+    this.engine = engine;
+    this.self = self;
+    this.threads = threads;
+    this.log = log;
+  }
+
+  /** The pool when this node first compared itself under this lease; empty if it was not read. */
+  Optional<PoolMembers> pool() {
+    return pool;
+  }
+
+  /** How far this node's data went when it last compared itself with the others. */
+  Optional<Position> own() {
+    return position;
+  }
+
+  /** The candidates of the lease that this node has last compared itself under, or has taken. */
+  Set<String> candidates() {
+    return lease.map(Heartbeat::candidates).orElse(Set.of());
+  }
+
+  /** The floor of that lease. */
+  Optional<Position> floor() {
+    return lease.flatMap(Heartbeat::floor);
+  }
+
+  /** Where those candidates are, without this node. */
+  List<Member> others() {
+    return lease.map(last -> othersThan(self, last)).orElse(List.of());
+  }
+
+  /** Called when this node has taken the role. */
+  void onTaken(Heartbeat grant) {
+    lease = Optional.of(grant);
+    comparing = Optional.empty();
+  }
+
+  /**
+   * Whether this node may take a role that is offered to it. With the final position no other can
+   * have more.
+   *
+   * @param members the pool, if it was read while the old primary still served
+   */
+  boolean maySucceed(RoleRecord offered, Optional<PoolMembers> members) {
+    EngineNode node = engine.node();
+    Standing own = node.standing();
+    pool = members;
+    position = own.position();
+    return own.answer() == Standing.Answer.UNTOLD
+        ? ServerStatus.runsAsReplica(node)
+        : TakeoverPriority.whyNot(Heartbeat.none(), own).or(() -> lack(offered, own)).isEmpty();
+  }
+
+  private static Optional<String> lack(RoleRecord record, Standing own) {
+    return TakeoverPriority.finalPosition(record)
+        .filter(last -> own.position().isEmpty() || !own.position().get().reaches(last))
+        .map(
+            last -> "it lacks data of the primary that has offered its role: " + own.description());
+  }
+
+  /** When this node may take over. */
+  TakeoverPriority turn(Heartbeat now, RoleRecord record) {
+    if (!now.isStoredAs(lease) || comparing.isEmpty()) {
+      OperationContext context = engine.context();
+      EngineNode node = engine.engine().node(context);
+      comparing = Optional.of(node);
+      lease = Optional.of(now);
+      now.holder().ifPresent(silent -> threads.execute(this::preparePromotion));
+      pool = readPool(context, node);
+      question = Optional.empty();
+    }
+    return compare(now, record, comparing.orElseThrow());
+  }
+
+  /** Does, while the lease runs out, what clients would wait for afterwards. */
+  private void preparePromotion() {
+    try {
+      OperationContext context = engine.context();
+      Report unused =
+          context.run(
+              Plan.builder().steps(engine.engine().node(context).preparePromotion()).build());
+    } catch (Ec2ClusterException unprepared) {
+      // The promotion works without it, and reports what is wrong.
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {
+    try {
+      return Optional.of(calls.within(TIMEOUT, () -> PoolMembers.read(context, node)));
+    } catch (Ec2ClusterException later) {
+      return Optional.empty();
+    }
+  }
+
+  private TakeoverPriority compare(Heartbeat free, RoleRecord record, EngineNode node) {
+    Standing own = node.standing();
+    Optional<String> whyNot = TakeoverPriority.whyNot(free, own).or(() -> lack(record, own));
+    if (whyNot.isPresent()) {
+      log.warn(STAYS_OUT, whyNot.get());
+      return TakeoverPriority.NEVER;
+    }
+    position = own.position();
+    try {
+      Member old = PoolMembers.of(record.owner());
+      Map<String, Standing> answers = ask(node, othersThan(old.instanceId(), free), old);
+      return TakeoverPriority.of(free, self, own, old.instanceId(), answers);
+    } catch (Ec2ClusterException unknown) {
+      return TakeoverPriority.withoutAnswers(free);
+    }
+  }
+
+  private List<Member> othersThan(String old, Heartbeat lease) {
+    return lease.places().entrySet().stream()
+        .filter(place -> !place.getKey().equals(self) && !place.getKey().equals(old))
+        .map(place -> member(place.getKey(), HostAndPort.fromString(place.getValue())))
+        .toList();
+  }
+
+  private static Member member(String instanceId, HostAndPort place) {
+    return new Member(instanceId, place.getHost(), place.getPort());
+  }
+
+  /**
+   * The answers that come within a second. A dead machine is silent: if the question that prepared
+   * the takeover is still open, clients are not kept waiting for a second one.
+   */
+  private Map<String, Standing> ask(EngineNode node, List<Member> others, Member old) {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    Map<Member, Future<Standing>> asked =
+        Maps.toMap(others, other -> threads.submit(() -> node.standingOf(other)));
+    Optional<Future<Standing>> open = question.filter(earlier -> !earlier.isDone());
+    Future<Standing> toOld = open.orElseGet(() -> threads.submit(() -> node.standingOf(old)));
+    question = Optional.of(toOld);
+    Map<String, Standing> answers = new HashMap<>();
+    asked.forEach(
+        (other, answer) -> {
+          await(answer, end).ifPresent(standing -> answers.put(other.instanceId(), standing));
+          answer.cancel(true);
+        });
+    await(toOld, open.isPresent() ? System.nanoTime() : end)
+        .ifPresent(response -> answers.put(old.instanceId(), response));
+    return answers;
+  }
+
+  private static Optional<Standing> await(Future<Standing> answer, long end) {
+    try {
+      return Optional.of(answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException | ExecutionException unanswered) {
+      return Optional.empty();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedOperationException(
+          "interrupted while the other candidates were asked", interrupted);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.ec2cluster.internal.agent.failover;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.Waiver;
+import io.ec2cluster.internal.failover.Waivers;
+import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.spi.OperationContext;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** This node's waivers in its state directory, one on each line. For one thread at a time. */
+final class WaiverFile implements Waivers {
+  /** Only the latest one matters, but the request for an earlier one may arrive after it. */
+  private static final int KEPT = 16;
+
+  private static final String SUBJECT = "waiver";
+
+  private final StateFile file;
+  private final AgentLog log;
+
+  WaiverFile(OperationContext context, AgentLog log) {
+    this.file = new StateFile(context, "waivers");
+    this.log = log;
+  }
+
+  @Override
+  public boolean add(Waiver waiver) {
+    try {
+      file.write(
+          Stream.concat(Stream.of(waiver.text()), lines())
+              .distinct()
+              .limit(KEPT)
+              .collect(Collectors.joining("\n", "", "\n")));
+      log.warn(
+          SUBJECT,
+          "the primary cannot write its heartbeats: this node takes nothing over until it can again");
+      return true;
+    } catch (EnvironmentException unwritten) {
+      log.warn(SUBJECT, "not given: " + unwritten.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public boolean cover(Heartbeat lease) {
+    try {
+      return lines()
+          .map(Waiver::parse)
+          .flatMap(Optional::stream)
+          .anyMatch(waiver -> waiver.covers(lease));
+    } catch (EnvironmentException unread) {
+      log.warn(SUBJECT, "this node takes nothing over: " + unread.getMessage());
+      return true;
+    }
+  }
+
+  private Stream<String> lines() {
+    return file.find().orElse("").lines();
+  }
+}

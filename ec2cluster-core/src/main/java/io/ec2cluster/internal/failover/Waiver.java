@@ -1,0 +1,45 @@
+package io.ec2cluster.internal.failover;
+
+import com.google.common.base.Splitter;
+import com.google.common.primitives.Longs;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A candidate's word that it never takes over because of these heartbeats. Unlike a promise it does
+ * not run out, but the primary's next heartbeat that is stored ends it.
+ *
+ * @param token that of the grant
+ * @param since when the grant began, in seconds since 1970. Tokens start again if the item is lost
+ * @param version the last write that it covers
+ */
+public record Waiver(long token, long since, long version) {
+
+  /** Covers a confirmed heartbeat and the next one, which may be stored without an answer. */
+  static Waiver after(Heartbeat confirmed) {
+    return new Waiver(
+        confirmed.token(), confirmed.since().getEpochSecond(), confirmed.version() + 1);
+  }
+
+  /** A lease that was given back is not covered, because its holder's engine has stopped. */
+  public boolean covers(Heartbeat lease) {
+    return lease.holder().isPresent()
+        && lease.token() == token
+        && lease.since().getEpochSecond() == since
+        && lease.version() <= version;
+  }
+
+  /** The form in requests and on disk. */
+  public String text() {
+    return token + "-" + since + "-" + version;
+  }
+
+  /** Empty if the text has another form. */
+  public static Optional<Waiver> parse(String text) {
+    List<Long> numbers = Splitter.on('-').splitToStream(text).map(Longs::tryParse).toList();
+    return numbers.size() == 3 && numbers.stream().allMatch(Objects::nonNull)
+        ? Optional.of(new Waiver(numbers.get(0), numbers.get(1), numbers.get(2)))
+        : Optional.empty();
+  }
+}
