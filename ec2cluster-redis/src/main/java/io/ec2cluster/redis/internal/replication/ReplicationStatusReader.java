@@ -6,6 +6,7 @@ import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ReplicationHistory.Relation;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ShutdownRecord;
+import io.ec2cluster.redis.internal.server.LoadedPosition;
 import io.ec2cluster.redis.internal.server.MissingData;
 import io.ec2cluster.redis.internal.server.SaveDetector;
 import io.ec2cluster.redis.internal.server.Server;
@@ -65,8 +66,11 @@ public final class ReplicationStatusReader {
     }
   }
 
-  private static Optional<Position> position(ServerInfo info) {
-    return Optional.of(info.knowsPosition() ? ReplicationHistory.of(info).position() : NOWHERE);
+  private Optional<Position> position(ServerInfo info) {
+    return Optional.of(
+        info.knowsPosition()
+            ? ReplicationHistory.of(info).position()
+            : new LoadedPosition(server).of(info).orElse(NOWHERE));
   }
 
   private Standing comparedWithOwn(ServerInfo info, String who) {

@@ -54,6 +54,7 @@ public final class ServerControl {
     if (zeros > 0) {
       step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));
     }
+    Optional<ShutdownRecord> stopped = server.stopped();
     removeStopRecord();
     long log = LogTail.size(layout.logFile());
     Command command = startCommand();
@@ -72,6 +73,7 @@ public final class ServerControl {
               + logTail(log));
     }
     awaitAnswer(log, step);
+    stopped.ifPresent(record -> new LoadedPosition(server).remember(record, step));
   }
 
   private CommandResult runPermitted(Command start) throws InterruptedException {

@@ -1,0 +1,55 @@
+package io.ec2cluster.redis.internal.server;
+
+import com.google.common.primitives.Longs;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.redis.internal.format.ServerInfo;
+import io.ec2cluster.redis.internal.format.ShutdownRecord;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * How far the data of a replica goes that was restarted in order, until it reaches its primary. A
+ * server takes its offset from an RDB file, but not from an append-only file (server.c,
+ * loadDataFromDisk).
+ */
+public final class LoadedPosition {
+  private final Server server;
+  private final Path note;
+
+  public LoadedPosition(Server server) {
+    this.server = server;
+    this.note = server.stateFile("loaded");
+  }
+
+  /** Called when the server has loaded what it saved at this shutdown. */
+  void remember(ShutdownRecord stopped, StepContext step) {
+    try {
+      server
+          .ask()
+          .filter(LoadedPosition::hasOnlyItsFiles)
+          .ifPresent(info -> server.writeState(note, run(info) + stopped.offset() + "\n"));
+    } catch (EnvironmentException unwritten) {
+      step.note("it cannot take over until it has reached its primary: " + unwritten.getMessage());
+    }
+  }
+
+  /** Empty unless this very run of the server still has what it has loaded. */
+  public Optional<Position> of(ServerInfo info) {
+    String text = hasOnlyItsFiles(info) ? OwnedFiles.read(note).strip() : "";
+    return text.startsWith(run(info))
+        ? Optional.ofNullable(Longs.tryParse(text.substring(run(info).length())))
+            .map(offset -> new Position(0, offset, "offset " + offset + " of its last run"))
+        : Optional.empty();
+  }
+
+  private static boolean hasOnlyItsFiles(ServerInfo info) {
+    return !info.knowsPosition() && info.hasNeverLinked();
+  }
+
+  private static String run(ServerInfo info) {
+    return info.get("run_id") + " ";
+  }
+}
