@@ -128,6 +128,9 @@ final class SimulatedCluster {
   /** Whether each node has an Availability Zone of its own. */
   final boolean ownZones;
 
+  /** False for the offers of an earlier release, which have no token. */
+  final boolean armsOffers;
+
   private final Kind plot;
 
   /** How many replicas each commit waits for. */
@@ -224,6 +227,7 @@ final class SimulatedCluster {
     late = new Random(~seed);
     replicas = Math.max(0, Math.floorMod(seed, 4) - 1);
     rules = new BrokenRules(missing);
+    armsOffers = !rules.lack(SafetyRule.OFFER_ARMED) && (isOrderly() || seed % 7 < 4);
     int size = 2 + random.nextInt(3);
     for (int i = 0; i < size; i++) {
       nodes.add(new SimulatedNode(this, i));

@@ -92,9 +92,7 @@ final class SimulatedHandovers {
                 new Handover(node.position().recorded(), candidate, Instant.EPOCH), node.nonce())
             .record()
             .orElseThrow()
-            .rewritten(
-                node.nonce(),
-                world.rules.lack(SafetyRule.OFFER_ARMED) ? OptionalLong.empty() : accepted.token());
+            .rewritten(node.nonce(), world.armsOffers ? accepted.token() : OptionalLong.empty());
     Predicate<RoleRecord> taken =
         found -> found.epoch() > next.epoch() && found.state() == RoleState.PUBLISHED;
     return node.writes(accepted, next)

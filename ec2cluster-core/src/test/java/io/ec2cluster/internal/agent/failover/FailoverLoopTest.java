@@ -7,14 +7,19 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.failover.Eventually;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.MadeUpHeartbeats;
 import io.ec2cluster.internal.failover.Standings;
 import io.ec2cluster.internal.failover.TakeoverCause;
+import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.WriteLeases;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -510,6 +516,50 @@ class FailoverLoopTest {
     round();
 
     assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  @Test
+  void anOfferedRoleIsTakenUnderTheWriteLeaseAndIsNoTakeover() {
+    assertThat(succeed(100).map(Health::yes)).contains(true);
+    round();
+    assertThat(node.server.steps).containsExactly("promote");
+    assertThat(node.record().token()).hasValue(2);
+    assertThat(node.heartbeat().candidates()).containsOnly("i-2", "i-3");
+    assertThat(node.samples.counters().takeovers).hasValue(0);
+  }
+
+  @Test
+  void anOfferedRoleIsNotTakenWithoutTheFinalPositionEvenLater() {
+    assertThat(succeed(101)).isEmpty();
+    runFor(20);
+    assertThat(node.record().isOwnedBy("i-2")).isTrue();
+  }
+
+  @Test
+  void aWaiverOutlastsTheAgentAndIsGivenOnlyToWhoeverKnowsTheLease() {
+    follow(LEASE);
+    round();
+    String waiver = new Waiver(LEASE.token(), 0, LEASE.version()).text();
+    assertThat(loop.waive(List.of(waiver, "guessed"))).isFalse();
+    assertThat(loop.waive(List.of("1-x-", LEASE.nonce()))).isFalse();
+    assertThat(loop.waive(List.of(waiver, LEASE.nonce()))).isTrue();
+    loop = newAgent();
+    runFor(20);
+    assertThat(node.record().isOwnedBy("i-2")).isTrue();
+    assertThat(loop.seconds(List.of(LEASE.nonce()))).isFalse();
+  }
+
+  private Optional<Health> succeed(long finalOffset) {
+    follow(LEASE);
+    RoleLease role = RoleSteps.lease(node.engine.context());
+    Handover offer = new Handover(Standings.at(finalOffset).recorded(), "i-1", Instant.EPOCH);
+    node.write(
+        role.view()
+            .withOffer(offer, "offer")
+            .record()
+            .orElseThrow()
+            .rewritten("offer", OptionalLong.of(1)));
+    return loop.succeed(role.view(), Optional.empty(), () -> {});
   }
 
   /** Two attempts, ten seconds apart. */

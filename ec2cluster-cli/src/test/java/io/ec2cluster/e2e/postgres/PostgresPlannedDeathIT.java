@@ -1,0 +1,57 @@
+package io.ec2cluster.e2e.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
+import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.e2e.support.PlannedWorkDeaths;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deaths during planned work, with real Postgres servers. */
+class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
+  private final PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort));
+
+  PostgresPlannedDeathIT() throws IOException {}
+
+  @Test
+  void theOldPrimaryTakesOverFromItsPromotedSuccessor() throws IOException {
+    successorDies(2, "before-publish", "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  @Tag("full")
+  void theSuccessorDiesWhileCommitsWaitForReplicas(int size) throws IOException {
+    successorDies(size, "before-publish", "synchronous: {replicas: 1}");
+  }
+
+  @Test
+  @Tag("full")
+  void aStrictPrimaryDiesWhileItsOnlyReplicaRestarts() throws IOException {
+    primaryDiesInRestartOf(1, "synchronous: {replicas: 1, strict: true}");
+  }
+
+  @Override
+  protected PostgresNodes nodes() {
+    return nodes;
+  }
+
+  @Override
+  protected Node node(int number) throws IOException {
+    return nodes.node(number);
+  }
+
+  @Override
+  protected void write(Node primary) {
+    nodes.sql(primary, "CREATE TABLE kept AS SELECT 7 AS n");
+  }
+
+  @Override
+  protected void assertWritten(Node node) {
+    assertThat(nodes.sql(node, "TABLE kept")).isEqualTo("7");
+  }
+}

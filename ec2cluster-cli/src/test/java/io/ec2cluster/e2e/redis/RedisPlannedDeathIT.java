@@ -1,0 +1,40 @@
+package io.ec2cluster.e2e.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.e2e.redis.RedisNodes.Node;
+import io.ec2cluster.e2e.support.PlannedWorkDeaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Deaths during planned work, with real Redis servers and the templates' append-only file. */
+class RedisPlannedDeathIT extends PlannedWorkDeaths<Node> {
+  private final RedisNodes nodes = new RedisNodes();
+
+  RedisPlannedDeathIT() throws IOException {}
+
+  @Override
+  protected RedisNodes nodes() {
+    return nodes;
+  }
+
+  @Override
+  protected Node node(int number) throws IOException {
+    Node node = nodes.failingOver(nodes.node(number), agentPort);
+    Path file = node.folder().resolve("config.yaml");
+    Files.writeString(
+        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
+    return node;
+  }
+
+  @Override
+  protected void write(Node primary) {
+    assertThat(nodes.ask(primary, "SET", "kept", "yes")).isEqualTo("OK");
+  }
+
+  @Override
+  protected void assertWritten(Node node) {
+    assertThat(nodes.ask(node, "GET", "kept")).isEqualTo("yes");
+  }
+}

@@ -1,0 +1,171 @@
+package io.ec2cluster.e2e.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.testing.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * One machine dies in the middle of planned work. Without a person, another node has to become the
+ * primary with everything that was written before, and the dead one has to come back as its
+ * replica.
+ *
+ * @param <N> the engine's nodes
+ */
+@Tag("ci")
+@Timeout(600)
+public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
+  protected final int agentPort = LoopbackPorts.free();
+  private final List<N> all = new ArrayList<>();
+  private final List<ToolRun> agents = new ArrayList<>();
+
+  protected abstract LifecycleNodes<N> nodes();
+
+  /** A node with automatic failover. */
+  protected abstract N node(int number) throws IOException;
+
+  protected abstract void write(N primary);
+
+  protected abstract void assertWritten(N node);
+
+  @AfterEach
+  final void stopCluster() throws IOException {
+    for (ToolRun agent : agents) {
+      System.out.println(Files.readString(agent.errors()));
+    }
+    nodes().close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, before-promote",
+    "2, after-publish",
+    "3, before-promote",
+    "3, before-publish",
+    "3, after-publish"
+  })
+  @Tag("full")
+  final void theSuccessorDiesInAHandover(int size, String phase) throws IOException {
+    successorDies(size, phase, "");
+  }
+
+  /** The old primary is held too, so that it is no replica yet. */
+  protected final void successorDies(int size, String phase, String settings) throws IOException {
+    startCluster(size, settings, phase, "before-demote");
+    hold(0, "before-demote");
+    hold(1, phase);
+    ToolRun handover = nodes().start(all.get(0), "handover", "--to", all.get(1).id());
+    awaitHeld(1);
+    die(1);
+    assertHealsWithout(1);
+    assertThat(handover.await().exitCode()).as("the role is not where it was to go").isNotZero();
+  }
+
+  @Test
+  @Tag("full")
+  final void thePrimaryDiesWhileItsOnlyReplicaRestarts() throws IOException {
+    primaryDiesInRestartOf(1, "");
+  }
+
+  @Test
+  @Tag("full")
+  final void thePrimaryDiesWhileItRestartsInPlace() throws IOException {
+    primaryDiesInRestartOf(0, "");
+  }
+
+  /** The restart takes longer than {@code failover-after}. */
+  protected final void primaryDiesInRestartOf(int restarted, String settings) throws IOException {
+    startCluster(2, settings, "before-start");
+    hold(restarted, "before-start");
+    ToolRun restart = nodes().start(all.get(restarted), "restart");
+    awaitHeld(restarted);
+    talk(0).awaitGrowth("ec2cluster_heartbeats_total", "done", 8);
+    if (restarted == 0) {
+      restart.process().destroyForcibly();
+    }
+    die(0);
+    assertHealsWithout(0);
+  }
+
+  private void startCluster(int size, String settings, String... phases) throws IOException {
+    for (int number = 11; number < 11 + size; number++) {
+      N node = node(number);
+      StringBuilder more = new StringBuilder("\n" + settings + "\nhooks:\n");
+      for (String phase : phases) {
+        more.append(
+            "  %s: [sh, -c, 'while grep -qs %1$s $0/hold; do touch $0/held; sleep 0.1; done', %s]\n"
+                .formatted(phase, node.folder()));
+      }
+      Files.writeString(node.folder().resolve("config.yaml"), more, StandardOpenOption.APPEND);
+      nodes().run(node, "init").expect(0);
+      all.add(node);
+    }
+    all.forEach(node -> agents.add(nodes().start(node, "agent")));
+    talk(0)
+        .await("/primary", 200)
+        .awaitMetric("ec2cluster_heartbeats_total", "done", 3)
+        .awaitMetric("ec2cluster_failover_candidates", "", size - 1.0);
+    write(all.get(0));
+    nodes().assertReplicates(all.get(0), allBut(all.get(0)));
+  }
+
+  private void hold(int index, String phase) throws IOException {
+    Files.writeString(all.get(index).folder().resolve("hold"), phase);
+  }
+
+  private void awaitHeld(int index) {
+    Eventually.holds(() -> assertThat(all.get(index).folder().resolve("held")).exists());
+  }
+
+  private void die(int index) throws IOException {
+    N node = all.get(index);
+    if (nodes().isRunning(node)) {
+      nodes().die(node, agents.get(index));
+    } else {
+      agents.get(index).process().destroyForcibly();
+      Watchdogs.below(node.folder()).forEach(ProcessHandle::destroyForcibly);
+    }
+    for (N each : all) {
+      Files.deleteIfExists(each.folder().resolve("hold"));
+    }
+  }
+
+  private void assertHealsWithout(int dead) {
+    List<N> left = allBut(all.get(dead));
+    Eventually.holds(() -> assertThat(left).anyMatch(this::isPrimary));
+    N primary = left.stream().filter(this::isPrimary).findFirst().orElseThrow();
+    agents.add(nodes().start(all.get(dead), "agent"));
+    for (N replica : allBut(primary)) {
+      talk(all.indexOf(replica)).await("/replica", 200);
+    }
+    nodes().assertReplicates(primary, allBut(primary));
+    all.forEach(this::assertWritten);
+    nodes().awaitSuccess(primary, "status");
+  }
+
+  private boolean isPrimary(N node) {
+    try {
+      return talk(all.indexOf(node)).status("/primary") == 200 && nodes().isPrimary(node);
+    } catch (IOException unanswered) {
+      return false;
+    }
+  }
+
+  private List<N> allBut(N one) {
+    return all.stream().filter(node -> !node.equals(one)).toList();
+  }
+
+  private AgentHttpClient talk(int index) {
+    return new AgentHttpClient(all.get(index).address(), agentPort);
+  }
+}

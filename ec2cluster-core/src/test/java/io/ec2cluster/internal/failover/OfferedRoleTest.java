@@ -1,0 +1,80 @@
+package io.ec2cluster.internal.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.role.Handover;
+import io.ec2cluster.role.RoleView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** How node i-1 takes the role that i-2 offers. */
+class OfferedRoleTest {
+  private final ScriptedNode node = ScriptedNode.replica(0, "i-1", "i-3");
+
+  @Test
+  void itsFirstWriteNamesTheOthersAndTheFinalPosition() {
+    assertThat(take("i-1", OptionalLong.of(1))).isTrue();
+    assertThat(node.lease.candidates()).containsOnly("i-2", "i-3");
+    assertThat(node.lease.places()).containsKeys("i-2", "i-3");
+    assertThat(node.lease.floor()).contains(Standings.at(70));
+    assertThat(node.record.token()).hasValue(2);
+    assertThat(node.left()).isPresent();
+    Heartbeat seconded = node.lease.seconded(true);
+    assertThat(Heartbeat.of(seconded.stored(RecordKey.of("failover")))).isEqualTo(seconded);
+  }
+
+  @Test
+  void withSynchronousCommitsTheRunningReplicaIsEnoughIfItHasTheFinalPosition() {
+    node.replicas = 1;
+    assertThat(take("i-1", OptionalLong.of(1))).isTrue();
+    assertThat(node.lease.candidates()).containsOnly("i-3");
+    assertThat(node.lease.answers()).isOne();
+    assertThat(TakeoverPriority.whyNot(node.lease, Standings.replicaAt(69))).isPresent();
+    assertThat(TakeoverPriority.whyNot(node.lease, Standings.replicaAt(70))).isEmpty();
+  }
+
+  @Test
+  void theOldPrimaryIsACandidateOnlyAtItsFinalPosition() {
+    assertThat(take("i-1", OptionalLong.of(1))).isTrue();
+    assertThat(TakeoverPriority.whyNot(node.lease, Standings.primaryAt(70))).isEmpty();
+    assertThat(TakeoverPriority.whyNot(node.lease, Standings.primaryAt(71))).isPresent();
+  }
+
+  @Test
+  void anOfferOfAnEarlierGrantProvesNothingAboutThisOne() {
+    node.lease = node.lease.granted("i-2", ScriptedNode.AFTER, Instant.EPOCH, "taken-back");
+    assertLeftAlone("i-1", OptionalLong.of(1));
+  }
+
+  @Test
+  void anOfferToAnotherNodeOrWithoutATokenIsLeftAlone() {
+    assertLeftAlone("i-3", OptionalLong.of(1));
+    assertLeftAlone("i-1", OptionalLong.empty());
+  }
+
+  @Test
+  void aPauseIsNotEnded() {
+    node.lease = node.lease.paused(Optional.of(Instant.EPOCH.plusSeconds(60)), "paused");
+    assertLeftAlone("i-1", OptionalLong.of(1));
+  }
+
+  private void assertLeftAlone(String candidate, OptionalLong token) {
+    Heartbeat before = node.lease;
+    assertThat(take(candidate, token)).isFalse();
+    assertThat(node.lease).isEqualTo(before);
+  }
+
+  private boolean take(String candidate, OptionalLong token) {
+    node.record =
+        new RoleView(Optional.empty(), Optional.of(node.record), List.of())
+            .withOffer(new Handover(Standings.at(70).recorded(), candidate, Instant.EPOCH), "offer")
+            .record()
+            .orElseThrow()
+            .rewritten("offer", token);
+    return node.protocol().takeOffer(node.record).join();
+  }
+}
