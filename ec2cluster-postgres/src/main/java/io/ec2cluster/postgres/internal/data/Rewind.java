@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Rewinds data with pg_rewind to the point where it left the primary's history. A dry run finds
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
 public final class Rewind {
   private static final String NOTHING_TO_DO = "no rewind required";
 
+  private static final int TIMELINE_DIGITS = 8;
   private static final Pattern BACKUP_START =
       Pattern.compile("START WAL LOCATION: \\S+ \\(file ([0-9A-F]{24})\\)");
 
@@ -204,7 +206,7 @@ public final class Rewind {
     Matcher start = BACKUP_START.matcher(OwnedFiles.read(place.resolve("backup_label")));
     boolean there =
         !start.find()
-            || Files.exists(place.resolve("pg_wal").resolve(start.group(1)))
+            || hasSegment(start.group(1))
             || server.settings().restoreCommand().isPresent();
     return there
         ? Optional.empty()
@@ -212,5 +214,16 @@ public final class Rewind {
             ("the primary does not have the log file %s any more, from which this node would "
                     + "have to replay; what is left of the data is in %s")
                 .formatted(start.group(1), place));
+  }
+
+  /**
+   * A primary that archives renames the segment in which it was promoted to {@code .partial}. A
+   * recovery reads the new timeline's copy of it (source, {@code XLogFileReadAnyTLI}).
+   */
+  private boolean hasSegment(String name) {
+    String number = name.substring(TIMELINE_DIGITS);
+    return Stream.ofNullable(place.resolve("pg_wal").toFile().list())
+        .flatMap(Stream::of)
+        .anyMatch(file -> file.endsWith(number) && file.compareTo(name) >= 0);
   }
 }
