@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -167,7 +168,7 @@ final class PromotionRules {
             Optional.of(new Previous(unknown, 1, RoleState.CLAIMED)),
             false);
     return new Allowed(
-        next,
+        next.change().timeline(candidate.data().primaryTimeline()).build(),
         false,
         List.of(next.asHeldBy(unknown)),
         Optional.empty(),
@@ -179,6 +180,10 @@ final class PromotionRules {
     RoleRecord next =
         record
             .change()
+            .timeline(
+                record.state() == RoleState.CLAIMED && record.previous().isPresent()
+                    ? resumedTimeline(record)
+                    : freshTimeline(record))
             .state(RoleState.CLAIMED)
             .owner(candidate.self())
             .nonce(Nonces.fresh(random))
@@ -208,6 +213,7 @@ final class PromotionRules {
         record
             .change()
             .nextEpoch()
+            .timeline(freshTimeline(record))
             .state(RoleState.CLAIMED)
             .owner(candidate.self())
             .nonce(Nonces.fresh(random))
@@ -216,6 +222,19 @@ final class PromotionRules {
             .forced(record.forced())
             .build();
     return new Allowed(next, false, doubts, atLeast, reason);
+  }
+
+  private OptionalLong freshTimeline(RoleRecord record) {
+    return candidate.data().primaryTimeline().stream()
+        .map(lowest -> TimelineReservation.after(record, lowest))
+        .findAny();
+  }
+
+  /** A promotion that goes on keeps its timeline, unless the data has got past it. */
+  private OptionalLong resumedTimeline(RoleRecord record) {
+    return candidate.data().primaryTimeline().stream()
+        .map(lowest -> Math.max(lowest, record.highestTimeline().orElse(lowest)))
+        .findAny();
   }
 
   private Optional<String> otherData(RoleRecord record) {

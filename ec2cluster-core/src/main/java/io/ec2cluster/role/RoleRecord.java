@@ -32,8 +32,8 @@ import java.util.OptionalLong;
  *     too, because it may have come back without being in any pool
  * @param invitation the published owner's invitation to take over its role; the owner is still
  *     running
- * @param others fields that no rule needs, by key: {@link #lastChange}, and what another version of
- *     ec2cluster has written, which is kept unchanged
+ * @param others further fields by key: {@link #lastChange}, {@link #highestTimeline}, and what
+ *     another version of ec2cluster has written, which is kept unchanged
  * @param token the fencing token of automatic failover, while it is armed: only the owner of a
  *     later grant of the heartbeat lease may take the record without proof of death. It belongs to
  *     one write, and every other write but that of an invitation ends it
@@ -189,6 +189,17 @@ public record RoleRecord(
    */
   public long restoreEpoch() {
     return Optional.ofNullable(others.get(RESTORED)).map(Longs::tryParse).orElse(0L);
+  }
+
+  /**
+   * The highest timeline that a primary may be on, up to this epoch. The write that takes the role
+   * for a promotion raises it, and so reserves it for the new owner. Empty if none was ever
+   * reserved.
+   */
+  public OptionalLong highestTimeline() {
+    return TimelineReservation.in(others).stream()
+        .mapToLong(last -> last.highestIn(epoch))
+        .findAny();
   }
 
   /** When and how the owner became the primary; empty if an older version made it the primary. */

@@ -55,6 +55,12 @@ final class RoleRecordBuilder {
 
   RoleRecordBuilder nextEpoch() {
     epoch = base.epoch() + 1;
+    return timeline(base.highestTimeline());
+  }
+
+  /** Notes the highest timeline up to the epoch, which has to be set before. */
+  RoleRecordBuilder timeline(OptionalLong highest) {
+    highest.ifPresent(value -> others = new TimelineReservation(epoch, value).putInto(others));
     return this;
   }
 
@@ -63,8 +69,9 @@ final class RoleRecordBuilder {
     return this;
   }
 
-  /** Marks the epoch as that of a restore. */
+  /** Marks the epoch as that of a restore, which begins a timeline too. */
   RoleRecordBuilder restored() {
+    timeline(base.highestTimeline().stream().map(highest -> highest + 1).findAny());
     others =
         ImmutableMap.<String, String>builder()
             .putAll(others)

@@ -3,6 +3,7 @@ package io.ec2cluster.spi;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The role that this node has been given, with what its steps need to know.
@@ -14,6 +15,9 @@ import java.util.List;
  * @param names the cluster's names
  * @param primary how to reach the primary; for a primary, itself
  * @param members the other known members, for a promotion; otherwise empty
+ * @param timeline for a promotion, the timeline that the role record reserves for it; another
+ *     primary may have used any lower one. Empty unless the engine reports {@link
+ *     io.ec2cluster.role.NodeData#primaryTimeline}
  */
 public record Assignment(
     Role role,
@@ -21,10 +25,22 @@ public record Assignment(
     boolean founding,
     RoleNames names,
     PrimaryLocation primary,
-    List<Member> members) {
+    List<Member> members,
+    OptionalLong timeline) {
   /** Copies the members. */
   public Assignment {
     members = List.copyOf(members);
+  }
+
+  /** An assignment without a reserved timeline. */
+  public Assignment(
+      Role role,
+      long epoch,
+      boolean founding,
+      RoleNames names,
+      PrimaryLocation primary,
+      List<Member> members) {
+    this(role, epoch, founding, names, primary, members, OptionalLong.empty());
   }
 
   /** An assignment without other members. */

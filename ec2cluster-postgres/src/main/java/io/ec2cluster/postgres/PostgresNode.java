@@ -7,6 +7,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
+import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ControlFile;
@@ -119,7 +120,15 @@ final class PostgresNode implements EngineNode {
             + ", timeline "
             + control.timeline()
             + ", prepared for a "
-            + madeFor.label());
+            + madeFor.label(),
+        OptionalLong.of(primaryTimeline(madeFor, control)));
+  }
+
+  /** The control file lags behind the histories, and imported data may lack those. */
+  private int primaryTimeline(Role madeFor, ControlFile control) {
+    return madeFor == Role.REPLICA || control.inRecovery()
+        ? Math.max(control.knownTimeline() + 1, new ArchivedTimelines(server.get()).firstUnused())
+        : Math.max(control.knownTimeline(), server.get().data().newestHistory());
   }
 
   /** Counts as a former primary's data until the rewind is complete. */
@@ -345,7 +354,10 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> prepareHandover() {
-    return new StopSteps(server.get()).beforeHandover();
+    List<Step> steps = new ArrayList<>(new StopSteps(server.get()).beforeHandover());
+    // These steps also follow each promotion, once it is published.
+    steps.addAll(new ArchivedTimelines(server.get()).fillingGaps());
+    return List.copyOf(steps);
   }
 
   @Override

@@ -14,10 +14,8 @@ import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +31,6 @@ import java.util.regex.Pattern;
  */
 public final class PgBackRest {
   private static final String S3 = "s3://";
-
-  private static final Duration CHECK_VALID = Duration.ofSeconds(30);
 
   private static final Pattern COMPLAINT = Pattern.compile("(?:WARN|ERROR: \\[\\d+]): (.*)");
 
@@ -113,56 +109,6 @@ public final class PgBackRest {
       }
       return Optional.empty();
     }
-  }
-
-  /**
-   * Lets {@link ArchiveCommands#historyCommand} work, or no longer. A failure must not stop a
-   * promotion.
-   */
-  public void markPromotion(boolean underWay) {
-    try {
-      if (!underWay) {
-        Files.deleteIfExists(commands.promoting());
-      } else if (isOn() && !isChecked()) {
-        server.files().write(commands.promoting(), "");
-      }
-    } catch (IOException | EnvironmentException unwritable) {
-      // The server then numbers its timeline by the histories that it has itself.
-    }
-  }
-
-  /**
-   * Notes if the archive lacks the next timeline, so that a promotion need not ask. Exit code 1
-   * says that a file is missing, and errors have higher ones (source, {@code cmdArchiveGet}).
-   */
-  public void checkTimelines() throws InterruptedException {
-    try {
-      Files.deleteIfExists(checked());
-      String next = nextHistory();
-      Command get =
-          command(to(), "--stanza=" + stanza(), "archive-get", next, checked().toString())
-              .within(Duration.ofSeconds(ArchiveCommands.HISTORY_SECONDS));
-      if (server.programs().run(get).exitCode() == 1) {
-        server.files().write(checked(), next);
-      }
-    } catch (IOException | EnvironmentException unknown) {
-      // The promotion asks again.
-    }
-  }
-
-  private boolean isChecked() throws IOException {
-    return server.files().holds(checked(), nextHistory())
-        && Files.getLastModifiedTime(checked())
-            .toInstant()
-            .isAfter(server.context().time().now().minus(CHECK_VALID));
-  }
-
-  private Path checked() {
-    return folder().resolve("missing-history");
-  }
-
-  private String nextHistory() {
-    return String.valueOf(server.data().history(server.data().newestHistory() + 1).getFileName());
   }
 
   public Path program() {

@@ -14,8 +14,11 @@ import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.MajorVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.role.RoleLease;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -25,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -242,6 +246,7 @@ public final class PostgresBackups implements Backups {
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.REPLACEMENT, beside())) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
+      reservedTimeline().ifPresent(recovery::skipTimeline);
       // Sound data has what a hole in the archive lacks.
       Route route = recovery.unpack(recovery.routes(sound));
       if (flushed && time.isEmpty()) {
@@ -389,6 +394,20 @@ public final class PostgresBackups implements Backups {
     return Finding.ok(
         "%s can be read%s; backups: %d"
             .formatted(program.to(), count > 0 ? " and written" : "", count));
+  }
+
+  private OptionalLong reservedTimeline() {
+    OperationContext context = servers.get().context();
+    return new RoleLease(
+            context.cloud().zone(),
+            context.names(),
+            context.cloud().liveness(),
+            context.time(),
+            context.random())
+        .view()
+        .record()
+        .map(RoleRecord::highestTimeline)
+        .orElse(OptionalLong.empty());
   }
 
   /** By the histories, because the control file lags until the checkpoint after a promotion. */

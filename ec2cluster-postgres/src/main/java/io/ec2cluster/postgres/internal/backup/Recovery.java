@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
@@ -59,6 +60,7 @@ final class Recovery {
   private final Optional<Instant> time;
   private final StepContext step;
   private Optional<String> damagedSegment = Optional.empty();
+  private int reserved;
 
   Recovery(
       Server node, Survey survey, ScratchServer scratch, Optional<Instant> time, StepContext step) {
@@ -91,6 +93,11 @@ final class Recovery {
       step.note(hole);
     }
     return routes;
+  }
+
+  /** Lets the restored data begin a higher timeline than this one, which the archive may lack. */
+  void skipTimeline(long highest) {
+    reserved = Math.toIntExact(highest);
   }
 
   /** Unpacks the first backup that is not damaged. */
@@ -194,7 +201,8 @@ final class Recovery {
     // The server takes the first number without a history (source, findNewestTimeLine).
     List<Path> taken =
         IntStream.rangeClosed(
-                timeline + 1, Math.max(survey.log().highestTimeline(), node.data().newestHistory()))
+                timeline + 1,
+                Ints.max(reserved, survey.log().highestTimeline(), node.data().newestHistory()))
             .mapToObj(scratch.server().data()::history)
             .toList();
     taken.forEach(history -> node.files().write(history, ""));

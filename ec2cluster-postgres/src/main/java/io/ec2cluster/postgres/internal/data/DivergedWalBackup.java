@@ -6,6 +6,8 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.format.TimelineHistory;
+import io.ec2cluster.postgres.internal.format.TimelineHistory.Stretch;
 import io.ec2cluster.postgres.internal.replication.PrimaryLink;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -18,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
@@ -49,21 +50,22 @@ final class DivergedWalBackup {
   }
 
   /**
-   * Copies the log from where the primary left this node's timeline. Does nothing if it never was
-   * on it.
+   * Copies the log from where the primary left this node's history.
    *
    * @throws RefusedException if there is no room for the copy; nothing is changed then
    */
   void keep(StepContext step) throws InterruptedException {
-    int timeline = server.data().control().knownTimeline();
-    Optional<Lsn> fork = fork(timeline, step);
-    if (fork.isEmpty()) {
+    List<Stretch> own = diverged(step);
+    if (own.isEmpty()) {
       return;
     }
     Path data = server.data().path();
     Path place = new StagedDataDirectory(server).aside(DataDirectory.LOST, step);
     try {
-      List<Path> segments = segments(data.resolve("pg_wal"), timeline, fork.get());
+      List<Path> segments = new ArrayList<>();
+      for (Stretch stretch : own) {
+        segments.addAll(segments(data.resolve("pg_wal"), stretch.timeline(), stretch.start()));
+      }
       requireRoom(segments, data);
       server.files().createDirectory(place);
       for (Path segment : segments) {
@@ -72,22 +74,36 @@ final class DivergedWalBackup {
     } catch (IOException failure) {
       throw OwnedFiles.failed("copying the log of", data, failure);
     }
-    step.note(
-        "changes that only this node had are kept in %s: 'pg_waldump --path %s --start %s --timeline %d' lists them. Delete it when it is not needed any more"
-            .formatted(place, place, fork.get(), timeline));
+    for (Stretch stretch : own) {
+      step.note(
+          "changes that only this node had are kept in %s: 'pg_waldump --path %s --start %s --timeline %d' lists them. Delete it when it is not needed any more"
+              .formatted(place, place, stretch.start(), stretch.timeline()));
+    }
     if (server.data().preparedRole() == Role.PRIMARY) {
-      count(data.resolve("pg_wal"), timeline, fork.get()).ifPresent(commits);
+      List<OptionalLong> counts = new ArrayList<>();
+      for (Stretch stretch : own) {
+        counts.add(count(data.resolve("pg_wal"), stretch));
+      }
+      if (counts.stream().allMatch(OptionalLong::isPresent)) {
+        commits.accept(counts.stream().mapToLong(OptionalLong::orElseThrow).sum());
+      }
     }
   }
 
   /**
-   * The number of commits after a position; empty if it cannot be determined. pg_waldump takes the
-   * end of the log for an error, and prints its statistics before it reports that (source, {@code
+   * The number of commits in a stretch; empty if it cannot be determined. pg_waldump takes the end
+   * of the log for an error, and prints its statistics before it reports that (source, {@code
    * main}).
    */
-  private OptionalLong count(Path log, int timeline, Lsn fork) throws InterruptedException {
+  private OptionalLong count(Path log, Stretch stretch) throws InterruptedException {
     List<String> arguments =
-        List.of("--stats=record", "--path=" + log, "--timeline=" + timeline, "--start=" + fork);
+        new ArrayList<>(
+            List.of(
+                "--stats=record",
+                "--path=" + log,
+                "--timeline=" + stretch.timeline(),
+                "--start=" + stretch.start()));
+    stretch.end().ifPresent(end -> arguments.add("--end=" + end));
     try {
       String table =
           server.programs().run(server.programs().command("pg_waldump", arguments)).output();
@@ -100,9 +116,12 @@ final class DivergedWalBackup {
     }
   }
 
-  private Optional<Lsn> fork(int timeline, StepContext step) throws InterruptedException {
+  private List<Stretch> diverged(StepContext step) throws InterruptedException {
+    int timeline = server.data().control().knownTimeline();
+    TimelineHistory own =
+        TimelineHistory.parse(timeline, OwnedFiles.read(server.data().history(timeline)));
     try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
-      return connection.history(connection.identify().timeline()).endOf(timeline);
+      return own.notIn(connection.history(connection.identify().timeline()));
     }
   }
 

@@ -45,6 +45,30 @@ public record TimelineHistory(int timeline, List<Fork> forks) {
     return new TimelineHistory(timeline, forks);
   }
 
+  /**
+   * A timeline from a position on.
+   *
+   * @param end where it was left; empty for the last one
+   */
+  public record Stretch(int timeline, Lsn start, Optional<Lsn> end) {}
+
+  /** The parts of this history after the point where a later one has left it, the oldest first. */
+  public List<Stretch> notIn(TimelineHistory later) {
+    List<Stretch> own = new ArrayList<>();
+    Optional<Lsn> begin = Optional.empty();
+    for (Fork fork : forks) {
+      Optional<Lsn> start =
+          later.endOf(fork.timeline()).isPresent() ? later.endOf(fork.timeline()) : begin;
+      start
+          .filter(fork.end()::isAfter)
+          .ifPresent(at -> own.add(new Stretch(fork.timeline(), at, Optional.of(fork.end()))));
+      begin = start.map(known -> fork.end());
+    }
+    Optional<Lsn> start = later.endOf(timeline).isPresent() ? later.endOf(timeline) : begin;
+    start.ifPresent(at -> own.add(new Stretch(timeline, at, Optional.empty())));
+    return List.copyOf(own);
+  }
+
   /** Where an ancestor was left; empty if the timeline is not an ancestor. */
   public Optional<Lsn> endOf(int ancestor) {
     return forks.stream().filter(fork -> fork.timeline() == ancestor).map(Fork::end).findFirst();

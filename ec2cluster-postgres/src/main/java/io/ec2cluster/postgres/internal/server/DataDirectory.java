@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,13 +155,22 @@ public final class DataDirectory {
     return path().resolve("pg_wal").resolve("%08X.history".formatted(timeline));
   }
 
-  /** The highest timeline whose history is here. The first one has none. */
+  /** The highest timeline whose real history is here. The first one has none. */
   public int newestHistory() {
+    return histories().stream()
+        .filter(timeline -> !SkippedTimelines.isPlaceholder(history(timeline)))
+        .findFirst()
+        .orElse(1);
+  }
+
+  /** The timelines that have a history file here, the highest first. */
+  List<Integer> histories() {
     return Stream.ofNullable(path().resolve("pg_wal").toFile().list())
         .flatMap(Stream::of)
         .filter(name -> name.matches("[0-9A-F]{8}\\.history"))
-        .mapToInt(name -> Integer.parseUnsignedInt(name, 0, 8, 16))
-        .reduce(1, Math::max);
+        .map(name -> Integer.parseUnsignedInt(name, 0, 8, 16))
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 
   /** Whether the data is a fresh restore of a backup that no server has started on yet. */

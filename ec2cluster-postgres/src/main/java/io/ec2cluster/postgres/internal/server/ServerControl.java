@@ -79,6 +79,7 @@ public final class ServerControl {
    */
   public void start(StepContext step) throws InterruptedException {
     Command command = startCommand();
+    new SkippedTimelines(new DataDirectory(layout, programs), files).removeUnused();
     log.begin();
     if (layout.rpmUnit().isPresent() && usesUnit()) {
       restoreLabels(step);

@@ -15,6 +15,7 @@ import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.SkippedTimelines;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -123,6 +124,7 @@ public final class FollowPrimary {
   }
 
   private void repoint(StepContext step) throws InterruptedException {
+    new SkippedTimelines(server).removeUnused();
     StandbyConfig plan = StandbyConfig.byAddress(server);
     if (!plan.streams()) {
       new SettingsSteps(server, Role.REPLICA, assignment).write(step);

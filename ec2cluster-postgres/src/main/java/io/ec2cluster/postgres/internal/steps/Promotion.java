@@ -4,13 +4,15 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
-import io.ec2cluster.postgres.internal.server.DataDirectory;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.postgres.internal.server.SkippedTimelines;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
@@ -44,9 +46,10 @@ public final class Promotion {
 
   /** What can be done before clients wait. */
   public static List<Step> preparation(Server server) {
-    PgBackRest archive = new PgBackRest(server);
-    return archive.isOn()
-        ? List.of(Step.named("look for later timelines").action(step -> archive.checkTimelines()))
+    return new PgBackRest(server).isOn()
+        ? List.of(
+            Step.named("look for later timelines")
+                .action(step -> new ArchivedTimelines(server).check()))
         : List.of();
   }
 
@@ -63,7 +66,7 @@ public final class Promotion {
                 "Make a replication slot for every other member, so that it can follow from here")
             .action(
                 step -> {
-                  fillHistories();
+                  new SkippedTimelines(server).fillGap();
                   makeSlots(step);
                 }));
     steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).stepsOfRoleChange());
@@ -94,7 +97,8 @@ public final class Promotion {
     if (isInRecovery(step)) {
       endPause(step);
       step.progress("promoting");
-      new PgBackRest(server).markPromotion(true);
+      new ArchivedTimelines(server).markPromotion(true);
+      skipUsedTimelines(step);
       Command command = command();
       CommandResult result = server.programs().run(command);
       if (!result.succeeded() && !isPromoted()) {
@@ -102,7 +106,7 @@ public final class Promotion {
       }
       awaitPromoted(step);
     }
-    new PgBackRest(server).markPromotion(false);
+    new ArchivedTimelines(server).markPromotion(false);
   }
 
   /**
@@ -215,21 +219,15 @@ public final class Promotion {
         .command("pg_ctl", List.of("promote", "-D", server.data().path().toString(), "-W"));
   }
 
-  /**
-   * A promotion skips the timelines that the archive has. A standby asks its primary for the
-   * history of each number, and cannot follow without (source, {@code
-   * WalRcvFetchTimeLineHistoryFiles}). One that names no parent is never taken for its own.
-   */
-  private void fillHistories() {
-    DataDirectory data = server.data();
-    int own = data.newestHistory();
-    int first = own;
-    while (first > 2 && !Files.exists(data.history(first - 1))) {
-      first--;
-    }
-    // Upwards, so that a run that is cut off leaves a gap which the next one finds.
-    for (int skipped = first; skipped < own; skipped++) {
-      server.files().write(data.history(skipped), "# This cluster has skipped this timeline.\n");
+  private void skipUsedTimelines(StepContext step) {
+    int reserved = Math.toIntExact(assignment.get().timeline().orElse(0));
+    boolean skips = reserved > server.data().newestHistory() + 1;
+    new SkippedTimelines(server)
+        .skipTo(Math.max(reserved, new ArchivedTimelines(server).firstUnused()));
+    if (skips && new ArchiveCommands(server).ownArchive().isPresent()) {
+      step.note(
+          "timeline %d is skipped, and your archive may lack its history: take a new backup, because an older one may need recovery_target_timeline = %d"
+              .formatted(reserved - 1, reserved));
     }
   }
 

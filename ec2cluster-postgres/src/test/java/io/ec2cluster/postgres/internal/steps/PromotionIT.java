@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +108,25 @@ class PromotionIT {
     assertDone(promote(replica));
 
     assertPromoted();
+  }
+
+  @Test
+  void aStandbyStartsAgainAfterAFailedPromotionThatWouldHaveSkippedTimelines() {
+    Assignment plain = assignment.get();
+    Assignment fourth =
+        new Assignment(
+            Role.PRIMARY, 4, false, plain.names(), plain.primary(), List.of(), OptionalLong.of(4));
+    Path failing = cluster.binWith("pg_ctl", "exit 1");
+    cluster.run(
+        cluster.engine(cluster.again(replica, s -> s.binDirectory(failing))).promote(() -> fourth));
+    assertThat(replica.data().resolve("pg_wal/00000003.history")).exists();
+    assertThat(cluster.engine(replica).data().primaryTimeline()).hasValue(2);
+    cluster.stop(replica, "immediate");
+
+    assertDone(cluster.run(cluster.engine(replica).promote(() -> fourth)));
+
+    assertThat(cluster.sql(replica, TIMELINE)).isEqualTo("4");
+    assertThat(cluster.engine(replica).data().primaryTimeline()).hasValue(4);
   }
 
   @Test
