@@ -289,6 +289,13 @@ Resources:
                   - dynamodb:GetItem
                   - dynamodb:PutItem
                 Resource: !GetAtt Table.Arn
+              - Sid: CheckTheRouteToTheTable
+                Effect: Allow
+                Action:
+                  - ec2:DescribeNatGateways
+                  - ec2:DescribeRouteTables
+                  - ec2:DescribeVpcEndpoints
+                Resource: "*"
         # deploy/iam/backup.json
         - PolicyName: backup
           PolicyDocument:

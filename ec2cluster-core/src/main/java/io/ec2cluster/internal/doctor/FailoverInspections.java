@@ -1,16 +1,19 @@
 package io.ec2cluster.internal.doctor;
 
+import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.aws.network.TableRoute;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.Watchdog;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.util.Durations;
 import io.ec2cluster.spi.EngineNode;
@@ -20,8 +23,10 @@ import io.ec2cluster.spi.RoleEngine;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What would keep a replica from taking over automatically. */
 public final class FailoverInspections {
@@ -56,6 +61,13 @@ public final class FailoverInspections {
               "run 'ec2cluster coordination create', and add /usr/share/ec2cluster/iam/failover.json to this node's role",
               this::heartbeatLease));
     }
+    context
+        .cloud()
+        .as(AwsCloud.class)
+        .map(TableRoute::of)
+        .ifPresent(
+            route ->
+                all.add(new Inspection("route to the table", "", () -> route.check(this::nodes))));
     if (isAutomatic()) {
       all.add(new Inspection("agent", "", this::agent));
       all.add(new Inspection("watchdog", "", this::watchdog));
@@ -109,6 +121,22 @@ public final class FailoverInspections {
                     "%s runs and does not report its role (%s), so this node takes no part in failover"
                         .formatted(engine.id(), probe.description()),
                     "run 'ec2cluster init'; give an engine of your own a probe() with the role"));
+  }
+
+  /** The instance ids of this node, the primary and the pool. */
+  private Set<String> nodes() {
+    Set<String> ids = new HashSet<>();
+    ids.add(context.cloud().metadata().instanceId());
+    RoleSteps.lease(context)
+        .view()
+        .record()
+        .ifPresent(record -> ids.add(record.owner().instanceId()));
+    if (context.names().replica().isPresent()) {
+      RoleSteps.pool(context).members().stream()
+          .flatMap(set -> set.weighted().stream())
+          .forEach(member -> ids.add(member.setIdentifier()));
+    }
+    return ids;
   }
 
   private Finding heartbeatLease() {
