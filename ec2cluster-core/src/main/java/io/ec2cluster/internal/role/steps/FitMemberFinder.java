@@ -67,7 +67,13 @@ record FitMemberFinder(
   public boolean test(RecordSet set) {
     return PoolMembers.member(set, port)
         .filter(member -> mayRun(member.instanceId()))
-        .filter(member -> isFit(standings.computeIfAbsent(member, memberProbe::of)))
+        .map(member -> standings.computeIfAbsent(member, memberProbe::of))
+        .filter(FitMemberFinder::isFit)
+        // The primary takes the weight of a last replica that it has found dead.
+        .filter(
+            standing ->
+                standing.answer() == Standing.Answer.YES
+                    || set.weighted().orElseThrow().weight() > 0)
         .isPresent();
   }
 

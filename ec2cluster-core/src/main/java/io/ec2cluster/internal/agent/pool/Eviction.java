@@ -1,0 +1,68 @@
+package io.ec2cluster.internal.agent.pool;
+
+import io.ec2cluster.dns.ChangeBatch;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.Departure;
+import io.ec2cluster.role.ReplicaPool;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Keeps readers away from other members, on behalf of the primary. */
+final class Eviction {
+  private final OperationContext context;
+  private final ReplicaPool pool;
+  private final String self;
+
+  Eviction(OperationContext context) {
+    this.context = context;
+    this.pool = RoleSteps.pool(context);
+    this.self = context.cloud().metadata().instanceId();
+  }
+
+  /** Returns what was done, for the log. A member that has another address by now stays. */
+  List<String> of(List<Member> absent) throws InterruptedException {
+    List<RecordSet> members = pool.members();
+    List<RecordSet> leaving =
+        absent.stream()
+            .flatMap(
+                member ->
+                    ReplicaPool.of(members, member.instanceId())
+                        .filter(set -> set.target().equals(Optional.of(member.host())))
+                        .stream())
+            .toList();
+    Set<String> ids = leaving.stream().map(Eviction::id).collect(Collectors.toSet());
+    if (pool.leave(
+            members,
+            ids,
+            set -> !id(set).equals(self) && set.weighted().orElseThrow().weight() > 0,
+            false)
+        != Departure.Kind.LAST) {
+      return ids.stream().map(id -> id + " is out of the replica pool").toList();
+    }
+    standIn(leaving);
+    return ids.stream().map(id -> "the primary serves the readers of " + id).toList();
+  }
+
+  /**
+   * The last replicas stay members, because synchronous commits wait for members, and a crashed
+   * primary asks them for newer data. Route 53 does not answer with a weight of 0 beside a higher
+   * one. The pool checks undo both changes once a replica is fit.
+   */
+  private void standIn(List<RecordSet> last) throws InterruptedException {
+    pool.join(self, new LocalCandidate(context).target());
+    ChangeBatch.Builder batch =
+        ChangeBatch.commented("ec2cluster: " + self + " serves the readers");
+    last.forEach(set -> batch.replace(set, set.weighted(id(set), 0)));
+    context.cloud().zone().apply(batch.build());
+  }
+
+  private static String id(RecordSet set) {
+    return set.weighted().orElseThrow().setIdentifier();
+  }
+}
