@@ -18,6 +18,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.api.ElectionParticipant;
 import io.ec2cluster.internal.api.TypedNode;
 import io.ec2cluster.internal.api.WatchedCluster;
+import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.doctor.CoreInspections;
 import io.ec2cluster.internal.doctor.FailoverInspections;
 import io.ec2cluster.internal.doctor.InspectionRunner;
@@ -31,6 +32,7 @@ import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.internal.role.BackupOperations;
 import io.ec2cluster.internal.role.MemberGuard;
 import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.status.MovePlan;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.metadata.MetadataSource;
 import io.ec2cluster.spi.Change;
@@ -106,7 +108,9 @@ public final class Ec2Cluster implements AutoCloseable {
     this.inputs =
         new OperationInputs(
             builder.time, builder.random, builder.commands(), builder.listener, builder.program);
-    this.cloud = Suppliers.memoize(() -> builder.cloud.orElseGet(() -> open(builder.metadata)));
+    this.cloud =
+        Suppliers.memoize(
+            () -> new RoutedCloud(builder.cloud.orElseGet(() -> open(builder.metadata))));
   }
 
   private Ec2Cluster(Ec2Cluster original, Map<String, Record> engineSettings) {
@@ -140,7 +144,10 @@ public final class Ec2Cluster implements AutoCloseable {
     EngineModule module = catalog.get(engine);
     ImmutableList.Builder<Operation<?>> operations = ImmutableList.builder();
     if (module instanceof RoleEngine role) {
-      operations.addAll(RoleOperations.of(role)).addAll(BackupOperations.of(role));
+      operations
+          .addAll(RoleOperations.of(role))
+          .add(MovePlan.operation(role))
+          .addAll(BackupOperations.of(role));
     }
     if (module.coordinates()) {
       operations.addAll(CoordinationOperations.all());

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param former the published primary before the owner, if known
  * @param primaryName the name that clients use
  * @param primaryTargets what the name points at
+ * @param storage where the record is kept; empty if an earlier release has answered
  */
 public record LeaseReport(
     String name,
@@ -37,10 +38,50 @@ public record LeaseReport(
     Optional<Instant> publishedAt,
     Optional<String> former,
     String primaryName,
-    List<String> primaryTargets) {
+    List<String> primaryTargets,
+    Optional<StorageReport> storage) {
+
+  /** A report that does not say where the record is kept. */
+  public LeaseReport(
+      String name,
+      boolean present,
+      Optional<String> cluster,
+      Optional<String> state,
+      Optional<Long> epoch,
+      Optional<String> owner,
+      Optional<String> address,
+      Optional<Boolean> everPublished,
+      Optional<String> dataIdentity,
+      Optional<Instant> claimedAt,
+      Optional<Instant> publishedAt,
+      Optional<String> former,
+      String primaryName,
+      List<String> primaryTargets) {
+    this(
+        name,
+        present,
+        cluster,
+        state,
+        epoch,
+        owner,
+        address,
+        everPublished,
+        dataIdentity,
+        claimedAt,
+        publishedAt,
+        former,
+        primaryName,
+        primaryTargets,
+        Optional.empty());
+  }
 
   /** Reports a cluster's role record and primary name. */
   public static LeaseReport of(RoleNames names, RoleView view) {
+    return of(names, view, Optional.empty());
+  }
+
+  /** Also reports where they are kept. */
+  public static LeaseReport of(RoleNames names, RoleView view, Optional<StorageReport> storage) {
     Optional<RoleRecord> record = view.record();
     return new LeaseReport(
         names.record().text(),
@@ -56,7 +97,8 @@ public record LeaseReport(
         record.flatMap(RoleRecord::publishedAt),
         record.flatMap(RoleRecord::former).map(Owner::toString),
         names.primary().text(),
-        view.primary().stream().map(LeaseReport::target).toList());
+        view.primary().stream().map(LeaseReport::target).toList(),
+        storage);
   }
 
   private static String target(RecordSet set) {

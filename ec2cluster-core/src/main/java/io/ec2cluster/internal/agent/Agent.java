@@ -16,6 +16,7 @@ import io.ec2cluster.internal.agent.http.HttpListener;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
 import io.ec2cluster.internal.api.WatchedCluster;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.role.MemberGuard;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -124,6 +125,7 @@ public final class Agent {
         listener;
         services) {
       parts.forEach(managed -> serveClients(managed, services));
+      parts.forEach(managed -> mirror(managed, services));
       log.info(
           "listening at %s; engines: %s"
               .formatted(
@@ -132,6 +134,14 @@ public final class Agent {
       serve();
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private void mirror(ManagedEngine engine, Closer services) {
+    if (engine.module() instanceof RoleEngine) {
+      MirrorLoop mirror = new MirrorLoop(engine.context(), log);
+      services.register(mirror::end);
+      loops.add(new Worker.Loop(engine.id() + " mirror", mirror::round, mirror::pause));
     }
   }
 
@@ -176,6 +186,9 @@ public final class Agent {
       roles.add(role);
       schedules.add(role.tasks());
       loops.addAll(role.actors());
+      if (settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC) {
+        role.endPoints().outside().reportTable(RoleStorage.of(context).use());
+      }
       if (settings.backup().to().isPresent()) {
         BackupScheduler backups = new BackupScheduler(engine, role.endPoints(), log, time);
         loops.add(

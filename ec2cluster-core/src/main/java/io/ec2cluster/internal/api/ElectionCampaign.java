@@ -9,6 +9,7 @@ import io.ec2cluster.coordination.Lease;
 import io.ec2cluster.coordination.Leases;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
@@ -63,7 +64,11 @@ public final class ElectionCampaign {
     this.length = length;
     this.name =
         pointer.map(
-            set -> new LeaderDnsName(context.cloud().zone().answeringWithin(timeout), key, set));
+            set ->
+                new LeaderDnsName(
+                    RoutedCloud.backEndOf(context.cloud()).zone().answeringWithin(timeout),
+                    key,
+                    set));
   }
 
   /** A term ends a fifth of a lease early, so that its work has stopped before the next begins. */

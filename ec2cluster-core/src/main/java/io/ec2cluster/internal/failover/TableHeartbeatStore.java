@@ -1,16 +1,16 @@
 package io.ec2cluster.internal.failover;
 
-import com.google.common.base.Ascii;
-import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.ChangeConflictException;
+import io.ec2cluster.internal.authority.ItemStore;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.spi.OperationContext;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,26 +22,24 @@ import java.util.function.Supplier;
  */
 public final class TableHeartbeatStore implements HeartbeatStore {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
-  private static final int HASH_LENGTH = 12;
 
-  private final RecordTable table;
+  private final ItemStore items;
   private final RecordKey key;
   private volatile Optional<String> problem = Optional.empty();
 
   /** The lease that is stored under a key. */
   public TableHeartbeatStore(RecordTable table, RecordKey key) {
-    this(key, table.answeringWithin(CALL_TIMEOUT));
+    this(new ItemStore(table, key, Time.system()).answeringWithin(CALL_TIMEOUT));
   }
 
-  private TableHeartbeatStore(RecordKey key, RecordTable table) {
-    this.table = table;
-    this.key = key;
+  private TableHeartbeatStore(ItemStore items) {
+    this.items = items;
+    this.key = items.key();
   }
 
   /** The lease of the configured cluster for a command, whose calls are repeated like any other. */
   public static TableHeartbeatStore retrying(OperationContext context) {
-    return new TableHeartbeatStore(
-        key(context, kind(context.settings())), context.cloud().records());
+    return new TableHeartbeatStore(items(context));
   }
 
   /**
@@ -50,25 +48,24 @@ public final class TableHeartbeatStore implements HeartbeatStore {
    * @throws io.ec2cluster.UsageException if the back end cannot store records
    */
   public static TableHeartbeatStore of(OperationContext context) {
-    return new TableHeartbeatStore(
-        context.cloud().records(), key(context, kind(context.settings())));
+    return new TableHeartbeatStore(items(context).answeringWithin(CALL_TIMEOUT));
   }
 
-  /**
-   * The key of what is stored for the failover of the configured cluster. Staging and production
-   * may use the same cluster name and the same table, so the key also depends on the zone and the
-   * name of the role record.
-   */
+  private static ItemStore items(OperationContext context) {
+    return context.settings().failover() == FailoverPolicy.OBSERVE
+        ? new ItemStore(
+            context.cloud().records(), key(context, kind(context.settings())), context.time())
+        : RoleStorage.of(context).items();
+  }
+
+  /** The key of what is stored for the failover of the configured cluster. */
   public static RecordKey key(OperationContext context, String kind) {
-    // The id of a local zone names its file. It is not needed, because the records lie beside that
-    // file.
-    String zone = context.cloud().id().equals("local") ? "" : context.cloud().zone().id();
-    String place =
-        Hashing.sha256()
-            .hashString(zone + " " + context.names().record(), StandardCharsets.UTF_8)
-            .toString()
-            .substring(0, HASH_LENGTH);
-    return RecordKey.of(kind, Ascii.toLowerCase(context.cluster()), place);
+    return ItemStore.keyOf(
+        kind,
+        context.cluster(),
+        context.names(),
+        context.cloud(),
+        () -> context.cloud().zone().id());
   }
 
   /**
@@ -86,7 +83,12 @@ public final class TableHeartbeatStore implements HeartbeatStore {
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> read() {
-    return answer(this::stored);
+    return answer(() -> parsed(items.heartbeat()));
+  }
+
+  @Override
+  public boolean holdsRole() {
+    return items.holdsRole();
   }
 
   @Override
@@ -97,13 +99,9 @@ public final class TableHeartbeatStore implements HeartbeatStore {
               Optional.of(seen)
                   .filter(found -> found.version() > 0)
                   .map(found -> found.stored(key));
-          try {
-            table.put(old, next.stored(key));
-            return next;
-          } catch (ChangeConflictException other) {
-            // Another node has written, or an earlier attempt of this call has arrived.
-            return stored();
-          }
+          StoredRecord written = next.stored(key);
+          Optional<StoredRecord> now = items.replaceHeartbeat(old, written);
+          return now.equals(Optional.of(written)) ? next : parsed(now);
         });
   }
 
@@ -122,8 +120,8 @@ public final class TableHeartbeatStore implements HeartbeatStore {
     }
   }
 
-  private Heartbeat stored() {
-    return table.read(key).map(Heartbeat::of).orElseGet(Heartbeat::none);
+  private static Heartbeat parsed(Optional<StoredRecord> stored) {
+    return stored.map(Heartbeat::of).orElseGet(Heartbeat::none);
   }
 
   private CompletableFuture<Optional<Heartbeat>> answer(Supplier<Heartbeat> call) {

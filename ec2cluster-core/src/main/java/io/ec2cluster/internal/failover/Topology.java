@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.api.Primary;
+import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param servesWriters whether {@code /primary} answers 200
  * @param servesReaders whether {@code /replica} does
  * @param members the other nodes that it knows; the primary's agent knows all replicas in the pool
+ * @param table empty if it cannot use format 2
  */
 public record Topology(
     String cluster,
@@ -22,9 +24,21 @@ public record Topology(
     Optional<Primary> primary,
     boolean servesWriters,
     boolean servesReaders,
-    List<Member> members) {
+    List<Member> members,
+    Optional<TableUse> table) {
   /** The last word of the path. */
   public static final String PATH = "topology";
+
+  /** The answer of an agent that cannot use format 2. */
+  public Topology(
+      String cluster,
+      String instance,
+      Optional<Primary> primary,
+      boolean servesWriters,
+      boolean servesReaders,
+      List<Member> members) {
+    this(cluster, instance, primary, servesWriters, servesReaders, members, Optional.empty());
+  }
 
   /** The owner of a record as the primary. */
   public static Primary ownerOf(RoleRecord record) {

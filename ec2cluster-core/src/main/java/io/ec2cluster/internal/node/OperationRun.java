@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.node;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
@@ -9,6 +10,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Inspection;
+import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.hook.FailureHook;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
 import io.ec2cluster.internal.plan.NodeLock;
@@ -48,6 +50,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
   private final PlanRunner runner;
   private final NodeContext context;
   private final List<String> notes = new ArrayList<>();
+  private volatile Optional<RoutedCloud> routed = Optional.empty();
   private Consumer<String> noted = this::reportNote;
 
   public OperationRun(
@@ -61,7 +64,22 @@ public final class OperationRun implements NodeContext.PlanExecution {
     this.operation = operation;
     this.inputs = inputs;
     this.runner = new PlanRunner(inputs.time(), inputs.random(), inputs.listener());
-    this.context = new NodeContext(settings, engineSettings, cloud, inputs, this);
+    this.context =
+        new NodeContext(
+            settings, engineSettings, Suppliers.memoize(() -> route(cloud.get())), inputs, this);
+  }
+
+  /** Only a cluster with a primary has records that may be in the table. */
+  private Cloud route(Cloud cloud) {
+    boolean hasRole =
+        (engine instanceof RoleEngine || engine instanceof NoEngine)
+            && context.settings().dns().primaryName().isPresent();
+    if (hasRole && cloud instanceof RoutedCloud shared) {
+      RoutedCloud own = shared.forOperation(context);
+      routed = Optional.of(own);
+      return own;
+    }
+    return RoutedCloud.backEndOf(cloud);
   }
 
   /** A context for what needs no engine: the view from outside, and elections. */
@@ -79,6 +97,9 @@ public final class OperationRun implements NodeContext.PlanExecution {
     noted = notes::add;
     RunResult result = result(change, options, dryRun);
     new FailureHook(context, engine.id(), operation).runIfFailed(result, dryRun, progress());
+    if (!dryRun) {
+      routed.flatMap(RoutedCloud::finishCommand).ifPresent(notes::add);
+    }
     return report(result, dryRun);
   }
 

@@ -4,6 +4,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.internal.disk.DiskReport;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.status.MemberResponse;
@@ -35,6 +36,7 @@ public final class ClientQueries {
   private final Time time;
   private final Map<String, Thread> asking = new ConcurrentHashMap<>();
   private final Map<String, CachedResponse> answers = new ConcurrentHashMap<>();
+  private volatile Optional<Supplier<TableUse>> table = Optional.empty();
 
   /** An answer, when it came, and the state of the role when it was asked for. */
   private record CachedResponse(MemberResponse answer, long at, Optional<Primary> primary) {}
@@ -55,6 +57,11 @@ public final class ClientQueries {
     this.replicas = replicas;
     this.query = query;
     this.time = time;
+  }
+
+  /** Sets the source of {@link Topology#table}, which must not wait. */
+  public void reportTable(Supplier<TableUse> use) {
+    table = Optional.of(use);
   }
 
   /** Empty if the path is none of these. Never waits. */
@@ -96,7 +103,8 @@ public final class ClientQueries {
                 samples.record().map(record -> PoolMembers.of(record.owner())).stream(),
                 replicas.get().stream())
             .distinct()
-            .toList());
+            .toList(),
+        table.map(Supplier::get));
   }
 
   private HttpResponse shared(String path) {

@@ -42,7 +42,7 @@ public final class LeaseQueries {
 
   /** Needs neither an engine nor metadata. */
   public static Answer show(OperationContext context) {
-    LeaseReport report = LeaseReport.of(context.names(), RoleSteps.lease(context).view());
+    LeaseReport report = StorageStatus.lease(context, RoleSteps.lease(context).view());
     return new Answer(report, StatusText.of(report), HOLDS);
   }
 

@@ -10,7 +10,6 @@ import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.internal.util.Parallel;
-import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -154,7 +153,7 @@ public final class RemoteStatusQueries {
         new StatusReport(
             context.cluster(),
             Membership.instanceId(context).orElse(""),
-            LeaseReport.of(context.names(), view),
+            StorageStatus.lease(context, view),
             pool.stream().map(StatusQuery::pooled).toList(),
             MemberResponse.noMember(reach),
             rows,

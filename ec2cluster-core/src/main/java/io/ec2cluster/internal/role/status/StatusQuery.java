@@ -108,12 +108,14 @@ public final class StatusQuery {
                 members.stream().anyMatch(StatusQuery::isRunningOwner)
                     ? view.record()
                     : Optional.empty());
+    LeaseReport lease = StorageStatus.lease(context, view);
     List<String> problems =
         Stream.of(
                 findings.problems().stream(),
                 WriteFindings.lines(writes, Finding.Verdict.PROBLEM).stream(),
                 obstacle(probe, view).stream(),
                 backups.problems().stream(),
+                StorageStatus.problem(lease, context.time().now()).stream(),
                 FailoverReadiness.problem(context, view.record()).stream())
             .flatMap(found -> found)
             .toList();
@@ -122,7 +124,7 @@ public final class StatusQuery {
         new StatusReport(
             context.cluster(),
             self,
-            LeaseReport.of(context.names(), view),
+            lease,
             pool.stream().map(StatusQuery::pooled).toList(),
             here(probe, data.description()),
             members,

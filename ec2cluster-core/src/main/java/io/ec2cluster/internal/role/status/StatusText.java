@@ -113,6 +113,14 @@ final class StatusText {
             + (report.primaryTargets().isEmpty()
                 ? "(none)"
                 : String.join(", ", report.primaryTargets())));
+    report
+        .storage()
+        .filter(any -> report.present())
+        .ifPresent(storage -> line(text, "format", StorageStatus.format(storage)));
+    report
+        .storage()
+        .flatMap(StorageStatus::mirror)
+        .ifPresent(state -> line(text, "DNS names", state));
     return text.toString();
   }
 

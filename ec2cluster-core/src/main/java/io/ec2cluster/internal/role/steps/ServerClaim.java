@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.internal.node.ClusterDnsNames;
 import io.ec2cluster.metadata.InstanceMetadata;
@@ -178,7 +179,12 @@ public final class ServerClaim {
       return false;
     }
     Cloud cloud = context.cloud();
-    return new RoleLease(cloud.zone(), names, cloud.liveness(), context.time(), context.random())
+    return new RoleLease(
+            RoleStorage.of(context, cluster, names).zone(),
+            names,
+            cloud.liveness(),
+            context.time(),
+            context.random())
         .view()
         .record()
         .filter(record -> record.cluster().equals(cluster) && record.state() != RoleState.FREE)
@@ -192,7 +198,8 @@ public final class ServerClaim {
     return record.isOwnedBy(self)
         || hasFollowed(record.cluster())
         || names.replica().stream()
-            .flatMap(pool -> context.cloud().zone().list(pool).stream())
+            .flatMap(
+                pool -> RoleStorage.of(context, record.cluster(), names).zone().list(pool).stream())
             .flatMap(set -> set.weighted().stream())
             .anyMatch(member -> member.setIdentifier().equals(self))
         || Membership.follows(self, node.get(), record)

@@ -1,0 +1,108 @@
+package io.ec2cluster.e2e.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.e2e.redis.RedisNodes.Node;
+import io.ec2cluster.e2e.support.AgentHttpClient;
+import io.ec2cluster.e2e.support.AwsFixture;
+import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.MotoExtension;
+import io.ec2cluster.testing.standin.MotoServer;
+import io.ec2cluster.testing.standin.Route53Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Format 2 with real servers: to the table, through an outage of Route 53, and back. */
+@Tag("ci")
+@Timeout(300)
+@ExtendWith(MotoExtension.class)
+class LeaseMoveIT {
+  private static final int OK = 200;
+
+  private final int agentPort = LoopbackPorts.free();
+
+  @Test
+  void aMovedClusterFailsOverWithoutRoute53(MotoServer moto) throws IOException {
+    try (AwsFixture aws = new AwsFixture(moto);
+        RedisNodes nodes = new RedisNodes(aws.environment())) {
+      List<String> ids = aws.runInstances(2);
+      Node first = configured(nodes, 11, ids.get(0));
+      Node second = configured(nodes, 12, ids.get(1));
+      nodes.run(first, "coordination", "create").expect(0);
+      nodes.run(first, "init").expect(0);
+      ToolRun agent = nodes.start(first, "agent");
+      nodes.run(second, "init").expect(0);
+      ToolRun unused = nodes.start(second, "agent");
+      nodes.awaitSuccess(second, "failover");
+
+      moveUnderWrites(nodes, first, "table");
+      assertThat(aws.zone().contents().toString()).contains("\"v=2\"");
+      nodes.assertReplicates(first, List.of(second));
+
+      aws.route53().faults().random(new Random(1), 100, Route53Fault.UNAVAILABLE);
+      nodes.die(first, agent);
+      talk(second).await("/primary", OK);
+      nodes.run(first, "init").expect(0);
+      nodes.assertReplicates(second, List.of(first));
+      Eventually.holds(
+          () ->
+              assertThat(nodes.run(first, "status").output())
+                  .contains("\"format\" : 2")
+                  .containsPattern("\"problem\" : \".*Route 53"));
+      assertThat(targets(aws, "primary")).containsExactly(first.address());
+
+      aws.route53().faults().clear();
+      Eventually.holds(() -> assertThat(targets(aws, "primary")).containsExactly(second.address()));
+      assertThat(targets(aws, "replica")).contains(first.address());
+
+      moveUnderWrites(nodes, second, "zone");
+      assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "\"token=");
+      assertThat(nodes.run(first, "lease", "show").output()).contains("\"format\" : 1");
+    }
+  }
+
+  private void moveUnderWrites(RedisNodes nodes, Node primary, String to) throws IOException {
+    ToolRun move = nodes.start(primary, "lease", "move", "--to", to);
+    while (move.process().isAlive()) {
+      assertThat(nodes.ask(primary, "SET", "moving", to)).isEqualTo("OK");
+      assertThat(talk(primary).status("/primary")).isEqualTo(OK);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
+    }
+    move.await().expect(0);
+  }
+
+  /** The zone is given by its name, so that its id has to come from the state directory. */
+  private Node configured(RedisNodes nodes, int number, String id) throws IOException {
+    Node node = nodes.failingOver(nodes.node(number, id), agentPort);
+    Path file = node.folder().resolve("config.yaml");
+    Files.writeString(
+        file,
+        Files.readString(file).replace("zone-id: Z1", "zone: example.com")
+            + "coordination: {table: move-"
+            + agentPort
+            + "}\n");
+    return node;
+  }
+
+  private static List<String> targets(AwsFixture aws, String label) {
+    return aws.zone().contents(DnsName.of(label + ".maindb.example.com")).stream()
+        .flatMap(set -> set.target().stream())
+        .toList();
+  }
+
+  private AgentHttpClient talk(Node node) {
+    return new AgentHttpClient(node.address(), agentPort);
+  }
+}

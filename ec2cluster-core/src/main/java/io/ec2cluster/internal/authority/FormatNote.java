@@ -1,0 +1,56 @@
+package io.ec2cluster.internal.authority;
+
+import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.util.QueryString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a machine keeps in its state directory about a cluster that was moved, so that it finds the
+ * item while Route 53 is down. It only says where to ask first, so it may be missing or outdated.
+ *
+ * @param zoneId part of the item's key
+ * @param endedMove a move whose item is known to decide no longer
+ */
+record FormatNote(boolean inTable, String zoneId, String endedMove) {
+  static final FormatNote NONE = new FormatNote(false, "", "");
+
+  private static final Logger LOG = LoggerFactory.getLogger(FormatNote.class);
+
+  static FormatNote read(Path file) {
+    try {
+      Map<String, String> fields = QueryString.parse(new AtomicFile(file).find().orElse(""));
+      return new FormatNote(
+          QueryString.number(fields, "format") == 2,
+          fields.getOrDefault("zone", ""),
+          fields.getOrDefault("ended", ""));
+    } catch (IOException unreadable) {
+      LOG.debug("cannot read {}", file, unreadable);
+      return NONE;
+    }
+  }
+
+  /** Returns whether it was written. A machine that is no member gets no state directory for it. */
+  boolean write(Path file) {
+    if (!Files.isWritable(file.resolveSibling(""))) {
+      return false;
+    }
+    try {
+      new AtomicFile(file)
+          .write(
+              QueryString.text(
+                      Map.of("format", inTable ? "2" : "1", "zone", zoneId, "ended", endedMove))
+                  + "\n",
+              PosixFilePermissions.fromString("rw-r--r--"));
+      return true;
+    } catch (IOException unwritable) {
+      LOG.debug("cannot write {}", file, unwritable);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.ec2cluster.internal.authority;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.coordination.StoredRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is stored under the key of the heartbeat lease: in format 1 that lease alone, in format 2
+ * {@code authority NAMES|VERSION|NONCE|LEASE}. The lease keeps its own version and nonce, so that a
+ * change of the names does not look like a heartbeat. Immutable.
+ *
+ * @param namesText the names as they are stored, which a heartbeat passes on unread
+ */
+record Item(
+    StoredRecord stored, StoredRecord heartbeat, String namesText, Optional<StoredNames> names) {
+  private static final String WORD = "authority ";
+  private static final int NONCE_LENGTH = 16;
+
+  static Item plain(StoredRecord heartbeat) {
+    return new Item(heartbeat, heartbeat, "", Optional.empty());
+  }
+
+  /**
+   * Reads either format.
+   *
+   * @param earlier saves parsing names that have not changed
+   */
+  static Item of(StoredRecord stored, Optional<Item> earlier) {
+    if (!stored.value().startsWith(WORD)) {
+      return plain(stored);
+    }
+    List<String> parts =
+        Splitter.on('|').limit(4).splitToList(stored.value().substring(WORD.length()));
+    try {
+      if (parts.size() < 4) {
+        throw new IllegalArgumentException("expected NAMES|VERSION|NONCE|LEASE");
+      }
+      String text = parts.get(0);
+      StoredNames names =
+          earlier
+              .filter(item -> item.namesText.equals(text))
+              .flatMap(Item::names)
+              .orElseGet(() -> StoredNamesText.read(text));
+      return new Item(
+          stored,
+          new StoredRecord(stored.key(), parts.get(3), Long.parseLong(parts.get(1)), parts.get(2)),
+          text,
+          Optional.of(names));
+    } catch (IllegalArgumentException damage) {
+      throw new EnvironmentException(
+          "the record %s holds the role in a form that this version cannot read: found '%s'; %s. Use the version of ec2cluster that wrote it"
+              .formatted(stored.key(), stored.value(), damage.getMessage()),
+          damage);
+    }
+  }
+
+  Item withHeartbeat(StoredRecord next) {
+    return names.isEmpty() ? plain(next) : successor(next, namesText, names.get());
+  }
+
+  Item withNames(StoredNames next) {
+    return successor(heartbeat, StoredNamesText.write(next), next);
+  }
+
+  Item withoutNames() {
+    return plain(heartbeat);
+  }
+
+  /** The nonce is never the lease's own, so a writer of format 1 cannot replace the item. */
+  private Item successor(StoredRecord beat, String text, StoredNames next) {
+    String value = WORD + text + "|" + beat.version() + "|" + beat.nonce() + "|" + beat.value();
+    String nonce =
+        Hashing.sha256()
+            .hashString(stored.nonce() + value, StandardCharsets.UTF_8)
+            .toString()
+            .substring(0, NONCE_LENGTH);
+    return new Item(
+        new StoredRecord(stored.key(), value, stored.version() + 1, nonce),
+        beat,
+        text,
+        Optional.of(next));
+  }
+}

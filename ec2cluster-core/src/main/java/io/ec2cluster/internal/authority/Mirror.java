@@ -1,0 +1,135 @@
+package io.ec2cluster.internal.authority;
+
+import com.google.common.base.Ascii;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.dns.ChangeConflictException;
+import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.dns.Weighted;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Copies an active item's records to the zone. The copy only moves forward: one batch replaces
+ * exactly the TXT record that was read, and never by an earlier revision.
+ */
+final class Mirror {
+  private static final int ATTEMPTS = 3;
+  private static final int LONGEST_PROBLEM = 300;
+
+  private final ClusterStores stores;
+
+  Mirror(ClusterStores stores) {
+    this.stores = stores;
+  }
+
+  /** Finishes a move, and copies the records if the item says that the zone is behind. */
+  void catchUp() {
+    if (new Move(stores).finish()
+        && stores.sightings().names().map(StoredNames::needsWork).orElse(false)) {
+      compare();
+    }
+  }
+
+  /** Makes the zone show the item, whatever that says about it, and notes the outcome there. */
+  void compare() {
+    Optional<StoredNames> found = active();
+    if (found.isEmpty()) {
+      return;
+    }
+    try {
+      copy(found.get(), false);
+    } catch (EnvironmentException | UsageException failed) {
+      noteFailure(found.get(), String.valueOf(failed.getMessage()));
+      throw failed;
+    }
+  }
+
+  /** Writes the mirror even if it is current. */
+  void rewrite() {
+    active().ifPresent(names -> copy(names, true));
+  }
+
+  private void noteFailure(StoredNames tried, String message) {
+    String problem = Ascii.truncate(message, LONGEST_PROBLEM, "...");
+    // Another node may have succeeded meanwhile.
+    stores
+        .items()
+        .update(
+            tried,
+            now ->
+                Optional.of(
+                    now.copy().revision() > tried.copy().revision()
+                        ? now
+                        : now.notCopied(problem, stores.time().now())));
+  }
+
+  private void copy(StoredNames found, boolean always) {
+    for (int i = 1; ; i++) {
+      try {
+        copyOnce(found, always);
+        return;
+      } catch (ChangeConflictException other) {
+        if (i == ATTEMPTS) {
+          throw other;
+        }
+      }
+    }
+  }
+
+  private void copyOnce(StoredNames found, boolean always) {
+    ZoneNames zone = ZoneNames.read(stores, found.pools());
+    // Read after the zone, so it is at least as new as the mirror.
+    Optional<StoredNames> latest =
+        active().filter(now -> now.isSameStep(found) && now.pools().equals(found.pools()));
+    if (latest.isEmpty()) {
+      return;
+    }
+    StoredNames names = latest.get();
+    if (zone.record().isPresent()) {
+      RecordFields shown = zone.record().get();
+      if (!shown.isMirrorOf(names)) {
+        new Move(stores).giveUp(names, shown);
+        return;
+      }
+      if (shown.revision() > names.revision()) {
+        throw new EnvironmentException(
+            "the zone has revision %d of the names, the table only %d. If the table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
+                .formatted(shown.revision(), names.revision(), stores.items().key()));
+      }
+    }
+    RecordSet record = RecordFields.mirrorOf(names, stores.table());
+    List<RecordSet> pointers = pointers(names);
+    if (always || !zone.shows(record, pointers)) {
+      stores
+          .zone()
+          .apply(zone.changeTo(record, pointers, "revision " + names.revision() + " of the names"));
+    }
+    stores.items().update(names, now -> Optional.of(now.copied(names, stores.time().now())));
+  }
+
+  /** An empty pool shows the primary, because resolvers remember a missing name for minutes. */
+  private List<RecordSet> pointers(StoredNames names) {
+    List<RecordSet> sets = new ArrayList<>(names.pointers());
+    for (DnsName pool : names.pools()) {
+      if (sets.stream().noneMatch(set -> set.name().equals(pool))) {
+        for (RecordSet primary : names.primary()) {
+          sets.add(
+              new RecordSet(
+                  pool,
+                  primary.type(),
+                  primary.ttl(),
+                  primary.values(),
+                  Optional.of(new Weighted(ZoneNames.STAND_IN, 1))));
+        }
+      }
+    }
+    return sets;
+  }
+
+  private Optional<StoredNames> active() {
+    return stores.items().names().filter(StoredNames::isActive);
+  }
+}

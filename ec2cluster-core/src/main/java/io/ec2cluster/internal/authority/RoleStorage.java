@@ -1,0 +1,167 @@
+package io.ec2cluster.internal.authority;
+
+import com.google.common.collect.Comparators;
+import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.dns.HostedZone;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.role.StorageReport;
+import io.ec2cluster.spi.Cloud;
+import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** One cluster's records in either format: the way into this package. Thread-safe. */
+public final class RoleStorage {
+  private final ClusterStores stores;
+  private final boolean hasTable;
+  private final BackgroundCopy copy = new BackgroundCopy();
+
+  RoleStorage(ClusterStores stores, boolean hasTable) {
+    this.stores = stores;
+    this.hasTable = hasTable;
+  }
+
+  /** That of the configured cluster. Sends no request. */
+  public static RoleStorage of(OperationContext context) {
+    return of(context, context.cluster(), context.names());
+  }
+
+  /** That of any cluster with the same back end. */
+  public static RoleStorage of(OperationContext context, String cluster, RoleNames names) {
+    return context.cloud() instanceof RoutedCloud routed
+        ? routed.storage(context, cluster, names)
+        : open(context.cloud(), context, cluster, names, Optional.empty());
+  }
+
+  static RoleStorage open(
+      Cloud backEnd,
+      OperationContext context,
+      String cluster,
+      RoleNames names,
+      Optional<Path> note) {
+    ClusterSettings settings = context.settings();
+    String table = backEnd.id().equals("local") ? "local" : settings.coordination().table();
+    return new RoleStorage(
+        new ClusterStores(
+            backEnd,
+            cluster,
+            names,
+            table,
+            new Sightings(note, context.time()),
+            context.time(),
+            Optional.empty()),
+        settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC);
+  }
+
+  /** The zone, with the cluster's own records from the store that decides. */
+  public HostedZone zone() {
+    // In format 1 a zone that cannot be found fails here, and not in a call with a time limit.
+    String unused = stores.zoneId();
+    return new TableZone(stores, hasTable, () -> copy.start(stores));
+  }
+
+  /** The item with the heartbeat lease. */
+  public ItemStore items() {
+    return stores.items();
+  }
+
+  public Move move() {
+    return new Move(stores);
+  }
+
+  /** Reads the item, and then reports as {@link #report} does. */
+  public StorageReport readReport() {
+    return report(stores.items().names());
+  }
+
+  /** Where the last reading of the role record found it. Sends no request. */
+  public StorageReport report() {
+    return report(stores.sightings().inTable() ? stores.sightings().names() : Optional.empty());
+  }
+
+  private StorageReport report(Optional<StoredNames> names) {
+    return new StorageReport(
+        names.isPresent() ? 2 : 1,
+        names.map(any -> stores.table()),
+        names
+            .filter(found -> !found.isActive())
+            .map(found -> found.form() == StoredNames.Form.MOVING ? "table" : "zone"),
+        names.map(found -> found.revision() - found.copy().revision()).orElse(0L),
+        names.flatMap(found -> found.copy().behindSince()),
+        names.flatMap(found -> found.copy().problem()));
+  }
+
+  /** Where this configuration would keep which names in format 2. All members must agree on it. */
+  public String place() {
+    return "table %s%s, record %s, replica name %s"
+        .formatted(
+            stores.table(),
+            stores.backEnd().id().equals("aws")
+                ? stores
+                    .backEnd()
+                    .as(AwsCloud.class)
+                    .map(aws -> " in " + aws.clients().region())
+                    .orElse("")
+                : "",
+            stores.items().key(),
+            stores.names().replica().map(DnsName::text).orElse("none"));
+  }
+
+  /** What an agent tells others. The supplier never waits. */
+  public Supplier<TableUse> use() {
+    String place = place();
+    return () -> new TableUse(place, stores.sightings().readsItem());
+  }
+
+  /** As {@link Cloud#hostFor}, but a name counts as published only once the zone has it. */
+  Optional<String> hostFor(DnsName name, Optional<Instant> publishedAt) {
+    Optional<StoredNames> names = stores.sightings().names().filter(StoredNames::isActive);
+    if (names.isEmpty() || !name.equals(stores.names().primary())) {
+      return stores.backEnd().hostFor(name, publishedAt);
+    }
+    Optional<Instant> copied = names.get().copy().primarySince();
+    return copied.isEmpty()
+        ? names.get().primary().stream().findFirst().flatMap(RecordSet::target)
+        : stores
+            .backEnd()
+            .hostFor(
+                name,
+                Optional.of(Comparators.max(copied.get(), publishedAt.orElse(Instant.EPOCH))));
+  }
+
+  /** Copies the item to the zone now, if that is behind. */
+  public void mirror() {
+    new Mirror(stores).catchUp();
+  }
+
+  /**
+   * Leaves the mirror to an agent's loop, until {@link #endSchedule}.
+   *
+   * @param wake called when something may have become due; must not block
+   */
+  public MirrorSchedule schedule(String instanceId, Runnable wake) {
+    MirrorSchedule schedule = new MirrorSchedule(stores, instanceId);
+    stores.sightings().onChange(wake);
+    copy.leaveTo(
+        Optional.of(
+            () -> {
+              schedule.written();
+              wake.run();
+            }));
+    return schedule;
+  }
+
+  public void endSchedule() {
+    stores.sightings().onChange(() -> {});
+    copy.leaveTo(Optional.empty());
+  }
+
+  Optional<String> finishCommand() {
+    return copy.finish(stores);
+  }
+}

@@ -1,0 +1,73 @@
+package io.ec2cluster.internal.role.status;
+
+import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.role.LeaseReport;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.role.StorageReport;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** What {@code status} and {@code lease show} say about the format and the mirror. */
+final class StorageStatus {
+  /** By then every agent has had its turn to copy. */
+  private static final Duration OVERDUE = Duration.ofSeconds(30);
+
+  private StorageStatus() {}
+
+  /** The role record that was just read, and where it was found. */
+  static LeaseReport lease(OperationContext context, RoleView view) {
+    return LeaseReport.of(context.names(), view, Optional.of(RoleStorage.of(context).report()));
+  }
+
+  static String format(StorageReport storage) {
+    return storage.format()
+        + ": the role is "
+        + storage
+            .movingTo()
+            .map(
+                "being moved to the %1$s; an agent or 'ec2cluster lease move --to %1$s' finishes that"
+                    ::formatted)
+            .or(() -> storage.table().map("in the table %s"::formatted))
+            .orElse("in the zone");
+  }
+
+  /** How far the names are behind; empty if the zone is no mirror. */
+  static Optional<String> mirror(StorageReport storage) {
+    return storage
+        .table()
+        .filter(any -> storage.movingTo().isEmpty())
+        .map(any -> behind(storage).orElse("current"));
+  }
+
+  /** Clients of the names may be sent to the wrong node. */
+  static Optional<String> problem(LeaseReport lease, Instant now) {
+    return lease
+        .storage()
+        .filter(storage -> storage.changesBehind() > 0)
+        .filter(storage -> storage.behindSince().orElse(now).plus(OVERDUE).isBefore(now))
+        .map(
+            storage ->
+                "the DNS names may be out of date: "
+                    + (storage.problem().isPresent()
+                        ? "they follow once the zone can be written"
+                        : "start 'ec2cluster agent', which copies them"));
+  }
+
+  private static Optional<String> behind(StorageReport storage) {
+    long changes = storage.changesBehind();
+    return storage
+        .behindSince()
+        .map(
+            since ->
+                "%s since %s: %s"
+                    .formatted(
+                        changes == 0
+                            ? "not checked"
+                            : changes + (changes == 1 ? " change behind" : " changes behind"),
+                        since.truncatedTo(ChronoUnit.SECONDS),
+                        storage.problem().orElse("no copy has ended yet")));
+  }
+}

@@ -1,0 +1,98 @@
+package io.ec2cluster.internal.authority;
+
+import static io.ec2cluster.internal.authority.TwoStores.POOL;
+import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.member;
+import static io.ec2cluster.internal.authority.TwoStores.primary;
+import static io.ec2cluster.internal.authority.TwoStores.record;
+import static io.ec2cluster.internal.authority.TwoStores.view;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.internal.authority.TwoStores.Call;
+import io.ec2cluster.testing.FakeTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ItemStoreTest {
+  private static final String STORED =
+      "authority copied=3&form=active&later=1&move=m&named=0&pools=replica.maindb.example.com&revision=3&v=2"
+          + ";primary.maindb.example.com,A,5,,,10.0.0.1"
+          + ";_ec2cluster.primary.maindb.example.com,TXT,5,,,\"v=1\" \"owner=i-1\" \"nonce=0\" \"token=7/0\""
+          + ";replica.maindb.example.com,A,5,i-2,10,10.0.0.2|4|abc|failover token=7";
+
+  private final TwoStores stores = new TwoStores();
+  private final Optional<StoredRecord> first = Optional.of(stores.item().heartbeat());
+  private final StoredRecord second = stores.beat(2);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anIdleHeartbeatIsOneRequest(boolean inTable) {
+    ItemStore items = stores.move(stores.process(), inTable).items();
+    stores.calls.clear();
+
+    assertThat(items.replaceHeartbeat(first, second)).contains(second);
+    assertThat(stores.calls).containsExactly(Call.PUT);
+    assertThat(items.holdsRole()).isEqualTo(inTable);
+  }
+
+  @Test
+  void aChangeOfThePoolIsNoHeartbeatAndHindersNone() {
+    ItemStore items = stores.move(stores.process(), true).items();
+    view(stores.process()).apply(batch().create(member(3)).build());
+
+    assertThat(stores.process().items().heartbeat()).isEqualTo(first);
+    assertThat(items.replaceHeartbeat(first, second)).contains(second);
+    assertThat(view(stores.process()).list(POOL)).contains(member(3));
+    assertThat(stores.process().items().replaceHeartbeat(first, stores.beat(2))).contains(second);
+  }
+
+  @Test
+  void aHeartbeatIsNotRepeatedAfterItsTime() {
+    Duration limit = Duration.ofSeconds(1);
+    stores.move(stores.process(), true);
+    stores.before(Call.READ, () -> stores.time.advance(limit));
+
+    assertThatThrownBy(
+            () -> stores.process().items().answeringWithin(limit).replaceHeartbeat(first, second))
+        .hasMessageContaining("in time");
+  }
+
+  @Test
+  void theStoredFormStaysReadable() {
+    Item item = parsed(STORED);
+
+    assertThat(item.heartbeat())
+        .isEqualTo(new StoredRecord(stores.key, "failover token=7", 4, "abc"));
+    assertThat(item.names().orElseThrow().sets())
+        .containsExactlyInAnyOrder(record("i-1", 0), primary(1), member(2));
+    assertThat(item.withHeartbeat(second).stored().value()).contains("later=1");
+  }
+
+  @Test
+  void separatorsInValuesSurvive() {
+    StoredNames names =
+        StoredNames.moving("m", record("a|b;c,d%e+f", 1), Set.of())
+            .notCopied("é|;\n&=", FakeTime.START);
+
+    assertThat(parsed(stores.item().withNames(names).stored().value()).names()).contains(names);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"&v=2", "active", "|4|abc", ",TXT", ",5,,", "revision=3"})
+  void aDamagedItemIsRefused(String missing) {
+    assertThatThrownBy(() -> parsed(STORED.replace(missing, "")))
+        .isInstanceOf(EnvironmentException.class)
+        .hasMessageContaining("cannot read");
+  }
+
+  private Item parsed(String text) {
+    return Item.of(new StoredRecord(stores.key, text, 9, "def"), Optional.empty());
+  }
+}

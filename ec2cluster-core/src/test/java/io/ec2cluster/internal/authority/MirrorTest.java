@@ -1,0 +1,185 @@
+package io.ec2cluster.internal.authority;
+
+import static io.ec2cluster.internal.authority.TwoStores.NAMES;
+import static io.ec2cluster.internal.authority.TwoStores.POOL;
+import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.member;
+import static io.ec2cluster.internal.authority.TwoStores.primary;
+import static io.ec2cluster.internal.authority.TwoStores.view;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.authority.TwoStores.Call;
+import io.ec2cluster.role.StorageReport;
+import io.ec2cluster.spi.Cloud;
+import io.ec2cluster.testing.FakeTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class MirrorTest {
+  private final TwoStores stores = new TwoStores();
+  private final ClusterStores process = stores.move(stores.process(), true);
+  private final Mirror mirror = new Mirror(process);
+  private final RoleStorage storage = new RoleStorage(process, true);
+
+  @Test
+  void aSlowCopyDoesNotUndoALaterOne() {
+    stores.promote(process, 2);
+    stores.before(
+        Call.APPLY,
+        () -> {
+          stores.promote(stores.process(), 3);
+          new Mirror(stores.process()).catchUp();
+        });
+
+    mirror.catchUp();
+
+    assertThat(stores.zone.contents()).contains(primary(3));
+    assertThat(storage.readReport().changesBehind()).isZero();
+  }
+
+  @Test
+  void aRestoredTableDoesNotTakeTheNamesBack() {
+    StoredRecord old = stores.item().stored();
+    stores.promote(process, 2);
+    mirror.catchUp();
+    stores.table.put(Optional.of(stores.item().stored()), old);
+
+    assertThatThrownBy(mirror::compare).hasMessageContaining("restored");
+    assertThat(stores.zone.contents()).contains(primary(2));
+  }
+
+  @Test
+  void anEmptyPoolShowsThePrimaryInTheMirrorAlone() {
+    view(process).apply(batch().delete(member(2)).build());
+    mirror.catchUp();
+    assertThat(stores.zone.list(POOL))
+        .extracting(RecordSet::target)
+        .containsExactly(primary(1).target());
+    assertThat(view(process).list(POOL)).isEmpty();
+
+    stores.move(process, false);
+    assertThat(stores.zone.list(POOL)).isEmpty();
+  }
+
+  @Test
+  void aDissolvedClusterHasNoNames() {
+    view(process).apply(batch().delete(member(2)).delete(primary(1)).build());
+    mirror.catchUp();
+
+    assertThat(stores.zone.contents()).containsExactly(stores.shown().set());
+  }
+
+  @Test
+  void theNameIsUsedOnlyAfterItsCopy() {
+    Optional<Instant> published = Optional.of(stores.time.now());
+    stores.promote(process, 2);
+    assertThat(storage.hostFor(NAMES.primary(), published)).isEqualTo(primary(2).target());
+
+    stores.time.advance(Duration.ofHours(1));
+    mirror.catchUp();
+    ClusterSettings settings = ClusterSettings.builder("maindb").build();
+    try (Cloud aws =
+        AwsCloud.builder(settings)
+            .metadata(process.backEnd()::metadata)
+            .time(stores.time)
+            .build()) {
+      RoleStorage onAws =
+          new RoleStorage(
+              new ClusterStores(
+                  aws,
+                  "maindb",
+                  NAMES,
+                  "beats",
+                  process.sightings(),
+                  stores.time,
+                  Optional.empty()),
+              true);
+      assertThat(onAws.hostFor(NAMES.primary(), published)).isEmpty();
+      stores.time.advance(settings.dns().settle());
+      assertThat(onAws.hostFor(NAMES.primary(), published)).contains(NAMES.primary().text());
+    }
+  }
+
+  @Test
+  void theOwnerCopiesAtOnceAndOthersLater() {
+    AtomicInteger woken = new AtomicInteger();
+    MirrorSchedule owner = storage.schedule("i-2", woken::incrementAndGet);
+    MirrorSchedule other = new MirrorSchedule(process, "i-3");
+    stores.promote(stores.process(), 2);
+    assertThat(process.items().heartbeat()).isPresent();
+
+    assertThat(woken).hasValue(1);
+    assertThat(owner.idleFor()).isZero();
+    run(other, 5);
+    assertThat(stores.zone.contents()).contains(primary(1));
+    run(other, 1);
+    assertThat(stores.zone.contents()).contains(primary(2));
+  }
+
+  @Test
+  void anIdleClusterComparesOnceAnHour() {
+    MirrorSchedule owner = new MirrorSchedule(process, "i-1");
+    stores.calls.clear();
+    run(new MirrorSchedule(process, "i-2"), 3601);
+    assertThat(stores.calls).isEmpty();
+
+    run(owner, 3600);
+    assertThat(stores.calls)
+        .filteredOn(call -> call != Call.READ)
+        .containsExactly(Call.LIST, Call.LIST);
+    stores.zone.put(member(9));
+    run(owner, 1);
+    assertThat(stores.zone.list(POOL)).containsExactly(member(2));
+  }
+
+  @Test
+  void anOutageIsReportedAndMadeUpFor() {
+    MirrorSchedule owner = new MirrorSchedule(process, "i-2");
+    stores.zoneDown();
+    stores.promote(process, 2);
+
+    assertThatThrownBy(owner::runDue).isInstanceOf(EnvironmentException.class);
+    assertThat(owner.idleFor()).isPositive();
+    assertThat(storage.readReport())
+        .isEqualTo(
+            new StorageReport(
+                2,
+                Optional.of("beats"),
+                Optional.empty(),
+                1,
+                Optional.of(FakeTime.START),
+                Optional.of("no answer to LIST")));
+    stores.heal();
+    run(owner, 2);
+    assertThat(storage.readReport().problem()).isEmpty();
+    assertThat(stores.zone.contents()).contains(primary(2));
+  }
+
+  @Test
+  void aCommandTriesOnceAndTheNextOneAgain() {
+    stores.zoneDown();
+    storage.zone().apply(batch().create(member(3)).build());
+    assertThat(storage.finishCommand()).contains("no answer to LIST");
+
+    stores.heal();
+    stores.time.advance(Duration.ofMinutes(1));
+    assertThat(storage.finishCommand()).isEmpty();
+    assertThat(stores.zone.contents()).contains(member(3));
+  }
+
+  private void run(MirrorSchedule schedule, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      schedule.runDue();
+      stores.time.advance(Duration.ofSeconds(1));
+    }
+  }
+}
