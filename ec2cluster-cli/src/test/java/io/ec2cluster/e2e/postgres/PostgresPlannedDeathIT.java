@@ -19,7 +19,11 @@ class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
 
   @Test
   void theOldPrimaryTakesOverFromItsPromotedSuccessor() throws IOException {
-    successorDies(2, "before-publish", "");
+    Node primary = successorDies(2, "before-publish", "");
+
+    assertThat(nodes.sql(primary, "SELECT pg_walfile_name(pg_current_wal_lsn())"))
+        .as("timeline 2 was the successor's")
+        .startsWith("00000003");
   }
 
   @ParameterizedTest

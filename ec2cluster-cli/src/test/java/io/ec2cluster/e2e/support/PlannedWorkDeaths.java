@@ -59,16 +59,17 @@ public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
     successorDies(size, phase, "");
   }
 
-  /** The old primary is held too, so that it is no replica yet. */
-  protected final void successorDies(int size, String phase, String settings) throws IOException {
+  /** The old primary is held too, so that it is no replica yet. Returns the next primary. */
+  protected final N successorDies(int size, String phase, String settings) throws IOException {
     startCluster(size, settings, phase, "before-demote");
     hold(0, "before-demote");
     hold(1, phase);
     ToolRun handover = nodes().start(all.get(0), "handover", "--to", all.get(1).id());
     awaitHeld(1);
     die(1);
-    assertHealsWithout(1);
+    N primary = assertHealsWithout(1);
     assertThat(handover.await().exitCode()).as("the role is not where it was to go").isNotZero();
+    return primary;
   }
 
   @Test
@@ -140,7 +141,7 @@ public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
     }
   }
 
-  private void assertHealsWithout(int dead) {
+  private N assertHealsWithout(int dead) {
     List<N> left = allBut(all.get(dead));
     Eventually.holds(() -> assertThat(left).anyMatch(this::isPrimary));
     N primary = left.stream().filter(this::isPrimary).findFirst().orElseThrow();
@@ -151,6 +152,7 @@ public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
     nodes().assertReplicates(primary, allBut(primary));
     all.forEach(this::assertWritten);
     nodes().awaitSuccess(primary, "status");
+    return primary;
   }
 
   private boolean isPrimary(N node) {

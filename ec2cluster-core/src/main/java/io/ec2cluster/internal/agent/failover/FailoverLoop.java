@@ -220,14 +220,15 @@ public final class FailoverLoop {
     Optional<Heartbeat> last = seen.last();
     return samples.lastState() == ServerState.STOPPED
         && last.isPresent()
-        && last.get().handedOver().isPresent()
         && last.get().candidates().contains(samples.self())
-        && (demoted || plannedStop.exists());
+        && (demoted || plannedStop.exists())
+        && isPredecessor(engine.node());
   }
 
   private boolean isPredecessor(EngineNode server) {
     Optional<Heartbeat> last = seen.last();
     return last.isPresent()
+        && last.get().handedOver().isPresent()
         && server.probe().running() == Probe.Running.NO
         && TakeoverPriority.isPredecessor(last.get(), server.standing());
   }

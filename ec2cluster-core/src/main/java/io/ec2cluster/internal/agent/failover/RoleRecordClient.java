@@ -225,7 +225,11 @@ final class RoleRecordClient implements RoleRecordStore {
     return data.madeFor().equals(Optional.of(Role.PRIMARY)) && isPredecessor.test(node)
         ? own.withData(
             new NodeData(
-                data.kind(), data.identity(), Optional.of(Role.REPLICA), data.description()))
+                data.kind(),
+                data.identity(),
+                Optional.of(Role.REPLICA),
+                data.description(),
+                data.primaryTimeline()))
         : own;
   }
 

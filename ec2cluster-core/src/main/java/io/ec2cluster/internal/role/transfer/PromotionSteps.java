@@ -320,6 +320,7 @@ final class PromotionSteps {
         false,
         context.names(),
         RoleSteps.location(Leader.of(record)),
-        members);
+        members,
+        record.highestTimeline());
   }
 }

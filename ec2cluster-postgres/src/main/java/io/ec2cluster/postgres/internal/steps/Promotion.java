@@ -6,6 +6,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
@@ -176,6 +177,9 @@ public final class Promotion {
     if (madeFor == Role.PRIMARY && server.data().control().inRecovery()) {
       restoreSignal();
       madeFor = Role.REPLICA;
+    } else if (madeFor == Role.PRIMARY && hasHandedOver()) {
+      signalStandby();
+      madeFor = Role.REPLICA;
     }
     if (madeFor == Role.REPLICA) {
       StandbyLimits.raise(server);
@@ -183,10 +187,25 @@ public final class Promotion {
     new StartSteps(server, madeFor).startStopped(step);
   }
 
-  private void restoreSignal() {
+  /** A former primary that replaces its successor needs a timeline above that one's too. */
+  private boolean hasHandedOver() throws InterruptedException {
+    ControlFile control = server.data().control();
+    return control.cleanlyStopped() && control.timeline() < assignment.get().timeline().orElse(0);
+  }
+
+  private void signalStandby() {
     Path data = server.data().path();
     if (server.layout().hasStandbySignal()) {
       server.files().write(data.resolve("standby.signal"), "");
+    } else {
+      server.files().write(data.resolve("recovery.conf"), "standby_mode = on\n");
+    }
+  }
+
+  private void restoreSignal() {
+    Path data = server.data().path();
+    if (server.layout().hasStandbySignal()) {
+      signalStandby();
     } else if (Files.exists(data.resolve("recovery.done"))) {
       // Up to version 11 a promoted server renames its recovery.conf to recovery.done.
       OwnedFiles.rename(data.resolve("recovery.done"), data.resolve("recovery.conf"));
