@@ -5,6 +5,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
@@ -182,8 +183,7 @@ public final class NodeRestart {
   }
 
   private void addReplicaRestart(Plan.Builder plan) {
-    strictHoldsUp(
-            context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
+    warning(context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
         .ifPresent(context.progress()::note);
     Optional<ReaderPool> configured = ReaderPool.find(context, node);
     Optional<ReaderPool> pool =
@@ -202,11 +202,22 @@ public final class NodeRestart {
         any -> steps.joinPool(plan, () -> assignment, context.settings().roleDeadline()));
   }
 
-  /** A warning if commits cannot do without a replica that is restarted. */
-  static Optional<String> strictHoldsUp(OperationContext context, int others, String replica) {
-    return context.settings().synchronous().strict()
-            && others < context.settings().synchronous().replicas()
-        ? Optional.of("with synchronous.strict, commits wait while " + replica + " restarts")
+  /**
+   * What the restart of a replica costs where commits wait for replicas, given how many others
+   * there are.
+   */
+  static Optional<String> warning(OperationContext context, int others, String replica) {
+    if (others >= context.settings().synchronous().replicas()) {
+      return Optional.empty();
+    }
+    if (context.settings().synchronous().strict()) {
+      return Optional.of("with synchronous.strict, commits wait while " + replica + " restarts");
+    }
+    return others == 0 && context.settings().failover() == FailoverPolicy.AUTOMATIC
+        ? Optional.of(
+            "while "
+                + replica
+                + " restarts, the primary confirms commits alone, and nobody can take over from it")
         : Optional.empty();
   }
 

@@ -124,7 +124,7 @@ public final class RollingRestart {
   public Plan plan() {
     replicas.forEach(
         replica ->
-            NodeRestart.strictHoldsUp(context, replicas.size() - 1, replica.instanceId())
+            NodeRestart.warning(context, replicas.size() - 1, replica.instanceId())
                 .ifPresent(context.progress()::note));
     Plan.Builder usual = Plan.builder();
     replicas.forEach(replica -> usual.step(restarting(replica, "", () -> isDue(replica))));
@@ -212,7 +212,7 @@ public final class RollingRestart {
     return Step.named("restart " + member.instanceId() + how)
         .description(
             member.equals(primary)
-                ? "Restart the primary with its clients paused; nobody takes over"
+                ? "Restart the primary with its clients paused; it keeps its role"
                 : "Let "
                     + member
                     + " leave the pool unless it is the last in it, restart, catch up and come back")

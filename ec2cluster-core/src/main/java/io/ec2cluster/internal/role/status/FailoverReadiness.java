@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.status;
 
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
@@ -48,8 +49,13 @@ final class FailoverReadiness {
     if (record.token().isEmpty()) {
       return Optional.of(UNARMED);
     }
+    ClusterSettings.Synchronous commits = context.settings().synchronous();
+    String alone =
+        commits.replicas() > 0 && !commits.strict()
+            ? "without synchronous.strict, the primary confirms commits alone while no replica is connected; "
+            : "";
     return lease.candidates().isEmpty()
-        ? Optional.of("'ec2cluster failover show' says why")
+        ? Optional.of(alone + "'ec2cluster failover show' says why")
         : Optional.empty();
   }
 }
