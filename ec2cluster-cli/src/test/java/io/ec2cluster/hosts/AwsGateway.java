@@ -14,6 +14,7 @@ import io.ec2cluster.shipped.LoopbackCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URL;
 import java.net.URLDecoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -73,6 +75,7 @@ final class AwsGateway implements AutoCloseable {
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<Service> silenced = new CopyOnWriteArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Map<String, URI> metadata = new ConcurrentHashMap<>();
   private final List<Map<String, String>> signals = new CopyOnWriteArrayList<>();
@@ -134,12 +137,37 @@ final class AwsGateway implements AutoCloseable {
     return List.copyOf(heartbeats);
   }
 
+  /** What can be down by itself. */
+  enum Service {
+    DYNAMODB,
+    ROUTE_53
+  }
+
+  /** Lets the requests to a service hang and then fail, and returns what ends that. */
+  Runnable silence(Service service) {
+    silenced.add(service);
+    return () -> silenced.remove(service);
+  }
+
+  private boolean isSilenced(HttpExchange exchange) {
+    return exchange.getRequestURI().getPath().startsWith("/2013-04-01/")
+        ? silenced.contains(Service.ROUTE_53)
+        : isForTable(exchange) && silenced.contains(Service.DYNAMODB);
+  }
+
+  private static boolean isForTable(HttpExchange exchange) {
+    return String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"))
+        .startsWith("DynamoDB");
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
       String path = exchange.getRequestURI().getPath();
       Map<String, String> form = form(new String(body, UTF_8));
-      if (path.startsWith("/latest/")) {
+      if (isSilenced(exchange)) {
+        TimeUnit.SECONDS.sleep(10);
+      } else if (path.startsWith("/latest/")) {
         String from = exchange.getRemoteAddress().getAddress().getHostAddress();
         forward(exchange, body, metadata.getOrDefault(from, moto));
       } else if (path.startsWith("/2013-04-01/")) {
@@ -180,14 +208,14 @@ final class AwsGateway implements AutoCloseable {
                 values.forEach(value -> request.header(name, value));
               }
             });
-    String target = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
+
     HttpResponse<byte[]> response;
     // moto checks the condition of a write and makes it in two steps, and DynamoDB in one.
-    synchronized (target.startsWith("DynamoDB") ? table : exchange) {
+    synchronized (isForTable(exchange) ? table : exchange) {
       response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     }
     String text = new String(body, UTF_8);
-    if (response.statusCode() == 200 && text.contains("\"failover holder=")) {
+    if (response.statusCode() == 200 && text.contains("failover holder=")) {
       heartbeats.add(new Heartbeat(Instant.now(), text));
     }
     // Unlike putAll, put spells the names as the server does, which would else send some twice.

@@ -1,6 +1,8 @@
 package io.ec2cluster.hosts;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Runnables;
+import java.util.EnumSet;
 import java.util.List;
 
 /** What can happen to a node for a while. */
@@ -14,8 +16,18 @@ enum Fault {
   AGENT_CRASH,
   AGENT_FREEZE,
   REBOOT,
-  /** No fault, but it meets the others. Only a primary's succeeds. */
-  HANDOVER;
+  /** Planned work is no fault, but it meets them. */
+  HANDOVER,
+  RESTART,
+  ROLL,
+  /** To the zone and back. */
+  MOVE,
+  NO_DYNAMODB,
+  NO_ROUTE_53;
+
+  /** Those that every commit meets. */
+  static final ImmutableList<Fault> BASIC =
+      ImmutableList.copyOf(EnumSet.range(POWER_LOSS, HANDOVER));
 
   private static final String SIGNAL =
       "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service || true";
@@ -34,11 +46,19 @@ enum Fault {
       case AGENT_FREEZE ->
           now(() -> node.run(SIGNAL.formatted("STOP")), () -> node.run(SIGNAL.formatted("CONT")));
       case REBOOT -> now(node::reboot, Runnables.doNothing());
-      case HANDOVER ->
-          now(
-              () -> node.run("systemd-run --collect -u handover ec2cluster handover || true"),
-              Runnables.doNothing());
+      case HANDOVER -> work(node, "ec2cluster handover");
+      case RESTART -> work(node, "ec2cluster restart");
+      case ROLL -> work(node, "ec2cluster restart --all");
+      case MOVE ->
+          work(node, "sh -c 'ec2cluster lease move --to zone; ec2cluster lease move --to table'");
+      case NO_DYNAMODB -> cluster.vpc().gateway().silence(AwsGateway.Service.DYNAMODB);
+      case NO_ROUTE_53 -> cluster.vpc().gateway().silence(AwsGateway.Service.ROUTE_53);
     };
+  }
+
+  private static Runnable work(Host node, String command) {
+    node.run("systemd-run --collect -u planned-work %s || true".formatted(command));
+    return Runnables.doNothing();
   }
 
   private static Runnable now(Runnable beginning, Runnable end) {

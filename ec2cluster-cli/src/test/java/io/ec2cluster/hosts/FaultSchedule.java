@@ -1,6 +1,5 @@
 package io.ec2cluster.hosts;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import java.util.SplittableRandom;
  * comes back. A node has one fault at a time.
  */
 final class FaultSchedule {
-  private static final ImmutableList<Fault> FAULTS = ImmutableList.copyOf(Fault.values());
+
   private static final int MOST_FAULTS = 3;
   private static final int LONGEST_GAP_MILLIS = 18_000;
   private static final int SHORTEST_MILLIS = 2_000;
@@ -36,14 +35,14 @@ final class FaultSchedule {
    */
   private record Drawn(Fault fault, int victim, Duration at, Duration length) {}
 
-  FaultSchedule(Cluster cluster, long seed) {
+  FaultSchedule(Cluster cluster, List<Fault> faults, long seed) {
     this.cluster = cluster;
     SplittableRandom random = new SplittableRandom(seed);
     Duration at = Duration.ZERO;
     for (int left = random.nextInt(1, MOST_FAULTS + 1); left > 0; left--) {
       Drawn drawn =
           new Drawn(
-              FAULTS.get(random.nextInt(FAULTS.size())),
+              faults.get(random.nextInt(faults.size())),
               random.nextInt(2 * cluster.nodes().size()),
               at,
               Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS)));

@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Clusters from the templates meet random faults while an application writes. After each schedule
@@ -27,6 +29,17 @@ class RandomFaultsIT {
 
   /** Rows this old have long reached a replica that is connected. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
+
+  /** Whether each schedule begins in format 2, and may have any fault. */
+  private boolean inTable;
+
+  @ParameterizedTest
+  @CsvSource({"POSTGRES, 3", "REDIS, 2"})
+  @Tag("full")
+  void withTheRoleInTheTable(Engine engine, int nodes) throws IOException, InterruptedException {
+    inTable = true;
+    meetFaults(engine, nodes);
+  }
 
   @Test
   @Tag("full")
@@ -51,10 +64,12 @@ class RandomFaultsIT {
   }
 
   /** A cluster of Postgres then gets synchronous replicas, and meets as many schedules again. */
-  private static void meetFaults(Engine engine, int nodes)
-      throws IOException, InterruptedException {
-    String name = engine.id + "-" + nodes;
+  private void meetFaults(Engine engine, int nodes) throws IOException, InterruptedException {
+    String name = engine.id + "-" + nodes + (inTable ? "-table" : "");
     try (Vpc vpc = new Vpc("random-" + name)) {
+      if (inTable) {
+        vpc.spreadOverZones();
+      }
       Stack stack =
           Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", Integer.toString(nodes)));
       Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
@@ -77,12 +92,21 @@ class RandomFaultsIT {
     Await.until(() -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
   }
 
-  private static List<Row> meetSchedules(
+  private List<Row> meetSchedules(
       String name, Cluster cluster, Application application, List<Row> lostBefore) {
     List<Row> lost = lostBefore;
     for (long seed = Sample.seed(); seed < Sample.seed() + SCHEDULES; seed++) {
       System.out.printf("%s, seed %d: ", name, seed);
-      lost = meet(new FaultSchedule(cluster, seed + name.hashCode()), cluster, application, lost);
+      if (inTable) {
+        cluster.awaitAll().run("ec2cluster lease move --to table");
+      }
+      List<Fault> faults = inTable ? List.of(Fault.values()) : Fault.BASIC;
+      lost =
+          meet(
+              new FaultSchedule(cluster, faults, seed + name.hashCode()),
+              cluster,
+              application,
+              lost);
     }
     return lost;
   }
@@ -115,11 +139,14 @@ class RandomFaultsIT {
     return lost;
   }
 
-  /** A handover may still be on its way, and a crash may not be noticed yet. */
+  /** Planned work may still be on its way, and a crash may not be noticed yet. */
   private static Host awaitRest(Cluster cluster) {
     Uninterruptibles.sleepUninterruptibly(IN_FLIGHT);
     Await.until(
-        () -> cluster.nodes().forEach(node -> node.run("! systemctl is-active handover.service")));
+        () ->
+            cluster
+                .nodes()
+                .forEach(node -> node.run("! systemctl is-active planned-work.service")));
     return cluster.awaitAll();
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -37,6 +38,8 @@ final class Vpc implements AutoCloseable {
 
   private final Closer parts = Closer.create();
   private final List<Host> hosts = new CopyOnWriteArrayList<>();
+  private final AtomicInteger zones = new AtomicInteger();
+  private volatile boolean spread;
   private final Map<Host, ImdsStandIn> metadata = new ConcurrentHashMap<>();
   private final Path logs;
   private final Network network = new Network();
@@ -128,17 +131,23 @@ final class Vpc implements AutoCloseable {
 
   /** What a host learns from its instance metadata, the credentials of its role too. */
   ImdsStandIn metadata(Host host) {
-    return metadata.computeIfAbsent(host, Vpc::startMetadata);
+    return metadata.computeIfAbsent(host, this::startMetadata);
   }
 
-  private static ImdsStandIn startMetadata(Host host) {
+  /** From now on the metadata of each new host names another Availability Zone. */
+  void spreadOverZones() {
+    spread = true;
+  }
+
+  private ImdsStandIn startMetadata(Host host) {
+    String zone = REGION + (char) ('a' + (spread ? zones.getAndIncrement() : 0));
     return ImdsStandIn.start()
-        .instance(host.instanceId(), REGION, "123456789012", host.address())
+        .instance(host.instanceId(), REGION, zone, "123456789012", host.address())
         .put("meta-data/instance-id", host.instanceId())
         .put("meta-data/local-ipv4", host.address())
         .put("meta-data/placement/region", REGION)
-        .put("meta-data/placement/availability-zone", REGION + "a")
-        .put("meta-data/placement/availability-zone/", REGION + "a")
+        .put("meta-data/placement/availability-zone", zone)
+        .put("meta-data/placement/availability-zone/", zone)
         .put("meta-data/autoscaling/target-lifecycle-state", "InService")
         .put("meta-data/iam/security-credentials/", "node")
         .put(

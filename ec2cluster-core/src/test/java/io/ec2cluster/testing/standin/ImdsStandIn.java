@@ -76,15 +76,21 @@ public final class ImdsStandIn implements AutoCloseable {
 
   /** Makes it one instance: identity document, private name and address. */
   public ImdsStandIn instance(String instanceId, String region, String account, String address) {
+    return instance(instanceId, region, region + "a", account, address);
+  }
+
+  /** The same in a chosen Availability Zone. */
+  public ImdsStandIn instance(
+      String instanceId, String region, String zone, String account, String address) {
     put("meta-data/local-hostname", "ip-" + address.replace('.', '-') + ".ec2.internal");
     return put(
         "dynamic/instance-identity/document",
         """
-        {"instanceId": "%s", "region": "%s", "availabilityZone": "%sa", "accountId": "%s",
+        {"instanceId": "%s", "region": "%s", "availabilityZone": "%s", "accountId": "%s",
          "privateIp": "%s", "instanceType": "t3.small", "imageId": "ami-1", "ramdiskId": null,
          "billingProducts": [], "version": "2017-09-30"}
         """
-            .formatted(instanceId, region, region, account, address));
+            .formatted(instanceId, region, zone, account, address));
   }
 
   /** From now on requests for the path are taken and never answered. */

@@ -1,0 +1,73 @@
+package io.ec2cluster.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.ec2cluster.hosts.AwsGateway.Service;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The template's cluster in three Availability Zones, with its role in a table that is out of
+ * reach.
+ */
+@OnHosts
+@Tag("full")
+class TableOutageIT {
+  private static final String SERVES = "curl -fs localhost:8008/primary";
+
+  @Test
+  void thePrimaryGoesOnAndAPersonCanReplaceIt() throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc("table-outage")) {
+      vpc.spreadOverZones();
+      Engine engine = Engine.POSTGRES;
+      Cluster cluster =
+          new Cluster(
+              vpc,
+              engine,
+              Stack.NAME,
+              Stack.of(vpc, engine, Program.deb()).launch(engine.dataFolder));
+      try (Application application =
+          new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
+        Host primary = cluster.awaitAll();
+        Host lost = cluster.nodesBut(primary).get(0);
+        Host survivor = cluster.nodesBut(primary).get(1);
+        String server = "systemctl show --property=MainPID " + engine.unit;
+        String before = primary.run(server);
+        primary.run("ec2cluster lease move --to table");
+        Await.until(
+            () ->
+                assertThat(Iterables.getLast(vpc.gateway().heartbeats()).request())
+                    .contains("seconded"));
+
+        // The zone with the only NAT gateway is lost.
+        Runnable tableIsBack = vpc.gateway().silence(Service.DYNAMODB);
+        Runnable zoneIsBack = vpc.gateway().silence(Service.ROUTE_53);
+        lost.cutPower();
+        primary.run("for i in $(seq 60); do sleep 1; %s || exit 1; done".formatted(SERVES));
+        primary.run("systemctl restart --no-block ec2cluster-agent.service; sleep 30");
+        Await.until(() -> primary.run(SERVES));
+        application.awaitWriteTo(primary);
+        assertThat(primary.run(server)).isEqualTo(before);
+
+        zoneIsBack.run();
+        primary.cutPower();
+        survivor.run("ec2cluster lease move --to zone --force");
+        Await.until(() -> survivor.run("ec2cluster promote --force"));
+        application.awaitWriteTo(survivor);
+
+        tableIsBack.run();
+        Await.until(
+            () ->
+                survivor.run(
+                    "ec2cluster failover | grep 'heartbeats *%s'"
+                        .formatted(survivor.instanceId())));
+        Await.each(List.of(primary, lost), Host::boot);
+        assertThat(cluster.awaitAll()).isEqualTo(survivor);
+        application.assertNeverTwoWriters();
+      }
+    }
+  }
+}
