@@ -118,9 +118,7 @@ public final class ItemStore {
   }
 
   private static boolean isSame(Optional<StoredRecord> one, Optional<StoredRecord> other) {
-    return one.isPresent() && other.isPresent()
-        ? one.get().isSameWrite(other.get())
-        : one.isEmpty() && other.isEmpty();
+    return one.isEmpty() ? other.isEmpty() : other.map(one.get()::isSameWrite).orElse(false);
   }
 
   Optional<Item> read() {

@@ -140,9 +140,10 @@ final class Locator {
     return glance(GLANCE).isPresent();
   }
 
-  /** Whether no move can have missed a write to the zone that has just ended. */
+  /** Whether no move is committed, by a fresh answer: the table's, or else the zone's. */
   boolean zoneStillDecides() {
-    if (!hasTable || (!seesMove() && !sightings.tableFailedWithin(OUTAGE))) {
+    if (!hasTable
+        || (!seesMove() && !sightings.tableFailedWithin(OUTAGE) && !sightings.inTable())) {
       return true;
     }
     return stores.record().filter(RecordFields::isMirror).isEmpty();

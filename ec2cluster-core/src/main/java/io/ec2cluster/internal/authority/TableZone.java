@@ -127,10 +127,15 @@ final class TableZone implements HostedZone {
     // A batch with the role record conflicts with a mirror. One for the pool alone would change it.
     boolean guarded = touched(batch).anyMatch(set -> set.name().equals(names.record()));
     for (int i = 0; i < ItemStore.ATTEMPTS; i++) {
-      boolean inZone = guarded ? !stores.sightings().inTable() : locator.poolIsInZone();
-      if (!inZone && locator.locate() instanceof Locator.InTable table
-          ? applyToItem(table.names(), batch)
-          : applyToZone(batch, guarded)) {
+      boolean inZone =
+          guarded
+              ? !stores.sightings().inTable()
+              : (locator.poolIsInZone() && locator.zoneStillDecides());
+      boolean applied =
+          (!inZone && locator.locate() instanceof Locator.InTable table)
+              ? applyToItem(table.names(), batch)
+              : applyToZone(batch, guarded);
+      if (applied) {
         return;
       }
     }

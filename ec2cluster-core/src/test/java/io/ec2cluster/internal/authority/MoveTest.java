@@ -3,6 +3,7 @@ package io.ec2cluster.internal.authority;
 import static io.ec2cluster.internal.authority.TwoStores.NAMES;
 import static io.ec2cluster.internal.authority.TwoStores.POOL;
 import static io.ec2cluster.internal.authority.TwoStores.TTL;
+import static io.ec2cluster.internal.authority.TwoStores.batch;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.primary;
 import static io.ec2cluster.internal.authority.TwoStores.record;
@@ -116,6 +117,17 @@ class MoveTest {
         .join("i-3", "10.0.0.3");
 
     assertThat(stores.item().names().orElseThrow().sets()).contains(member(3));
+  }
+
+  @Test
+  void aProcessThatHasJustSeenFormatOneDoesNotWriteTheMirror() {
+    ClusterStores process = stores.process();
+    assertThat(role(process)).isEqualTo(record("i-1", 0));
+    stores.move(stores.process(), true);
+
+    view(process).apply(batch().create(member(3)).build());
+
+    assertThat(stores.zone.list(POOL)).containsExactly(member(2));
   }
 
   @Test

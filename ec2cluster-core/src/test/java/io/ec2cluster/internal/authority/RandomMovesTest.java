@@ -44,6 +44,7 @@ class RandomMovesTest {
   }
 
   private static final class History {
+    private static final List<Fate> FATES = List.of(Fate.values());
     private static final Pattern NONCE = Pattern.compile("nonce=(\\d+)");
 
     private final TwoStores stores = new TwoStores();
@@ -89,9 +90,7 @@ class RandomMovesTest {
       if (!stores.late.isEmpty() && random.nextInt(40) == 0) {
         stores.deliver(random.nextInt(stores.late.size()));
       }
-      return random.nextInt(10) == 0
-          ? Fate.values()[random.nextInt(Fate.values().length)]
-          : Fate.ANSWERED;
+      return random.nextInt(10) == 0 ? FATES.get(random.nextInt(FATES.size())) : Fate.ANSWERED;
     }
 
     private void act() {

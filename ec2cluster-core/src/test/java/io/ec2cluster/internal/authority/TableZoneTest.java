@@ -18,6 +18,7 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.authority.TwoStores.Call;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,11 +40,11 @@ class TableZoneTest {
   }
 
   @Test
-  void formatOneAsksTheTableOnlyAfterAChangeOfThePool() {
+  void formatOneAsksTheTableOnlyAroundAChangeOfThePool() {
     use(view(process));
 
     assertThat(stores.calls)
-        .containsExactly(Call.LIST, Call.LIST, Call.APPLY, Call.APPLY, Call.READ);
+        .containsExactly(Call.LIST, Call.LIST, Call.APPLY, Call.READ, Call.APPLY, Call.READ);
   }
 
   @Test
@@ -84,6 +85,11 @@ class TableZoneTest {
 
     assertThat(new TableZone(process, false, () -> {}).list(NAMES.primary()))
         .containsExactlyInAnyOrder(record("i-2", 2), primary(2));
+  }
+
+  @Test
+  void theRoutedBackEndPassesOnDefaultMethodsToo() {
+    assertThat(RoutedCloud.class.getMethods()).noneMatch(Method::isDefault);
   }
 
   private static void use(HostedZone zone) {
