@@ -95,6 +95,21 @@ class ScriptFailoverIT {
   @Test
   @Tag("ci")
   @Tag("full")
+  void aDeadReplicaLeavesThePoolAndJoinsAgainWhenItIsBack() throws IOException {
+    startCluster("automatic", List.of(11, 12, 13));
+    nodes.start(12, "agent");
+    nodes.run(11, "pool", "check").expect(0);
+
+    nodes.start(11, "agent").awaitOutput("i-13 is out of the replica pool");
+
+    assertThat(nodes.zone()).contains("127.0.0.12").doesNotContain("127.0.0.13");
+    nodes.start(13, "agent").awaitOutput("join the replica pool");
+    assertThat(nodes.zone()).contains("127.0.0.13");
+  }
+
+  @Test
+  @Tag("ci")
+  @Tag("full")
   void theReplicaSaysThatItWouldTakeOverAndDoesNot() throws IOException {
     startCluster("observe");
     String before = nodes.zone();

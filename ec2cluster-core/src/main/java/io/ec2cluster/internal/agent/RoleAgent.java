@@ -27,6 +27,7 @@ import io.ec2cluster.internal.agent.monitor.RecordSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.overview.ClusterCollector;
+import io.ec2cluster.internal.agent.pool.PoolWatch;
 import io.ec2cluster.internal.agent.rules.NodePolicy;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
@@ -175,6 +176,10 @@ final class RoleAgent {
     }
     if (settings.failover() != FailoverPolicy.OFF) {
       loops.add(new Worker.Loop(engine.id() + " candidates", members::round, members::pause));
+    }
+    if (settings.dns().replicaName().isPresent()) {
+      PoolWatch pool = new PoolWatch(engine, samples, MaxAges.of(settings.agent()), time, log);
+      loops.add(new Worker.Loop(engine.id() + " pool", pool::round, pool::pause));
     }
     loops.add(new Worker.Loop(engine.id() + " disks", disks::round, disks::pause));
     Worker.Work beat = () -> time.sleep(Heartbeat.pause(settings.failoverAfter()));

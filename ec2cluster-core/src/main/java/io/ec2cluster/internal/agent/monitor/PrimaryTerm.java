@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.agent.monitor;
 
 import com.google.common.collect.Sets;
+import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
@@ -18,6 +19,7 @@ public final class PrimaryTerm {
   private volatile Optional<ReplicaSample> replicas = Optional.empty();
   private volatile Optional<Position> position = Optional.empty();
   private volatile boolean candidatesAbsent;
+  private volatile Optional<List<Follower>> followers = Optional.empty();
   private volatile boolean unreported;
   private volatile Optional<Long> unanswered = Optional.empty();
   private final DiskStallDetector disk = new DiskStallDetector();
@@ -79,6 +81,15 @@ public final class PrimaryTerm {
   /** Since when a question to the server has been waiting for its answer. */
   public Optional<Long> unanswered() {
     return unanswered;
+  }
+
+  /** What the server has listed when it was last asked; empty if it did not answer. */
+  public Optional<List<Follower>> followers() {
+    return unreported ? Optional.of(List.of()) : followers;
+  }
+
+  void updateFollowers(Optional<List<Follower>> now) {
+    followers = now;
   }
 
   public DiskStallDetector disk() {

@@ -193,6 +193,7 @@ public final class ServerSampler {
   private void askReplicas(EngineNode node, PrimaryTerm term, Standing own) {
     term.markReported(own);
     if (own.answer() != Standing.Answer.YES) {
+      term.updateFollowers(Optional.empty());
       return;
     }
     long most = settings.failoverLag().bytes();
@@ -205,6 +206,7 @@ public final class ServerSampler {
               : ReplicaSample.NONE;
       quiet = now.floor().isPresent() && term.replicas().equals(Optional.of(now));
       term.updateReplicas(now);
+      term.updateFollowers(Optional.of(followers));
       Set<String> caughtUp = term.caughtUp().orElse(Set.of());
       if (!caughtUp.equals(before)) {
         samples.memberSampler().raise();
@@ -219,6 +221,7 @@ public final class ServerSampler {
         noteOutsiders(node, term, followers);
       }
     } catch (EnvironmentException notAsked) {
+      term.updateFollowers(Optional.empty());
       term.moveOn(own.position(), most);
       log.warn(REPLICAS, "not known, so nothing changes for them: " + notAsked.getMessage());
     }
