@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Format 2 with real servers: to the table, through an outage of Route 53, and back. */
 @Tag("ci")
+@Tag("full")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class LeaseMoveIT {
