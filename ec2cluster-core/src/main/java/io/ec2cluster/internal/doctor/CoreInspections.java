@@ -7,6 +7,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
+import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.doctor.DiskSpace;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
@@ -14,6 +15,8 @@ import io.ec2cluster.doctor.WritableFolder;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.host.RunnableProgram;
+import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerClaim;
@@ -183,6 +186,11 @@ public final class CoreInspections implements EngineModule {
   private static Finding zone(OperationContext context) {
     RoleView view = RoleSteps.lease(context).view();
     Optional<RoleRecord> record = view.record();
+    if (RoleStorage.of(context).report().table().isPresent()) {
+      // So far only the table was asked.
+      List<RecordSet> unused =
+          RoutedCloud.backEndOf(context.cloud()).zone().list(context.names().primary());
+    }
     return Finding.ok(
         "%s can be read; %s: %s"
             .formatted(
