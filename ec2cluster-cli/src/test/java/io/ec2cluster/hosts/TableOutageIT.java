@@ -62,7 +62,7 @@ class TableOutageIT {
         Await.until(
             () ->
                 survivor.run(
-                    "ec2cluster failover | grep 'heartbeats *%s'"
+                    "(ec2cluster failover || true) | grep 'heartbeats *%s'"
                         .formatted(survivor.instanceId())));
         Await.each(List.of(primary, lost), Host::boot);
         assertThat(cluster.awaitAll()).isEqualTo(survivor);

@@ -265,7 +265,8 @@ class PrimaryProtocol {
 
   /** Whether enough candidates say yes, whichever heartbeat the store holds. */
   private CompletableFuture<Boolean> ask(Function<String, CompletableFuture<Boolean>> question) {
-    Map<String, CompletableFuture<Boolean>> answers = Maps.toMap(state.named(), question::apply);
+    Map<String, CompletableFuture<Boolean>> answers =
+        Maps.toMap(Electorate.union(asked(state)), question::apply);
     return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {

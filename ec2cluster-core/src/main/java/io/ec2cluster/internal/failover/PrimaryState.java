@@ -28,6 +28,12 @@ public final class PrimaryState {
     static Electorate of(Heartbeat lease) {
       return new Electorate(lease.candidates(), lease.seconded());
     }
+
+    static Set<String> union(Set<Electorate> all) {
+      return all.stream()
+          .flatMap(one -> one.candidates().stream())
+          .collect(ImmutableSet.toImmutableSet());
+    }
   }
 
   /** The state of a node that has just booted. */
@@ -62,9 +68,7 @@ public final class PrimaryState {
 
   /** The candidates of every heartbeat that may have arrived. Each of them could take over. */
   Set<String> named() {
-    return electorates.stream()
-        .flatMap(one -> one.candidates().stream())
-        .collect(ImmutableSet.toImmutableSet());
+    return Electorate.union(electorates);
   }
 
   /** The same, for each of these heartbeats. */

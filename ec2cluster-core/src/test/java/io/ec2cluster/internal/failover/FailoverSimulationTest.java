@@ -42,7 +42,11 @@ class FailoverSimulationTest {
           SafetyRule.STOPPED_FIRST,
           1980L,
           SafetyRule.CAUGHT_UP,
-          2047L);
+          2047L,
+          SafetyRule.WAIVER_ON_DISK,
+          2310L,
+          SafetyRule.OFFER_TAKEN,
+          294L);
 
   @Test
   void neverTwoPrimariesAndSoonOneAgain(TestReporter reporter) {

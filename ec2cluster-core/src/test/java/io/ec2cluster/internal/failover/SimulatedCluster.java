@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,15 +193,8 @@ final class SimulatedCluster {
       return switch (rule) {
         case WAIVED, ALL_BUT_ONE -> OUTAGE;
         case WAIVER_ON_DISK, WAIVER_COVERS, SECONDED, SECOND_IS_FREE -> TABLE;
-        case OFFER_ARMED, INHERITED, STAY_NAMED, STANDS_BY -> DEATH;
-        case PROMOTION_GUARDED,
-            RESTARTED,
-            RESUMED,
-            FOLLOWED,
-            WITHDRAWN,
-            BROUGHT_BACK,
-            OFFER_TAKEN ->
-            HEALING;
+        case OFFER_TAKEN, OFFER_ARMED, INHERITED, STAY_NAMED, STANDS_BY -> DEATH;
+        case PROMOTION_GUARDED, RESTARTED, RESUMED, FOLLOWED, WITHDRAWN, BROUGHT_BACK -> HEALING;
         default -> PROTOCOL;
       };
     }
@@ -227,7 +221,9 @@ final class SimulatedCluster {
     late = new Random(~seed);
     replicas = Math.max(0, Math.floorMod(seed, 4) - 1);
     rules = new BrokenRules(missing);
-    armsOffers = !rules.lack(SafetyRule.OFFER_ARMED) && (isOrderly() || seed % 7 < 4);
+    boolean earlierRelease = tried.equals(Optional.of(SafetyRule.OFFER_TAKEN));
+    armsOffers =
+        !earlierRelease && !rules.lack(SafetyRule.OFFER_ARMED) && (isOrderly() || seed % 7 < 4);
     int size = 2 + random.nextInt(3);
     for (int i = 0; i < size; i++) {
       nodes.add(new SimulatedNode(this, i));
@@ -249,7 +245,7 @@ final class SimulatedCluster {
     switch (kind) {
       case HARMLESS -> planTroubles();
       case OUTAGE -> planOutage();
-      case DEATH -> planDeath();
+      case DEATH -> planDeath(earlierRelease);
       case PROTOCOL, HEALING, TABLE -> planFaults(tried);
     }
     if (kind == Kind.HEALING && random.nextBoolean()) {
@@ -291,12 +287,13 @@ final class SimulatedCluster {
         .forEach(node -> at(between(65, 80), () -> fault(node, FaultKind.NODE_DIES, FOREVER)));
   }
 
-  private void planDeath() {
+  /** After the offer of an earlier release, only the old primary may die. */
+  private void planDeath(boolean earlierRelease) {
+    Supplier<SimulatedNode> victim =
+        () -> earlierRelease ? nodes.get(0) : random.nextBoolean() ? owner() : anyNode();
     long begin = between(25, 30);
     at(begin, () -> owner().ask(Request.HANDOVER));
-    at(
-        begin + between(0, 20),
-        () -> fault(random.nextBoolean() ? owner() : anyNode(), FaultKind.NODE_DIES, FOREVER));
+    at(begin + between(0, 20), () -> fault(victim.get(), FaultKind.NODE_DIES, FOREVER));
   }
 
   /** Often a fault strikes in the middle of it. */
