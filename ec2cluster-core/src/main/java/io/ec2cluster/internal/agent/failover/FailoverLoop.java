@@ -420,8 +420,9 @@ public final class FailoverLoop {
       return false;
     }
     record.assume(view);
+    boolean atOnce = node.takeOffer(offered).join();
     // The old primary's heartbeats go on, and one may come between the reading and the write.
-    if (!node.takeOffer(offered).join() && !node.takeOffer(offered).join()) {
+    if (!atOnce && !node.takeOffer(offered).join()) {
       return false;
     }
     publish();

@@ -353,9 +353,10 @@ public final class NodeRules {
 
   /** After a stop in order the heartbeats go on until a successor takes the lease. */
   private static boolean isOfferOverdue(RuleContext now) {
-    return now.state() == ServerState.STOPPED && now.lease().leads()
-        ? now.hasLasted(takeoverTime(now))
-        : (now.state() == ServerState.STOPPED || isKilled(now)) && isTakeoverOverdue(now);
+    if (now.state() == ServerState.STOPPED && now.lease().leads()) {
+      return now.hasLasted(takeoverTime(now));
+    }
+    return (now.state() == ServerState.STOPPED || isKilled(now)) && isTakeoverOverdue(now);
   }
 
   private static Duration takeoverTime(RuleContext now) {
