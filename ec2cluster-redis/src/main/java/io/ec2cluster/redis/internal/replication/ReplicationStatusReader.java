@@ -67,10 +67,13 @@ public final class ReplicationStatusReader {
   }
 
   private Optional<Position> position(ServerInfo info) {
-    return Optional.of(
-        info.knowsPosition()
-            ? ReplicationHistory.of(info).position()
-            : new LoadedPosition(server).of(info).orElse(NOWHERE));
+    return Optional.of(historyOf(info).map(ReplicationHistory::position).orElse(NOWHERE));
+  }
+
+  private Optional<ReplicationHistory> historyOf(ServerInfo own) {
+    return own.knowsPosition()
+        ? Optional.of(ReplicationHistory.of(own))
+        : new LoadedPosition(server).of(own).map(ReplicationHistory::of);
   }
 
   private Standing comparedWithOwn(ServerInfo info, String who) {
@@ -115,7 +118,7 @@ public final class ReplicationStatusReader {
   /** The history of this node's data, if it is known. */
   Optional<ReplicationHistory> history() {
     return server.isRunning()
-        ? server.ask().filter(ServerInfo::knowsPosition).map(ReplicationHistory::of)
+        ? server.ask().flatMap(this::historyOf)
         : server.stopped().map(ReplicationHistory::of);
   }
 

@@ -1,11 +1,9 @@
 package io.ec2cluster.redis.internal.server;
 
-import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ShutdownRecord;
-import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,26 +28,24 @@ public final class LoadedPosition {
       server
           .ask()
           .filter(LoadedPosition::hasOnlyItsFiles)
-          .ifPresent(info -> server.writeState(note, run(info) + stopped.offset() + "\n"));
+          .ifPresent(info -> server.writeState(note, run(info) + stopped.text()));
     } catch (EnvironmentException unwritten) {
       step.note("it cannot take over until it has reached its primary: " + unwritten.getMessage());
     }
   }
 
   /** Empty unless this very run of the server still has what it has loaded. */
-  public Optional<Position> of(ServerInfo info) {
-    String text = hasOnlyItsFiles(info) ? OwnedFiles.read(note).strip() : "";
-    return text.startsWith(run(info))
-        ? Optional.ofNullable(Longs.tryParse(text.substring(run(info).length())))
-            .map(offset -> new Position(0, offset, "offset " + offset + " of its last run"))
+  public Optional<ShutdownRecord> of(ServerInfo info) {
+    return hasOnlyItsFiles(info) && OwnedFiles.read(note).startsWith(run(info))
+        ? ShutdownRecord.read(note)
         : Optional.empty();
+  }
+
+  private static String run(ServerInfo info) {
+    return "run=" + info.get("run_id") + "\n";
   }
 
   private static boolean hasOnlyItsFiles(ServerInfo info) {
     return !info.knowsPosition() && info.hasNeverLinked();
-  }
-
-  private static String run(ServerInfo info) {
-    return info.get("run_id") + " ";
   }
 }
