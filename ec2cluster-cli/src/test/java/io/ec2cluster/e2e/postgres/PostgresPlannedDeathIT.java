@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deaths during planned work, with real Postgres servers. */
 class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
@@ -27,10 +27,11 @@ class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
+  @CsvSource({"2, before-promote, false", "3, before-publish, true"})
   @Tag("full")
-  void theSuccessorDiesWhileCommitsWaitForReplicas(int size) throws IOException {
-    successorDies(size, "before-publish", "synchronous: {replicas: 1}");
+  void theSuccessorDiesWhileCommitsWaitForReplicas(int size, String phase, boolean strict)
+      throws IOException {
+    successorDies(size, phase, "synchronous: {replicas: 1, strict: %s}".formatted(strict));
   }
 
   @Test

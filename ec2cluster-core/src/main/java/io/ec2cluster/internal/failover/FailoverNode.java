@@ -92,8 +92,8 @@ public final class FailoverNode {
     return replica.takeOffer(offered);
   }
 
-  /** Called when a handover has failed, and the record names the old primary again. */
-  public void onRoleReturned() {
+  /** Called when this node has offered its role, or has given an offered one back. */
+  public void onRoleGivenUp() {
     state.onRoleLost();
   }
 

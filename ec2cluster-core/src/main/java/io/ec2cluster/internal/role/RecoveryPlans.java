@@ -66,7 +66,7 @@ public final class RecoveryPlans {
     Optional<RoleRecord> record = RoleSteps.lease(context).view().record();
     return record.isPresent()
         && record.get().isReturnOf(self)
-        && record.get().state() != RoleState.FREE;
+        && (record.get().state() != RoleState.FREE || record.get().token().isPresent());
   }
 
   /**

@@ -537,7 +537,8 @@ final class SimulatedCluster {
   private void replicate() {
     SimulatedNode owner = owner();
     if (owner.isWriting()) {
-      owner.adds(WRITTEN);
+      // A successor is replaced only if it writes less than failover-lag while the others turn.
+      owner.adds(plot == Kind.DEATH ? WRITTEN / 2 : WRITTEN);
       stored = owner.has();
       nodes.stream()
           .filter(node -> replicas == 0 || late.nextInt(3) > 0)

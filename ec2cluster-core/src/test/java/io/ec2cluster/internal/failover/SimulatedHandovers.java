@@ -97,8 +97,14 @@ final class SimulatedHandovers {
         found -> found.epoch() > next.epoch() && found.state() == RoleState.PUBLISHED;
     return node.writes(accepted, next)
         .thenCompose(
-            written ->
-                written ? call(candidate, taken, READINGS, this::follow) : completedFuture(false));
+            written -> {
+              if (written && world.armsOffers) {
+                node.retire();
+              }
+              return written
+                  ? call(candidate, taken, READINGS, this::follow)
+                  : completedFuture(false);
+            });
   }
 
   private CompletableFuture<Boolean> follow(RoleRecord published) {

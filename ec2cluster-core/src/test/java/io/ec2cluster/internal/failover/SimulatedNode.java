@@ -244,6 +244,16 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     return taken;
   }
 
+  /** Has the lease loop end its heartbeats, because the role is offered. */
+  void retire() {
+    offer =
+        Optional.of(
+            () -> {
+              node.onRoleGivenUp();
+              return CompletableFuture.completedFuture(THINKING);
+            });
+  }
+
   private CompletableFuture<Duration> nextRound() {
     Supplier<CompletableFuture<Duration>> due = offer.orElse(node::round);
     offer = Optional.empty();

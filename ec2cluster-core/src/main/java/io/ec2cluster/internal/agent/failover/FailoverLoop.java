@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
@@ -175,6 +176,9 @@ public final class FailoverLoop {
   /** Does this node's part. */
   public synchronized void round() throws InterruptedException {
     next = AFTER_FAILURE;
+    if (hasOffered()) {
+      node.onRoleGivenUp();
+    }
     if (node.role().isEmpty()) {
       // Before any request, because it cancels a promotion.
       publish();
@@ -212,6 +216,17 @@ public final class FailoverLoop {
     ServerState state = samples.lastState();
     return state.isUp()
         && !(state == ServerState.PRIMARY && lease.hasEnded(clock.nanos()) && isWatched());
+  }
+
+  /**
+   * A handover retires the write lease right after its offer. To go on, this node needs a new
+   * grant.
+   */
+  private boolean hasOffered() {
+    return node.role().isPresent()
+        && !promotion.isPending()
+        && plannedStop.exists()
+        && lease.isRetired();
   }
 
   /** A primary that has handed over can take its successor's place even before it is a replica. */
@@ -416,12 +431,13 @@ public final class FailoverLoop {
     if (offered.token().isEmpty()
         || engine.node().killCommand().isEmpty()
         || lease.whyNotWritable().isPresent()
+        || couldBlockHook()
         || !others.comparison().maySucceed(offered, pool)) {
       return false;
     }
     record.assume(view);
     boolean atOnce = node.takeOffer(offered).join();
-    // The old primary's heartbeats go on, and one may come between the reading and the write.
+    // The old primary's last heartbeat may come between the reading and the write.
     if (!atOnce && !node.takeOffer(offered).join()) {
       return false;
     }
@@ -440,9 +456,21 @@ public final class FailoverLoop {
   private synchronized void returnRole() {
     if (promotion.isPending() && !promotion.isRequested()) {
       lease.retire();
-      node.onRoleReturned();
+      node.onRoleGivenUp();
       publish();
     }
+  }
+
+  /**
+   * Commits would wait for replicas that follow only once this node is published, and a hook may
+   * write.
+   */
+  private boolean couldBlockHook() {
+    ClusterSettings settings = engine.context().settings();
+    return awaited.replicas() > 0
+        && !settings.synchronous().strict()
+        && (settings.hooks().afterPromote().isPresent()
+            || settings.hooks().beforePublish().isPresent());
   }
 
   private void onPublished() {

@@ -120,7 +120,7 @@ final class PeerAgents implements Peers {
     floor = replicas().flatMap(ReplicaSample::floor);
     samples.term().ifPresent(term -> term.markCandidatesAbsent(false));
     if (!guard.ensureRunning()) {
-      // A primary that has offered its role has stopped, and needs no watchdog.
+      // The role was offered during this very round, so this heartbeat is the last.
       return guard.isRetired() && absent.isStopPlanned() ? kept() : Set.of();
     }
     if (promotion.isPending()) {

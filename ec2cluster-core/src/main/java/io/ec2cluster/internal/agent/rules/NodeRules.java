@@ -317,7 +317,11 @@ public final class NodeRules {
         .flatMap(
             record ->
                 switch (record.state()) {
-                  case FREE -> Optional.empty();
+                  // Only a candidate that gives an offered role back leaves the token.
+                  case FREE ->
+                      when(
+                          record.token().isPresent() && isOfferOverdue(now),
+                          "the candidate has given the role back: this node takes it again");
                   case HANDOVER ->
                       when(
                           isOfferOverdue(now),
@@ -351,7 +355,7 @@ public final class NodeRules {
         && now.hasLasted(now.history().roles().isEmpty() ? BOOT : RESTART);
   }
 
-  /** After a stop in order the heartbeats go on until a successor takes the lease. */
+  /** The heartbeats go on if the command was killed right after its offer. */
   private static boolean isOfferOverdue(RuleContext now) {
     if (now.state() == ServerState.STOPPED && now.lease().leads()) {
       return now.hasLasted(takeoverTime(now));

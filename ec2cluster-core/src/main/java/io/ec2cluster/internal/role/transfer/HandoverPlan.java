@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.steps.LocalEngine;
@@ -238,16 +239,22 @@ public final class HandoverPlan {
             });
   }
 
-  /** If one of a pair leaves, its successor must not count on it. */
+  /** A successor without other candidates would count on this node, even if that leaves. */
   private void write(RoleView view, Handover offer) throws InterruptedException {
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC
-        || (leaves && pool.get().others().size() < 2)) {
+        || (leaves && !hasOtherCandidate(offer.candidate()))) {
       transfer.offer(view, offer);
       return;
     }
     transfer.offerArmed(view, offer);
-    // The successor ends the write lease, and the server may still be archiving its log.
+    // This ends the heartbeats, and spares a server that is still archiving its log.
     WriteLeaseFile.of(context).retire();
+  }
+
+  private boolean hasOtherCandidate(String chosen) {
+    return TableHeartbeatStore.of(context).read().join().stream()
+        .flatMap(lease -> lease.candidates().stream())
+        .anyMatch(id -> !id.equals(chosen));
   }
 
   private Step awaitingTaken(Supplier<Member> chosen, Optional<CandidateCall> remote) {

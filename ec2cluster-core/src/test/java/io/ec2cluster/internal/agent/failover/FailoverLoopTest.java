@@ -17,6 +17,7 @@ import io.ec2cluster.internal.failover.TakeoverCause;
 import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.WriteLeases;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
@@ -547,6 +548,19 @@ class FailoverLoopTest {
     runFor(20);
     assertThat(node.record().isOwnedBy("i-2")).isTrue();
     assertThat(loop.seconds(List.of(LEASE.nonce()))).isFalse();
+  }
+
+  @Test
+  void aPrimaryThatHasOfferedItsRoleLeavesItsCandidatesNamedAndCanPromise() {
+    leadWithCandidate();
+    Heartbeat last = node.heartbeat();
+    node.server.running = Optional.empty();
+    node.sampler.sample();
+    PlannedStop.note(node.engine.context()).write("");
+    node.lease.retire();
+    round();
+    assertThat(node.heartbeat()).isEqualTo(last);
+    assertThat(loop.promise(List.of(last.nonce()))).isTrue();
   }
 
   private Optional<Health> succeed(long finalOffset) {

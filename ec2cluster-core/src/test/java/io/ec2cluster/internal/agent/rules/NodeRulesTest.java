@@ -317,6 +317,16 @@ class NodeRulesTest {
   }
 
   @Test
+  void aRoleThatTheCandidateHasGivenBackIsTakenAgain() {
+    assertThat(
+            primary
+                .is(ServerState.STOPPED)
+                .reads(releasedBy("i-1").rewritten("back", OptionalLong.of(2)))
+                .next())
+        .contains("START", "given the role back");
+  }
+
+  @Test
   void nothingIsStartedWithoutItsDataOrItsRole() {
     assertThat(fence(primary).is(ServerState.UNREADABLE).next()).startsWith("never");
     assertThat(primary.is(ServerState.CRASHED).reads(releasedBy("i-1")).next()).startsWith("never");
