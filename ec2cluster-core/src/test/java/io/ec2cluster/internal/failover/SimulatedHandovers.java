@@ -187,7 +187,8 @@ final class SimulatedHandovers {
         .thenCompose(taken -> taken ? completedFuture(true) : node.takeOffer(offered))
         .thenCompose(
             taken -> {
-              if (!taken) {
+              // After a freeze the answer may come when the write lease is over.
+              if (!taken || !node.lease().leads()) {
                 return takeByPlan(offered);
               }
               world.handedOver(node);
