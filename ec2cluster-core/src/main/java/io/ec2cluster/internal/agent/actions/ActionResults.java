@@ -53,6 +53,13 @@ final class ActionResults {
     }
   }
 
+  /** Whether no command holds the node's lock at this moment. */
+  static boolean isUnlocked(ManagedEngine engine) {
+    Optional<NodeLock> lock = tryLock(engine);
+    lock.ifPresent(NodeLock::close);
+    return lock.isPresent();
+  }
+
   /** Writes the role record without token and invitation. Returns whether that is stored. */
   static boolean rewrite(OperationContext context, RoleView view, Samples samples) {
     RoleRecord next =

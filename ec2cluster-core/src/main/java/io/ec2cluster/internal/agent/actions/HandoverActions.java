@@ -115,12 +115,11 @@ public final class HandoverActions {
 
   /** A command that works on this node may be taking the role itself. */
   private Optional<Health> succeed(RoleView view, Runnable published) {
-    Optional<NodeLock> free =
-        view.record()
-            .filter(record -> record.isOfferedTo(samples.self()))
-            .flatMap(any -> ActionResults.tryLock(engine));
-    free.ifPresent(NodeLock::close);
-    return free.flatMap(any -> lease).flatMap(loop -> loop.succeed(view, recentPool(), published));
+    return view.record()
+        .filter(record -> record.isOfferedTo(samples.self()))
+        .filter(any -> ActionResults.isUnlocked(engine))
+        .flatMap(any -> lease)
+        .flatMap(loop -> loop.succeed(view, recentPool(), published));
   }
 
   /** Accepts an invitation, or takes an offer while failover is paused or not armed. */

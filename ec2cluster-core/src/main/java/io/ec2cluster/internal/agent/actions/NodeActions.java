@@ -11,7 +11,6 @@ import io.ec2cluster.internal.agent.rules.NextAction;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
-import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -121,9 +120,7 @@ public final class NodeActions {
 
   /** A command that works on the node goes first, and may leave nothing to do. */
   private Result unlessLocked(Supplier<Result> action) {
-    Optional<NodeLock> lock = ActionResults.tryLock(engine);
-    lock.ifPresent(NodeLock::close);
-    return lock.isPresent() ? action.get() : Result.POSTPONED;
+    return ActionResults.isUnlocked(engine) ? action.get() : Result.POSTPONED;
   }
 
   private Result demote(String reason, OptionalLong epoch) {

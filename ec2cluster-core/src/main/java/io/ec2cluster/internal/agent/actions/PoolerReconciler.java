@@ -12,7 +12,6 @@ import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.AgentClient;
-import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StateFile;
@@ -230,18 +229,12 @@ public final class PoolerReconciler {
                     record ->
                         record.state() == RoleState.PUBLISHED && !record.isOwnedBy(samples.self()))
                 .isPresent();
-    if (clients.isOverdue() || (served && isUnlocked())) {
+    if (clients.isOverdue() || (served && ActionResults.isUnlocked(engine))) {
       log.warn("pause", "its command is gone or late, so the agent resumes the clients");
       clients.endByRecord(context.progress());
       if (paused.find().isEmpty()) {
         log.clearWarning("pause");
       }
     }
-  }
-
-  private boolean isUnlocked() {
-    Optional<NodeLock> lock = ActionResults.tryLock(engine);
-    lock.ifPresent(NodeLock::close);
-    return lock.isPresent();
   }
 }

@@ -136,12 +136,9 @@ public final class PromotePlan {
 
   /** Refuses if this node could not take the role of a primary that invites it. */
   private void requireAble(RoleView view) {
-    PromotionVerdict verdict = transfer.judge(view);
-    if (verdict instanceof PromotionVerdict.Refuse refuse) {
-      throw new RefusedException(refuse.reason());
-    }
-    if (verdict instanceof PromotionVerdict.Allowed allowed) {
-      requireRunning(allowed);
+    Optional<PromotionVerdict.Allowed> allowed = PromotionSteps.allowed(transfer.judge(view));
+    if (allowed.isPresent()) {
+      requireRunning(allowed.get());
       requireRoom();
     }
   }
