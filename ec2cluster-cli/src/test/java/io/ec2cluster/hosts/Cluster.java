@@ -23,6 +23,11 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
     return named.get(0);
   }
 
+  /** Whether the zone only mirrors the role. */
+  boolean isInTable() {
+    return vpc.records().toString().contains("v=2");
+  }
+
   List<Host> nodesBut(Host one) {
     return nodes.stream().filter(node -> !node.equals(one)).toList();
   }

@@ -30,9 +30,7 @@ record Contender(
     if (!more.isEmpty()) {
       cluster.configure(more + "\n");
     }
-    if (Boolean.getBoolean("ec2cluster.test.table")) {
-      cluster.awaitAll().run("ec2cluster lease move --to table");
-    }
+
     Host client = vpc.launch("application");
     proxy(client, cluster, 8008, "option httpchk OPTIONS /primary");
     return new Contender(

@@ -1,8 +1,6 @@
 package io.ec2cluster.hosts;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Runnables;
-import java.util.EnumSet;
 import java.util.List;
 
 /** What can happen to a node for a while. */
@@ -24,10 +22,6 @@ enum Fault {
   MOVE,
   NO_DYNAMODB,
   NO_ROUTE_53;
-
-  /** Those that every commit meets. */
-  static final ImmutableList<Fault> BASIC =
-      ImmutableList.copyOf(EnumSet.range(POWER_LOSS, HANDOVER));
 
   private static final String SIGNAL =
       "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service || true";

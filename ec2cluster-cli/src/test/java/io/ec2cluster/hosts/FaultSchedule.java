@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * One to three faults, drawn from a seed. A later one may begin during a takeover, or while a node
+ * Two or three faults, drawn from a seed. A later one may begin during a takeover, or while a node
  * comes back. A node has one fault at a time.
  */
 final class FaultSchedule {
@@ -35,14 +35,14 @@ final class FaultSchedule {
    */
   private record Drawn(Fault fault, int victim, Duration at, Duration length) {}
 
-  FaultSchedule(Cluster cluster, List<Fault> faults, long seed) {
+  FaultSchedule(Cluster cluster, long seed) {
     this.cluster = cluster;
     SplittableRandom random = new SplittableRandom(seed);
     Duration at = Duration.ZERO;
-    for (int left = random.nextInt(1, MOST_FAULTS + 1); left > 0; left--) {
+    for (int left = random.nextInt(2, MOST_FAULTS + 1); left > 0; left--) {
       Drawn drawn =
           new Drawn(
-              faults.get(random.nextInt(faults.size())),
+              Fault.values()[random.nextInt(Fault.values().length)],
               random.nextInt(2 * cluster.nodes().size()),
               at,
               Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS)));

@@ -217,7 +217,10 @@ class HostsBenchmark {
     }
     Map<String, Cost> before = new LinkedHashMap<>();
     meters.forEach((name, meter) -> before.put(name, meter.get()));
+    int requests = vpc.route53Requests();
     MINUTES.sleep(5);
+    figures.put(
+        "ec2cluster, requests to Route 53 in 5 minutes", (double) vpc.route53Requests() - requests);
     for (String name : meters.keySet()) {
       Cost now = meters.get(name).get();
       Cost then = Objects.requireNonNull(before.get(name));

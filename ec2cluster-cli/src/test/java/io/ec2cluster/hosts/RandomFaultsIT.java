@@ -2,6 +2,7 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.hosts.Application.Row;
 import io.ec2cluster.testing.standin.Sample;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Clusters from the templates meet random faults while an application writes. After each schedule
@@ -25,21 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class RandomFaultsIT {
   private static final int SCHEDULES =
-      Integer.getInteger("ec2cluster.test.schedules", Sample.FULL ? 4 : 1);
+      Integer.getInteger("ec2cluster.test.schedules", Sample.FULL ? 5 : 1);
 
   /** Rows this old have long reached a replica that is connected. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
-
-  /** Whether each schedule begins in format 2, and may have any fault. */
-  private boolean inTable;
-
-  @ParameterizedTest
-  @CsvSource({"POSTGRES, 3", "REDIS, 2"})
-  @Tag("full")
-  void withTheRoleInTheTable(Engine engine, int nodes) throws IOException, InterruptedException {
-    inTable = true;
-    meetFaults(engine, nodes);
-  }
 
   @Test
   @Tag("full")
@@ -65,14 +53,13 @@ class RandomFaultsIT {
 
   /** A cluster of Postgres then gets synchronous replicas, and meets as many schedules again. */
   private void meetFaults(Engine engine, int nodes) throws IOException, InterruptedException {
-    String name = engine.id + "-" + nodes + (inTable ? "-table" : "");
+    String name = engine.id + "-" + nodes;
     try (Vpc vpc = new Vpc("random-" + name)) {
-      if (inTable) {
-        vpc.spreadOverZones();
-      }
+      vpc.spreadOverZones();
       Stack stack =
           Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", Integer.toString(nodes)));
       Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
+      assertThat(cluster.isInTable()).as("a new cluster is in format 2").isTrue();
       try (Application application =
           new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
         List<Row> lost = meetSchedules(name, cluster, application, List.of());
@@ -81,6 +68,14 @@ class RandomFaultsIT {
           assertThat(meetSchedules(name + "-synchronous", cluster, application, lost))
               .as("confirmed, and lost")
               .isEqualTo(lost);
+        }
+        if (Sample.FULL) {
+          cluster.primary().run("ec2cluster lease move --to zone");
+          List<Row> after =
+              meet(draw(name + "-format-1", Sample.seed(), cluster), cluster, application, lost);
+          if (engine == Engine.POSTGRES) {
+            assertThat(after).as("confirmed, and lost in format 1").isEqualTo(lost);
+          }
         }
       }
     }
@@ -92,29 +87,31 @@ class RandomFaultsIT {
     Await.until(() -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
   }
 
-  private List<Row> meetSchedules(
+  private static List<Row> meetSchedules(
       String name, Cluster cluster, Application application, List<Row> lostBefore) {
     List<Row> lost = lostBefore;
+    cluster.awaitAll();
     for (long seed = Sample.seed(); seed < Sample.seed() + SCHEDULES; seed++) {
-      System.out.printf("%s, seed %d: ", name, seed);
-      if (inTable) {
-        cluster.awaitAll().run("ec2cluster lease move --to table");
+      lost = meet(draw(name, seed, cluster), cluster, application, lost);
+      if (!cluster.isInTable()) {
+        // A fault has ended a move halfway.
+        cluster.primary().run("ec2cluster lease move --to table");
       }
-      List<Fault> faults = inTable ? List.of(Fault.values()) : Fault.BASIC;
-      lost =
-          meet(
-              new FaultSchedule(cluster, faults, seed + name.hashCode()),
-              cluster,
-              application,
-              lost);
     }
     return lost;
+  }
+
+  /** Each cluster meets other faults, and others again on each release of Debian. */
+  private static FaultSchedule draw(String name, long seed, Cluster cluster) {
+    System.out.printf("%s, seed %d: ", name, seed);
+    return new FaultSchedule(
+        cluster, Hashing.sha256().hashUnencodedChars(name + Debian.CHOSEN + seed).asLong());
   }
 
   /** Returns all rows that are lost by now. */
   private static List<Row> meet(
       FaultSchedule schedule, Cluster cluster, Application application, List<Row> lostBefore) {
-    application.awaitWriteTo(cluster.awaitAll());
+    application.awaitWriteTo(cluster.primary());
     cluster.nodes().forEach(application::keepWritingBeside);
     long begun = System.nanoTime();
 

@@ -36,7 +36,7 @@ class TableOutageIT {
         Host survivor = cluster.nodesBut(primary).get(1);
         String server = "systemctl show --property=MainPID " + engine.unit;
         String before = primary.run(server);
-        primary.run("ec2cluster lease move --to table");
+
         Await.until(
             () ->
                 assertThat(Iterables.getLast(vpc.gateway().heartbeats()).request())

@@ -85,6 +85,10 @@ final class Vpc implements AutoCloseable {
     route53.faults().delay(delay);
   }
 
+  int route53Requests() {
+    return route53.requests();
+  }
+
   Network network() {
     return network;
   }
@@ -158,6 +162,10 @@ final class Vpc implements AutoCloseable {
             """
                 .formatted(
                     Instant.now().plus(6, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  List<RecordSet> records() {
+    return zone.contents();
   }
 
   /** The hosts that a name leads to. */

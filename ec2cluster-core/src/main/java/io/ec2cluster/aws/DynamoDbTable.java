@@ -70,6 +70,11 @@ public final class DynamoDbTable implements RecordTable {
     this.limit = limit;
   }
 
+  /** Another table, reached in the same way. */
+  public DynamoDbTable named(String other) {
+    return new DynamoDbTable(client, other, retry, limit);
+  }
+
   @Override
   public RecordTable answeringWithin(Duration longest) {
     return new DynamoDbTable(client, name, retry, Optional.of(longest));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Format 2 with real servers: to the table, through an outage of Route 53, and back. */
 @Tag("ci")
@@ -48,6 +49,11 @@ class LeaseMoveIT {
       ToolRun unused = nodes.start(second, "agent");
       nodes.awaitSuccess(second, "failover");
 
+      assertThat(nodes.run(second, "status").output())
+          .contains("\"format\" : 2")
+          .doesNotContain("lease move");
+      moveUnderWrites(nodes, first, "zone");
+      assertThat(nodes.run(second, "status").output()).contains("lease move --to table");
       moveUnderWrites(nodes, first, "table");
       assertThat(aws.zone().contents().toString()).contains("\"v=2\"");
       nodes.assertReplicates(first, List.of(second));
@@ -71,6 +77,46 @@ class LeaseMoveIT {
       moveUnderWrites(nodes, second, "zone");
       assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "\"token=");
       assertThat(nodes.run(first, "lease", "show").output()).contains("\"format\" : 1");
+    }
+  }
+
+  @Test
+  void theMirrorLeadsToTheTableUntilThatIsDeleted(MotoServer moto) throws IOException {
+    try (AwsFixture aws = new AwsFixture(moto);
+        RedisNodes nodes = new RedisNodes(aws.environment());
+        DynamoDbClient tables = aws.client(DynamoDbClient.builder())) {
+      List<String> ids = aws.runInstances(3);
+      Node first = configured(nodes, 11, ids.get(0));
+      Node withoutTable = nodes.node(12, ids.get(1));
+      Node ofNewStack = nodes.failingOver(nodes.node(13, ids.get(2)), agentPort);
+      nodes.run(first, "coordination", "create").expect(0);
+      nodes.run(first, "init").expect(0);
+
+      assertThat(nodes.run(withoutTable, "lease", "show").expect(0).output())
+          .contains("move-" + agentPort, ids.get(0));
+      assertThat(nodes.run(ofNewStack, "init").expect(2).output())
+          .contains("set coordination.table");
+      nodes.run(ofNewStack, "lease", "move", "--to", "zone", "--force").expect(2);
+
+      tables.deleteTable(request -> request.tableName("move-" + agentPort));
+
+      assertThat(nodes.run(ofNewStack, "init").expect(4).output()).contains("--to zone --force");
+      nodes.run(ofNewStack, "lease", "move", "--to", "zone", "--force").expect(0);
+      assertThat(nodes.run(ofNewStack, "lease", "show").expect(0).output())
+          .contains("\"format\" : 1", ids.get(0));
+    }
+  }
+
+  @Test
+  void aClusterWhoseTableIsMissingIsFoundedInTheZone(MotoServer moto) throws IOException {
+    try (AwsFixture aws = new AwsFixture(moto);
+        RedisNodes nodes = new RedisNodes(aws.environment())) {
+      Node first = configured(nodes, 11, aws.runInstances(1).get(0));
+
+      assertThat(nodes.run(first, "init").expect(0).output())
+          .contains("stays in the zone", "coordination create");
+
+      assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "state=published");
     }
   }
 

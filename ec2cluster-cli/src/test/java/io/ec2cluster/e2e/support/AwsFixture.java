@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Filter;
@@ -25,13 +26,17 @@ public final class AwsFixture implements AutoCloseable {
 
   public AwsFixture(MotoServer moto) {
     this.moto = moto;
-    this.ec2 =
-        Ec2Client.builder()
-            .endpointOverride(moto.endpoint())
-            .region(Region.of(REGION))
-            .credentialsProvider(
-                StaticCredentialsProvider.create(AwsBasicCredentials.create("testing", "testing")))
-            .build();
+    this.ec2 = client(Ec2Client.builder());
+  }
+
+  /** A client of one of moto's services, which the caller closes. */
+  public <B extends AwsClientBuilder<B, C>, C> C client(B builder) {
+    return builder
+        .endpointOverride(moto.endpoint())
+        .region(Region.of(REGION))
+        .credentialsProvider(
+            StaticCredentialsProvider.create(AwsBasicCredentials.create("testing", "testing")))
+        .build();
   }
 
   /** What the processes of nodes need in their environment. */

@@ -1,8 +1,11 @@
 package io.ec2cluster.internal.authority;
 
 import com.google.common.collect.Comparators;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
@@ -16,27 +19,53 @@ import java.util.Set;
 /**
  * The back end's own zone and table, for one cluster. Nothing is opened before it is used.
  *
- * @param table the table's name, as the mirror gives it
+ * @param configuredTable the table's name in the settings
+ * @param followsMirror whether a table that the mirror names comes before that
  * @param limit how long a call may take, if it is not to be retried as usual
  */
 record ClusterStores(
     Cloud backEnd,
     String cluster,
     RoleNames names,
-    String table,
+    String configuredTable,
+    boolean followsMirror,
     Sightings sightings,
     Time time,
     Optional<Duration> limit) {
+  /** For a call that has another way to go on. */
+  static final Duration ONE_TRY = Duration.ofSeconds(10);
+
   /** The same stores with this limit, unless they have a shorter one. */
   ClusterStores within(Duration longest) {
     return new ClusterStores(
         backEnd,
         cluster,
         names,
-        table,
+        configuredTable,
+        followsMirror,
         sightings,
         time,
         Optional.of(Comparators.min(longest, limit.orElse(longest))));
+  }
+
+  /** The same stores with the table that the mirror names. */
+  ClusterStores followingMirror() {
+    return new ClusterStores(
+        backEnd, cluster, names, configuredTable, true, sightings, time, limit);
+  }
+
+  String table() {
+    return followsMirror ? sightings.table().orElse(configuredTable) : configuredTable;
+  }
+
+  private RecordTable records() {
+    String table = table();
+    return table.equals(configuredTable)
+        ? backEnd.records()
+        : backEnd
+            .as(AwsCloud.class)
+            .<RecordTable>map(aws -> aws.dynamoDb().named(table))
+            .orElseGet(backEnd::records);
   }
 
   HostedZone zone() {
@@ -64,23 +93,42 @@ record ClusterStores(
 
   ItemStore items() {
     return new ItemStore(
-        backEnd.records(),
+        records(),
         ItemStore.keyOf("failover", cluster, names, backEnd, this::zoneId),
         sightings,
         time,
         limit);
   }
 
-  Set<DnsName> pools() {
-    return names.replica().map(Set::of).orElse(Set.of());
+  /** Why the table that the mirror names does not give the role; empty if it does. */
+  Optional<String> loss() {
+    try {
+      return followingMirror().within(ONE_TRY).items().names().isPresent()
+          ? Optional.empty()
+          : Optional.of("the table does not hold the role");
+    } catch (EnvironmentException unreadable) {
+      return Optional.of(String.valueOf(unreadable.getMessage()));
+    }
   }
 
-  /** Refuses a mirror of another table than the configured one. */
+  /** Refuses a mirror of another table than the one in use. */
   void requireTableOf(RecordFields mirror) {
-    if (!mirror.table().equals(table)) {
-      throw new UsageException(
-          "coordination.table is '%s', but the record %s says that the role is in the table '%s': set coordination.table to that"
-              .formatted(table, names.record(), mirror.table()));
+    if (mirror.table().equals(table())) {
+      return;
     }
+    String found =
+        "coordination.table is '%s', but the record %s says that the role is in the table '%s'"
+            .formatted(table(), names.record(), mirror.table());
+    Optional<String> loss = loss();
+    if (loss.isEmpty()) {
+      throw new UsageException(found + ": set coordination.table to that");
+    }
+    throw new EnvironmentException(
+        "%s (%s). If that table is lost, as after its stack was deleted, run 'ec2cluster lease move --to zone --force'"
+            .formatted(found, loss.get()));
+  }
+
+  Set<DnsName> pools() {
+    return names.replica().map(Set::of).orElse(Set.of());
   }
 }

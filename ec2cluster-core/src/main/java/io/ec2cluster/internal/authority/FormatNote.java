@@ -15,10 +15,11 @@ import org.slf4j.LoggerFactory;
  * item while Route 53 is down. It only says where to ask first, so it may be missing or outdated.
  *
  * @param zoneId part of the item's key
+ * @param table the one that the mirror named last
  * @param endedMove a move whose item is known to decide no longer
  */
-record FormatNote(boolean inTable, String zoneId, String endedMove) {
-  static final FormatNote NONE = new FormatNote(false, "", "");
+record FormatNote(boolean inTable, String zoneId, String table, String endedMove) {
+  static final FormatNote NONE = new FormatNote(false, "", "", "");
 
   private static final Logger LOG = LoggerFactory.getLogger(FormatNote.class);
 
@@ -28,6 +29,7 @@ record FormatNote(boolean inTable, String zoneId, String endedMove) {
       return new FormatNote(
           QueryString.number(fields, "format") == 2,
           fields.getOrDefault("zone", ""),
+          fields.getOrDefault("table", ""),
           fields.getOrDefault("ended", ""));
     } catch (IOException unreadable) {
       LOG.debug("cannot read {}", file, unreadable);
@@ -44,7 +46,15 @@ record FormatNote(boolean inTable, String zoneId, String endedMove) {
       new AtomicFile(file)
           .write(
               QueryString.text(
-                      Map.of("format", inTable ? "2" : "1", "zone", zoneId, "ended", endedMove))
+                      Map.of(
+                          "format",
+                          inTable ? "2" : "1",
+                          "zone",
+                          zoneId,
+                          "table",
+                          table,
+                          "ended",
+                          endedMove))
                   + "\n",
               PosixFilePermissions.fromString("rw-r--r--"));
       return true;

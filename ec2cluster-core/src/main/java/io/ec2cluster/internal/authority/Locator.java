@@ -68,13 +68,15 @@ final class Locator {
   }
 
   private Optional<Place> plainZone(EnvironmentException problem) {
+    List<RecordSet> sets;
     try {
-      List<RecordSet> sets = listTop(stores.within(FIRST_TRY));
-      return record(sets).filter(RecordFields::isPlain).map(plain -> new InZone(sets));
+      sets = listTop(stores.within(FIRST_TRY));
     } catch (EnvironmentException silent) {
       problem.addSuppressed(silent);
       return Optional.empty();
     }
+    record(sets).filter(RecordFields::isMirror).ifPresent(stores::requireTableOf);
+    return record(sets).filter(RecordFields::isPlain).map(plain -> new InZone(sets));
   }
 
   private Place zoneFirst() {

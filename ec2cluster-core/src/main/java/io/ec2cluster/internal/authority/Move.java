@@ -7,7 +7,6 @@ import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.internal.util.Nonces;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ import java.util.random.RandomGenerator;
  * may repeat any step, and heartbeats go on meanwhile.
  */
 public final class Move {
-  private static final Duration ONE_TRY = Duration.ofSeconds(10);
 
   /** An undisturbed move takes three. Each costs requests to the zone. */
   private static final int ROUNDS = 8;
@@ -50,7 +48,7 @@ public final class Move {
       // Never sent twice: a late copy could bring back a move that has ended.
       if (item.names().isPresent()
           || stores
-              .within(ONE_TRY)
+              .within(ClusterStores.ONE_TRY)
               .items()
               .put(
                   Optional.of(item),
@@ -157,7 +155,7 @@ public final class Move {
       return Optional.empty();
     }
     RecordFields mirror = zone.record().orElseThrow();
-    stores.requireTableOf(mirror);
+
     List<RecordSet> pointers = ZoneNames.withoutStandIn(zone.pointers());
     Map<String, String> hosts = new LinkedHashMap<>();
     pointers.forEach(
@@ -165,7 +163,8 @@ public final class Move {
             hosts.put(
                 set.weighted().map(Weighted::setIdentifier).orElse(mirror.owner()),
                 set.target().orElseThrow()));
-    return loss()
+    return stores
+        .loss()
         .map(
             why ->
                 new Rescue(
@@ -176,16 +175,6 @@ public final class Move {
                         mirror.forcedPlain(Nonces.fresh(random)),
                         pointers,
                         "the role moves to the zone by force")));
-  }
-
-  private Optional<String> loss() {
-    try {
-      return stores.within(ONE_TRY).items().names().isPresent()
-          ? Optional.empty()
-          : Optional.of("the table does not hold the role");
-    } catch (EnvironmentException unreadable) {
-      return Optional.of(String.valueOf(unreadable.getMessage()));
-    }
   }
 
   /** Makes the mirror the authority, without the table. */

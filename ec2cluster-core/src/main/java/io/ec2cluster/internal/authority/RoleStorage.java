@@ -46,16 +46,18 @@ public final class RoleStorage {
       Optional<Path> note) {
     ClusterSettings settings = context.settings();
     String table = backEnd.id().equals("local") ? "local" : settings.coordination().table();
+    boolean hasTable = settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC;
     return new RoleStorage(
         new ClusterStores(
             backEnd,
             cluster,
             names,
             table,
+            !hasTable,
             new Sightings(note, context.time()),
             context.time(),
             Optional.empty()),
-        settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC);
+        hasTable);
   }
 
   /** The zone, with the cluster's own records from the store that decides. */

@@ -20,6 +20,7 @@ final class Sightings {
 
   private boolean inTable;
   private String zoneId;
+  private String table;
   private String endedMove;
   private Optional<Item> item = Optional.empty();
   private OptionalLong zoneDecided = OptionalLong.empty();
@@ -33,6 +34,7 @@ final class Sightings {
     this.saved = note;
     this.inTable = note.inTable();
     this.zoneId = note.zoneId();
+    this.table = note.table();
     this.endedMove = note.endedMove();
   }
 
@@ -66,6 +68,7 @@ final class Sightings {
     synchronized (this) {
       if (record.isPresent() && record.get().isMirror()) {
         inTable = true;
+        table = record.get().table();
       } else {
         String move = record.map(RecordFields::endedMove).orElse("");
         if (!move.isEmpty() && !move.equals(endedMove)) {
@@ -95,6 +98,11 @@ final class Sightings {
   /** The zone's id, if the cluster is in the table and so must not depend on looking it up. */
   synchronized Optional<String> zoneId() {
     return inTable && !zoneId.isEmpty() ? Optional.of(zoneId) : Optional.empty();
+  }
+
+  /** The table that the mirror named last. */
+  synchronized Optional<String> table() {
+    return table.isEmpty() ? Optional.empty() : Optional.of(table);
   }
 
   /** Whether the table is to be asked first. */
@@ -140,7 +148,7 @@ final class Sightings {
   }
 
   private synchronized FormatNote note() {
-    return new FormatNote(inTable, inTable ? zoneId : "", endedMove);
+    return new FormatNote(inTable, inTable ? zoneId : "", inTable ? table : "", endedMove);
   }
 
   /** Holds no lock, so a disk that hangs stops one caller only. */

@@ -108,7 +108,7 @@ final class InitPlan {
           () -> decided().role().label(),
           ImmutableMap.of(
               Role.PRIMARY.label(),
-              branch(this::planPrimary),
+              branch(primary -> planPrimary(primary, view)),
               Role.REPLICA.label(),
               branch(this::planReplica)));
     }
@@ -210,13 +210,14 @@ final class InitPlan {
         && node.probe().running() == Probe.Running.YES;
   }
 
-  private void planPrimary(Plan.Builder plan) {
+  private void planPrimary(Plan.Builder plan, RoleView view) {
     Supplier<Assignment> assignment = this::assignment;
     plan.steps(steps.prepare(Role.PRIMARY, assignment))
         .steps(noteEpoch())
         .steps(returns ? LostWrites.steps(context, node) : List.of())
         .steps(steps.start(Role.PRIMARY, assignment))
         .steps(node.verify(Role.PRIMARY, assignment))
+        .steps(new FoundingMove(context).steps(view, () -> tenure().record()))
         .steps(steps.publishing(publish()));
     steps.become(plan, Role.PRIMARY);
   }

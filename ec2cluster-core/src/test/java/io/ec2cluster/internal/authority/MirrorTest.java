@@ -99,6 +99,7 @@ class MirrorTest {
                   "maindb",
                   NAMES,
                   "beats",
+                  false,
                   process.sightings(),
                   stores.time,
                   Optional.empty()),

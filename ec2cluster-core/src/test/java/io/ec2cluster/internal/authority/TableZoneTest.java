@@ -163,6 +163,7 @@ class TableZoneTest {
             "maindb",
             NAMES,
             "typo",
+            false,
             new Sightings(Optional.empty(), stores.time),
             stores.time,
             Optional.empty());

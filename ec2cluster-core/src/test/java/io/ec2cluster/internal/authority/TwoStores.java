@@ -119,7 +119,7 @@ final class TwoStores {
         new FakeCloud(InstanceMetadata.of(Map.of("instance-id", "i-1")), new Zone())
             .records(new Table(true));
     return new ClusterStores(
-        cloud, "maindb", NAMES, "beats", new Sightings(note, time), time, Optional.empty());
+        cloud, "maindb", NAMES, "beats", false, new Sightings(note, time), time, Optional.empty());
   }
 
   static HostedZone view(ClusterStores process) {

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.status;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Streams;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.RecordSet;
@@ -132,11 +133,12 @@ public final class StatusQuery {
             problems,
             verdict(code),
             backups.last(),
-            Stream.concat(
+            Streams.concat(
                     WriteFindings.lines(
                         writes, Finding.Verdict.WARNING, Finding.Verdict.NOT_CHECKED)
                         .stream(),
-                    backups.notices().stream())
+                    backups.notices().stream(),
+                    StorageStatus.suggestion(lease, context.settings()).stream())
                 .toList(),
             backups.verified());
     return new StatusSnapshot(

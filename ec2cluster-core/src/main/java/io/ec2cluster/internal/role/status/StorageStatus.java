@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.status;
 
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.RoleView;
@@ -40,6 +41,20 @@ final class StorageStatus {
         .table()
         .filter(any -> storage.movingTo().isEmpty())
         .map(any -> behind(storage).orElse("current"));
+  }
+
+  /** For a cluster that has a table, and does not keep its role there. */
+  static Optional<String> suggestion(LeaseReport lease, ClusterSettings settings) {
+    return lease
+        .storage()
+        .filter(
+            storage ->
+                storage.format() == 1
+                    && lease.publishedAt().isPresent()
+                    && settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC)
+        .map(
+            storage ->
+                "a takeover has to wait for the DNS zone, which holds the role: see 'ec2cluster lease move --to table --dry-run'");
   }
 
   /** Clients of the names may be sent to the wrong node. */

@@ -1,0 +1,88 @@
+package io.ec2cluster.internal.role;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.authority.ItemStore;
+import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.util.Nonces;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Starts a new cluster with automatic failover in format 2. That happens before the first
+ * publication: nobody else writes the record yet, and a run that is killed is repeated up to there.
+ */
+final class FoundingMove {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final OperationContext context;
+
+  FoundingMove(OperationContext context) {
+    this.context = context;
+  }
+
+  /** The step, if the record that was found leaves room for a founding. */
+  List<Step> steps(RoleView found, Supplier<RoleRecord> claim) {
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC
+        || !found.record().map(FoundingMove::isNew).orElse(true)) {
+      return List.of();
+    }
+    return List.of(
+        Step.named("move the role to the table")
+            .description(
+                "Keep the role with the heartbeat lease, so that no takeover waits for the zone")
+            .check(step -> isNew(claim.get()) ? Check.State.DECIDED_BY_ACT : Check.State.DONE)
+            .action(step -> move(step, claim.get())));
+  }
+
+  private static boolean isNew(RoleRecord record) {
+    return !record.everPublished() && record.previous().isEmpty();
+  }
+
+  private void move(StepContext step, RoleRecord claim) {
+    RoleStorage storage = RoleStorage.of(context);
+    try {
+      createLease(storage.items().answeringWithin(TIMEOUT), claim.owner().instanceId());
+    } catch (EnvironmentException | UsageException unusable) {
+      // The table may be created after the cluster.
+      step.notDone(
+          "the role stays in the zone until 'ec2cluster lease move --to table': "
+              + unusable.getMessage());
+      return;
+    }
+    if (!storage.move().finish()) {
+      RoleSteps.lease(context)
+          .view()
+          .stored()
+          .ifPresent(record -> storage.move().beginToTable(record, context.random()));
+      if (!storage.move().finish()) {
+        step.notDone("the role record has changed meanwhile, and stays in the zone");
+      }
+    }
+  }
+
+  /** It names no candidates, and no record has its token. */
+  private void createLease(ItemStore items, String owner) {
+    if (items.heartbeat().isEmpty()) {
+      Heartbeat first =
+          Heartbeat.none()
+              .granted(
+                  owner,
+                  context.settings().failoverAfter(),
+                  context.time().now(),
+                  Nonces.fresh(context.random()));
+      items.replaceHeartbeat(Optional.empty(), first.stored(items.key()));
+    }
+  }
+}
