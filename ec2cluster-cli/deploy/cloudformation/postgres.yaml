@@ -116,7 +116,7 @@ Conditions:
   GroupReachesAgents: !And [!Condition AdmitsToAgents, !Condition HasClientSecurityGroup]
 
 Resources:
-  # The heartbeats of automatic failover; as 'ec2cluster coordination create' makes it.
+  # The role and the heartbeats of automatic failover; as 'ec2cluster coordination create' makes it.
   Table:
     Type: AWS::DynamoDB::Table
     DeletionPolicy: Delete
@@ -615,6 +615,9 @@ Outputs:
     Value: !Sub "${AWS::StackName}/app"
   BackupBucket:
     Value: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]
+  Table:
+    Description: Whoever reads the role from outside needs dynamodb:GetItem on it.
+    Value: !Ref Table
   MemberSecurityGroup:
     Value: !GetAtt MemberSecurityGroup.GroupId
   Role:

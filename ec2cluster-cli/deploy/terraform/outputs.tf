@@ -33,6 +33,11 @@ output "backup_bucket" {
   value       = local.bucket
 }
 
+output "table_name" {
+  description = "The DynamoDB table. Whoever reads the role from outside needs dynamodb:GetItem on it."
+  value       = aws_dynamodb_table.heartbeats.name
+}
+
 output "autoscaling_group_name" {
   description = "The Auto Scaling group of the nodes."
   value       = aws_autoscaling_group.nodes.name

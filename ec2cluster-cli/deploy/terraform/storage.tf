@@ -1,4 +1,4 @@
-# The heartbeats of automatic failover; as 'ec2cluster coordination create' makes it.
+# The role and the heartbeats of automatic failover; as 'ec2cluster coordination create' makes it.
 resource "aws_dynamodb_table" "heartbeats" {
   name         = "ec2cluster-${var.name}"
   billing_mode = "PAY_PER_REQUEST"

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.hosts.AwsGateway.Service;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,13 +57,13 @@ class TableOutageIT {
         Await.until(() -> survivor.run("ec2cluster promote --force"));
         application.awaitWriteTo(survivor);
 
+        // The item still names the old primary, and only that node reaches it.
+        vpc.network().cut(survivor.address(), Network.GATEWAY);
         tableIsBack.run();
-        Await.until(
-            () ->
-                survivor.run(
-                    "(ec2cluster failover || true) | grep 'heartbeats *%s'"
-                        .formatted(survivor.instanceId())));
-        Await.each(List.of(primary, lost), Host::boot);
+        primary.boot();
+        Await.until(() -> primary.run("curl -fs localhost:8008/replica"));
+        vpc.network().repair(survivor.address(), Network.GATEWAY);
+        lost.boot();
         assertThat(cluster.awaitAll()).isEqualTo(survivor);
         application.assertNeverTwoWriters();
       }

@@ -3,6 +3,7 @@ package io.ec2cluster.e2e.redis;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
@@ -79,6 +80,25 @@ class RedisBackupIT {
       assertThat(second.data()).isDirectoryContaining("glob:**/dump.rdb.ec2cluster-old-*");
       nodes.awaitSuccess(first, "failover");
       nodes.assertReplicates(second, List.of(first));
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aClusterThatARestoreFoundsStartsInFormat2() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node gone = inFolder(nodes, 11);
+      nodes.run(gone, "init").expect(0);
+      nodes.await(gone, "OK", "SET", "key", "wanted");
+      nodes.run(gone, "backup", "now").expect(0);
+      nodes.kill(gone);
+      MoreFiles.deleteDirectoryContents(nodes.folder().resolve("cloud/zone"));
+      Node first = nodes.failingOver(inFolder(nodes, 12), agentPort);
+
+      nodes.run(first, "restore", "--to", "latest").expect(0);
+
+      assertThat(nodes.ask(first, "GET", "key")).isEqualTo("wanted");
+      assertThat(nodes.zone()).contains("v=2", "state=published");
     }
   }
 

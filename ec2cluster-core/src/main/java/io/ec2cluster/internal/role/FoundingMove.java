@@ -32,28 +32,37 @@ final class FoundingMove {
     this.context = context;
   }
 
-  /** The step, if the record that was found leaves room for a founding. */
+  /** For {@code init}, which knows only after its claim whether it founds the cluster. */
   List<Step> steps(RoleView found, Supplier<RoleRecord> claim) {
-    if (context.settings().failover() != FailoverPolicy.AUTOMATIC
-        || !found.record().map(FoundingMove::isNew).orElse(true)) {
-      return List.of();
-    }
-    return List.of(
-        Step.named("move the role to the table")
-            .description(
-                "Keep the role with the heartbeat lease, so that no takeover waits for the zone")
-            .check(step -> isNew(claim.get()) ? Check.State.DECIDED_BY_ACT : Check.State.DONE)
-            .action(step -> move(step, claim.get())));
+    return found.record().map(FoundingMove::isNew).orElse(true)
+        ? steps(step -> isNew(claim.get()) ? Check.State.DECIDED_BY_ACT : Check.State.DONE)
+        : List.of();
+  }
+
+  /** For a plan that has written the cluster's first record. */
+  List<Step> steps() {
+    return steps(step -> Check.State.DECIDED_BY_ACT);
+  }
+
+  private List<Step> steps(Check check) {
+    return context.settings().failover() == FailoverPolicy.AUTOMATIC
+        ? List.of(
+            Step.named("move the role to the table")
+                .description(
+                    "Keep the role with the heartbeat lease, so that no takeover waits for the zone")
+                .check(check)
+                .action(this::move))
+        : List.of();
   }
 
   private static boolean isNew(RoleRecord record) {
     return !record.everPublished() && record.previous().isEmpty();
   }
 
-  private void move(StepContext step, RoleRecord claim) {
+  private void move(StepContext step) {
     RoleStorage storage = RoleStorage.of(context);
     try {
-      createLease(storage.items().answeringWithin(TIMEOUT), claim.owner().instanceId());
+      createLease(storage.items().answeringWithin(TIMEOUT));
     } catch (EnvironmentException | UsageException unusable) {
       // The table may be created after the cluster.
       step.notDone(
@@ -73,12 +82,12 @@ final class FoundingMove {
   }
 
   /** It names no candidates, and no record has its token. */
-  private void createLease(ItemStore items, String owner) {
+  private void createLease(ItemStore items) {
     if (items.heartbeat().isEmpty()) {
       Heartbeat first =
           Heartbeat.none()
               .granted(
-                  owner,
+                  context.cloud().metadata().instanceId(),
                   context.settings().failoverAfter(),
                   context.time().now(),
                   Nonces.fresh(context.random()));

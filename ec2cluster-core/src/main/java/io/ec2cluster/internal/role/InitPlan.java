@@ -6,6 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.Change;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.LastReplicas;
@@ -84,6 +85,9 @@ final class InitPlan {
     if (context.settings().synchronous().strict() && !node.canSynchronise()) {
       throw new UsageException(
           "synchronous.strict: found true, and this engine confirms writes before a replica has them; expected false. Remove it");
+    }
+    if (!candidate.data().madeFor().equals(Optional.of(Role.REPLICA))) {
+      RoleStorage.of(context).lookForForcedMove();
     }
     RoleView view = election.observe();
     restores = new DataEpoch(context).matters(view.record());

@@ -117,6 +117,9 @@ final class RestorePlan {
     } else {
       replaceData(plan);
     }
+    if (record.isEmpty()) {
+      plan.steps(new FoundingMove(context).steps());
+    }
     new EnginePresence(context, node).reportAtEndOf(plan);
     return plan.step(
             Step.named("start the restored primary")

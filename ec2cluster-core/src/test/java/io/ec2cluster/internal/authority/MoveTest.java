@@ -158,4 +158,22 @@ class MoveTest {
     assertThat(stores.item().names()).isEmpty();
     assertThat(stores.shown().set()).isEqualTo(record("i-2", 2));
   }
+
+  @Test
+  void aPrimaryThatWasOffLearnsOfAForcedMoveBeforeItStarts(@TempDir Path folder) {
+    Optional<Path> note = Optional.of(folder.resolve("note"));
+    stores.move(stores.process(note), true);
+    stores.tableDown();
+    ClusterStores survivor = stores.process();
+    Move move = new Move(survivor);
+    move.force(move.rescue(stores.random).orElseThrow());
+    stores.promote(survivor, 2);
+    stores.heal();
+    ClusterStores booted = stores.process(note);
+    assertThat(role(booted).toString()).as("by the item").contains("i-1");
+
+    new RoleStorage(booted, true).lookForForcedMove();
+
+    assertThat(role(booted)).isEqualTo(record("i-2", 2));
+  }
 }

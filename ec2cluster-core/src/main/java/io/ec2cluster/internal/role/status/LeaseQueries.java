@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.status;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.LastReplicas;
@@ -95,6 +96,9 @@ public final class LeaseQueries {
       return owner.entitled() ? new LeaseCheckReport(false, outdated.get()) : owner;
     }
     context.cloud().presence(context.cluster()).startingEngine();
+    if (!hasWriteLease()) {
+      RoleStorage.of(context).lookForForcedMove();
+    }
     RoleView view = lease().view();
     LeaseCheckReport check = owner(view);
     if (check.entitled() && view.record().isPresent() && mayBeTaken(view.record().get())) {
@@ -143,7 +147,11 @@ public final class LeaseQueries {
    * lease lasts, none can.
    */
   private boolean mayBeTaken(RoleRecord record) {
-    return record.token().isPresent() && !WriteLeaseFile.of(context).lasts(new BootClock().nanos());
+    return record.token().isPresent() && !hasWriteLease();
+  }
+
+  private boolean hasWriteLease() {
+    return WriteLeaseFile.of(context).lasts(new BootClock().nanos());
   }
 
   /**
