@@ -20,6 +20,11 @@ final class Await {
 
   /** Repeats assertions until they hold, and fails with the last one if they never do. */
   static void until(Runnable assertions) {
+    until(TIMEOUT, assertions);
+  }
+
+  /** The same for what takes minutes. */
+  static void until(Duration timeout, Runnable assertions) {
     long begun = System.nanoTime();
     while (true) {
       long asked = System.nanoTime();
@@ -27,7 +32,7 @@ final class Await {
         assertions.run();
         return;
       } catch (AssertionError notYet) {
-        if (asked - begun > TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
+        if (asked - begun > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
           throw notYet;
         }
       }

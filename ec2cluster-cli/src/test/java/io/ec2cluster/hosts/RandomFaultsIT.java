@@ -29,6 +29,9 @@ class RandomFaultsIT {
   /** Rows this old have long reached a replica that is connected. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
+  /** A roll waits a minute for the readers of each node. */
+  private static final Duration LONGEST_WORK = Duration.ofMinutes(10);
+
   @Test
   @Tag("full")
   void threePostgresNodes() throws IOException, InterruptedException {
@@ -140,6 +143,7 @@ class RandomFaultsIT {
   private static Host awaitRest(Cluster cluster) {
     Uninterruptibles.sleepUninterruptibly(IN_FLIGHT);
     Await.until(
+        LONGEST_WORK,
         () ->
             cluster
                 .nodes()
