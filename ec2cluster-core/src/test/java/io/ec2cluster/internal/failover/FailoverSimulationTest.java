@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,13 +70,19 @@ class FailoverSimulationTest {
 
   @Test
   void theRulesHealTheClusterOnceTheFaultsAreOver() {
-    assertThat(heal(FIRST_SEED, SEEDS / 10)).as("handovers").isGreaterThanOrEqualTo(SEEDS / 100);
+    assertThat(play(Kind.HEALING, FIRST_SEED, SEEDS / 10, SimulatedCluster::handovers))
+        .as("handovers")
+        .isGreaterThanOrEqualTo(SEEDS / 100);
   }
 
   @Test
   @Tag("ci")
   void alsoInOtherSchedules() {
-    heal(FIRST_SEED + SEEDS / 10, Sample.count(OTHERS / 10, 3));
+    play(
+        Kind.HEALING,
+        FIRST_SEED + SEEDS / 10,
+        Sample.count(OTHERS / 10, 3),
+        SimulatedCluster::handovers);
   }
 
   @Test
@@ -93,28 +100,30 @@ class FailoverSimulationTest {
     play(Kind.DEATH, SEEDS / 5);
   }
 
+  @Test
+  void theRulesHoldWhileTheRoleMoves() {
+    assertThat(play(Kind.MOVES, FIRST_SEED, SEEDS / 2, world -> world.storage.moves()))
+        .as("moves")
+        .isGreaterThanOrEqualTo(SEEDS / 2);
+  }
+
   private static void play(Kind kind, long count) {
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(1, count); seed++) {
+    play(kind, FIRST_SEED, count, SimulatedCluster::takeovers);
+  }
+
+  /** Returns the sum of what is counted. */
+  private static long play(
+      Kind kind, long first, long count, ToIntFunction<SimulatedCluster> counted) {
+    long sum = 0;
+    for (long seed = first; seed < first + Math.max(1, count); seed++) {
       SimulatedCluster world = SimulatedCluster.of(kind, seed);
       Optional<Throwable> broken = world.run();
       if (broken.isPresent()) {
         fail(story(seed, world, broken.get()), broken.get());
       }
+      sum += counted.applyAsInt(world);
     }
-  }
-
-  /** Returns the number of handovers. */
-  private static long heal(long first, long count) {
-    long handovers = 0;
-    for (long seed = first; seed < first + Math.max(1, count); seed++) {
-      SimulatedCluster world = SimulatedCluster.of(Kind.HEALING, seed);
-      Optional<Throwable> broken = world.run();
-      if (broken.isPresent()) {
-        fail(story(seed, world, broken.get()), broken.get());
-      }
-      handovers += world.handovers();
-    }
-    return handovers;
+    return sum;
   }
 
   @Test

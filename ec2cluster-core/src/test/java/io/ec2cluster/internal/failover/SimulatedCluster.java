@@ -123,8 +123,7 @@ final class SimulatedCluster {
   final Random random;
   final boolean heals;
 
-  /** Whether the role record is in the store of the heartbeats. */
-  final boolean inTable;
+  final SimulatedStorage storage;
 
   /** Whether each node has an Availability Zone of its own. */
   final boolean ownZones;
@@ -187,7 +186,12 @@ final class SimulatedCluster {
      * One node dies for good during a handover, and nothing else goes wrong. No person may be
      * needed.
      */
-    DEATH;
+    DEATH,
+    /**
+     * The role moves between zone and table, under the faults of {@link #TABLE} or {@link
+     * #HEALING}.
+     */
+    MOVES;
 
     static Kind of(SafetyRule rule) {
       return switch (rule) {
@@ -214,8 +218,10 @@ final class SimulatedCluster {
       long seed, Optional<SafetyRule> missing, Optional<SafetyRule> tried, Kind kind) {
     plot = kind;
     boolean harmless = kind == Kind.HARMLESS || isOrderly();
-    heals = kind == Kind.HEALING || kind == Kind.DEATH;
-    inTable = kind == Kind.TABLE || kind == Kind.OUTAGE || (heals && seed % 3 == 0);
+    heals = kind == Kind.HEALING || kind == Kind.DEATH || (kind == Kind.MOVES && seed % 11 == 0);
+    storage =
+        new SimulatedStorage(
+            this, kind == Kind.TABLE || kind == Kind.OUTAGE || (heals && seed % 3 == 0));
     ownZones = kind == Kind.OUTAGE || seed % 5 > 1;
     random = new Random(seed);
     late = new Random(~seed);
@@ -246,12 +252,15 @@ final class SimulatedCluster {
       case HARMLESS -> planTroubles();
       case OUTAGE -> planOutage();
       case DEATH -> planDeath(earlierRelease);
-      case PROTOCOL, HEALING, TABLE -> planFaults(tried);
+      case PROTOCOL, HEALING, TABLE, MOVES -> planFaults(tried);
     }
-    if (kind == Kind.HEALING && random.nextBoolean()) {
+    if (heals && !isOrderly() && random.nextBoolean()) {
       planHandover();
     }
-    if (kind == Kind.TABLE && random.nextBoolean()) {
+    for (int i = 0; kind == Kind.MOVES && i < 5; i++) {
+      at(between(5, 75), storage::move);
+    }
+    if ((kind == Kind.TABLE || kind == Kind.MOVES) && random.nextBoolean()) {
       at(
           between(10, 20),
           () -> cut(List.of(owner()), new ArrayList<>(List.of(LEASES)), between(60, 78)));
@@ -265,11 +274,6 @@ final class SimulatedCluster {
 
   private boolean isStormy() {
     return now < FAULTS_END && !isOrderly();
-  }
-
-  /** Where the requests for the role record go. */
-  int records() {
-    return inTable ? LEASES : ZONE;
   }
 
   /** Where a takeover has to be seconded, one replica is lost at the same moment. */
@@ -403,7 +407,7 @@ final class SimulatedCluster {
 
   /** Whether a reading of the zone shows the record before. Nothing heals while that goes on. */
   boolean isOutdated() {
-    return random.nextInt(20) == 0 && !inTable && (!heals || isStormy());
+    return random.nextInt(20) == 0 && storage.place() == ZONE && (!heals || isStormy());
   }
 
   /** Now and then while the faults last. */

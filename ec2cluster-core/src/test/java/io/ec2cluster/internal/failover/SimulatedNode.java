@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -107,6 +108,10 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private boolean fenced;
   private Optional<Heartbeat> heartbeat = Optional.empty();
   private long heard;
+
+  /** By the table's last answer. */
+  private boolean holdsRole;
+
   private Optional<Supplier<CompletableFuture<Duration>>> offer = Optional.empty();
 
   /** The epoch in its state directory. */
@@ -123,6 +128,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   SimulatedNode(SimulatedCluster world, int place) {
     this.world = world;
     this.place = place;
+    this.holdsRole = world.storage.itemHasRole();
     this.madeFor = place == 0 ? Role.PRIMARY : Role.REPLICA;
     this.id = SimulatedCluster.owner(place).instanceId();
     this.speed = 0.99 + 0.02 * world.random.nextDouble();
@@ -351,7 +357,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   /** Replaces the role record, and reports whether that is confirmed. */
   CompletableFuture<Boolean> writes(RoleRecord seen, RoleRecord next) {
-    return ask(world.records(), () -> true, () -> Optional.of(world.zone.swap(seen, next)))
+    return askRecord(() -> Optional.of(world.zone.swap(seen, next)))
         .thenApply(
             now -> now.filter(stored -> PrimaryProtocol.isSameWrite(stored, next)).isPresent());
   }
@@ -718,7 +724,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   @Override
   public boolean holdsRole() {
-    return world.inTable;
+    return holdsRole;
   }
 
   /** Whether its own waiver, or the lack of a second, keeps it from taking over. */
@@ -741,7 +747,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> read() {
-    return ask(SimulatedCluster.LEASES, () -> true, () -> Optional.of(world.leases.value()))
+    return askTable(() -> Optional.of(world.leases.value()))
         .thenApply(
             now -> {
               if (now.isPresent() && heartbeat.filter(now.get()::isSameWrite).isEmpty()) {
@@ -760,16 +766,14 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
             : next.token() == seen.token()
                 ? Step.HEARTBEAT
                 : next.candidates().isEmpty() ? Step.ARM_LEASE : Step.TAKE_LEASE;
-    return write(step, SimulatedCluster.LEASES, () -> world.leases.swap(seen, next));
+    return write(step, this::askTable, () -> world.leases.swap(seen, next));
   }
 
   /** The role record, which a read may show as it was before. */
   private final class Records implements RoleRecordStore {
     @Override
     public CompletableFuture<Optional<RoleRecord>> read() {
-      return ask(
-          world.records(),
-          () -> true,
+      return askRecord(
           () -> Optional.of(world.isOutdated() ? world.zone.before() : world.zone.value()));
     }
 
@@ -783,7 +787,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       written = clock();
       return write(
           step,
-          world.records(),
+          SimulatedNode.this::askRecord,
           () -> {
             boolean before = PrimaryProtocol.isSameWrite(world.zone.value(), next);
             RoleRecord now = world.zone.swap(seen, stored);
@@ -804,11 +808,31 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   }
 
   /** It may freeze between thinking and acting. */
-  private <T> CompletableFuture<Optional<T>> write(Step step, int there, Supplier<T> act) {
+  private <T> CompletableFuture<Optional<T>> write(
+      Step step,
+      Function<Supplier<Optional<T>>, CompletableFuture<Optional<T>>> store,
+      Supplier<T> act) {
     world.onStep(step, this);
     CompletableFuture<Boolean> thought = new CompletableFuture<>();
     agent.after(THINKING, () -> thought.complete(true));
-    return thought.thenCompose(any -> ask(there, () -> true, () -> Optional.of(act.get())));
+    return thought.thenCompose(any -> store.apply(() -> Optional.of(act.get())));
+  }
+
+  private <T> CompletableFuture<Optional<T>> askRecord(Supplier<Optional<T>> act) {
+    int there = world.storage.place();
+    return ask(there, () -> world.storage.serves(this, there), act);
+  }
+
+  private <T> CompletableFuture<Optional<T>> askTable(Supplier<Optional<T>> act) {
+    return ask(
+            SimulatedCluster.LEASES,
+            () -> true,
+            () -> act.get().map(lease -> Map.entry(lease, world.storage.itemHasRole())))
+        .thenApply(
+            answer -> {
+              holdsRole = answer.map(Map.Entry::getValue).orElse(holdsRole);
+              return answer.map(Map.Entry::getKey);
+            });
   }
 
   /** A request, whose answer is waited for for a second. */
