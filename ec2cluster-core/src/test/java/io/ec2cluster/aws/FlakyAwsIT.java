@@ -9,8 +9,6 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.role.MemoryEngine;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.FailoverPauseOptions;
@@ -21,7 +19,6 @@ import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.role.StatusOptions;
 import io.ec2cluster.spi.EngineCatalog;
-import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.Ec2StandIn;
 import io.ec2cluster.testing.standin.Route53StandIn;
@@ -64,7 +61,8 @@ class FlakyAwsIT {
 
       run(primary, "init", InitOptions.defaults());
       run(replica, "init", InitOptions.defaults());
-      holdHeartbeatLease(settings, first);
+      assertThat(replica.ask("memory", "lease show", new NoSettings()).text())
+          .contains("the role is in the table");
       run(replica, "failover pause", new FailoverPauseOptions(Optional.empty()));
 
       assertThat(replica.ask("memory", "status", StatusOptions.once()).text())
@@ -91,15 +89,6 @@ class FlakyAwsIT {
     Report report = node.run("memory", command, options, false);
     assertThat(report.outcome()).as(command + ": " + report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.notes()).as(command).noneMatch(note -> note.contains("attempts failed"));
-  }
-
-  private void holdHeartbeatLease(ClusterSettings settings, AwsCloud cloud) {
-    Heartbeat held =
-        Heartbeat.none().granted("i-1", Duration.ofSeconds(10), time.now(), "0123456789abcdef");
-    TableHeartbeatStore store =
-        TableHeartbeatStore.retrying(
-            FakeOperationContext.builder().settings(settings).cloud(cloud).build());
-    assertThat(held.isStoredAs(store.replace(Heartbeat.none(), held).join())).isTrue();
   }
 
   private static ClusterSettings settings(Path state) {

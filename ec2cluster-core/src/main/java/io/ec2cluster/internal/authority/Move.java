@@ -2,6 +2,7 @@ package io.ec2cluster.internal.authority;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.dns.RecordSet;
@@ -58,6 +59,17 @@ public final class Move {
       }
     }
     throw unfinished("others keep changing the heartbeat lease");
+  }
+
+  /** The same for a new cluster, which gets this heartbeat lease if it has none. */
+  public void beginFounding(RecordSet record, StoredRecord lease, RandomGenerator random) {
+    Item first =
+        Item.plain(lease)
+            .withNames(StoredNames.moving(Nonces.fresh(random), record, stores.pools()));
+    // This write may be repeated, because nothing deletes the item.
+    if (!stores.items().put(Optional.empty(), first) && !finish()) {
+      beginToTable(record, random);
+    }
   }
 
   /** Freezes an active item. Nobody can take the role then until the zone is written. */

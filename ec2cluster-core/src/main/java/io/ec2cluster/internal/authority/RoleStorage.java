@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.authority;
 
 import com.google.common.collect.Comparators;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
@@ -12,18 +11,12 @@ import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** One cluster's records in either format: the way into this package. Thread-safe. */
 public final class RoleStorage {
-  private static final Duration LOOK = Duration.ofSeconds(5);
 
   private final ClusterStores stores;
   private final boolean hasTable;
@@ -144,24 +137,9 @@ public final class RoleStorage {
                 Optional.of(Comparators.max(copied.get(), publishedAt.orElse(Instant.EPOCH))));
   }
 
-  /**
-   * Asks the zone whether the role was moved there by force, which the item cannot know. A primary
-   * does that before it starts, and goes by the item if no answer comes soon.
-   */
-  public void lookForForcedMove() {
-    if (!stores.sightings().inTable()) {
-      return;
-    }
-    // On another thread, because the search for a zone by its name takes no time limit.
-    FutureTask<?> reading = new FutureTask<>(stores.within(LOOK)::record);
-    new ThreadFactoryBuilder().setDaemon(true).build().newThread(reading).start();
-    try {
-      reading.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException silent) {
-      reading.cancel(true);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+  /** For a primary that is about to start: see {@link Locator#requireNoForcedMove}. */
+  public void requireNoForcedMove() {
+    new Locator(stores, hasTable).requireNoForcedMove();
   }
 
   /** Copies the item to the zone now, if that is behind. */

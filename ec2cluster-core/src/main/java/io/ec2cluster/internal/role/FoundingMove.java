@@ -3,7 +3,8 @@ package io.ec2cluster.internal.role;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.authority.ItemStore;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.authority.Move;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -14,9 +15,7 @@ import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +23,6 @@ import java.util.function.Supplier;
  * publication: nobody else writes the record yet, and a run that is killed is repeated up to there.
  */
 final class FoundingMove {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final OperationContext context;
 
@@ -61,8 +59,15 @@ final class FoundingMove {
 
   private void move(StepContext step) {
     RoleStorage storage = RoleStorage.of(context);
+    Move move = storage.move();
     try {
-      createLease(storage.items().answeringWithin(TIMEOUT));
+      RecordSet record =
+          RoleSteps.lease(context)
+              .view()
+              .stored()
+              .orElseThrow(
+                  () -> new EnvironmentException("the zone does not show the role record yet"));
+      move.beginFounding(record, firstLease().stored(storage.items().key()), context.random());
     } catch (EnvironmentException | UsageException unusable) {
       // The table may be created after the cluster.
       step.notDone(
@@ -70,28 +75,18 @@ final class FoundingMove {
               + unusable.getMessage());
       return;
     }
-    if (!storage.move().finish()) {
-      RoleSteps.lease(context)
-          .view()
-          .stored()
-          .ifPresent(record -> storage.move().beginToTable(record, context.random()));
-      if (!storage.move().finish()) {
-        step.notDone("the role record has changed meanwhile, and stays in the zone");
-      }
+    if (!move.finish()) {
+      step.notDone("the role record has changed meanwhile, and stays in the zone");
     }
   }
 
   /** It names no candidates, and no record has its token. */
-  private void createLease(ItemStore items) {
-    if (items.heartbeat().isEmpty()) {
-      Heartbeat first =
-          Heartbeat.none()
-              .granted(
-                  context.cloud().metadata().instanceId(),
-                  context.settings().failoverAfter(),
-                  context.time().now(),
-                  Nonces.fresh(context.random()));
-      items.replaceHeartbeat(Optional.empty(), first.stored(items.key()));
-    }
+  private Heartbeat firstLease() {
+    return Heartbeat.none()
+        .granted(
+            context.cloud().metadata().instanceId(),
+            context.settings().failoverAfter(),
+            context.time().now(),
+            Nonces.fresh(context.random()));
   }
 }

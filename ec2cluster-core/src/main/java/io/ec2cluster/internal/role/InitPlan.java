@@ -87,7 +87,7 @@ final class InitPlan {
           "synchronous.strict: found true, and this engine confirms writes before a replica has them; expected false. Remove it");
     }
     if (!candidate.data().madeFor().equals(Optional.of(Role.REPLICA))) {
-      RoleStorage.of(context).lookForForcedMove();
+      RoleStorage.of(context).requireNoForcedMove();
     }
     RoleView view = election.observe();
     restores = new DataEpoch(context).matters(view.record());

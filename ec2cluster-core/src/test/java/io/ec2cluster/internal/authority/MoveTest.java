@@ -172,7 +172,12 @@ class MoveTest {
     ClusterStores booted = stores.process(note);
     assertThat(role(booted).toString()).as("by the item").contains("i-1");
 
-    new RoleStorage(booted, true).lookForForcedMove();
+    RoleStorage storage = new RoleStorage(booted, true);
+
+    assertThatThrownBy(storage::requireNoForcedMove).hasMessageContaining("does not start");
+
+    new Mirror(booted).compare();
+    storage.requireNoForcedMove();
 
     assertThat(role(booted)).isEqualTo(record("i-2", 2));
   }

@@ -97,7 +97,7 @@ public final class LeaseQueries {
     }
     context.cloud().presence(context.cluster()).startingEngine();
     if (!hasWriteLease()) {
-      RoleStorage.of(context).lookForForcedMove();
+      RoleStorage.of(context).requireNoForcedMove();
     }
     RoleView view = lease().view();
     LeaseCheckReport check = owner(view);
