@@ -2,6 +2,7 @@ package io.ec2cluster.e2e.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.e2e.elb.WebFleet;
 import io.ec2cluster.e2e.etcd.EtcdRunNodes;
@@ -70,6 +71,7 @@ class ShownCommandsIT {
   private static final String BACKUPS = "docs/backups.md";
   private static final String MAINTENANCE = "docs/maintenance.md";
   private static final String TROUBLESHOOTING = "docs/troubleshooting.md";
+  private static final String STORAGE = "docs/role-storage.md";
   private static final String REDIS = "docs/redis.md";
   private static final String ETCD = "docs/etcd.md";
   private static final String ELB = "docs/elb.md";
@@ -265,6 +267,36 @@ class ShownCommandsIT {
   }
 
   @Test
+  void theRoleIsMovedAndOutlastsItsTable() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      int agentPort = LoopbackPorts.free();
+      RedisNodes.Node first = nodes.failingOver(nodes.node(11), agentPort);
+      RedisNodes.Node second = nodes.failingOver(nodes.node(12), agentPort);
+      Terminal two = terminal.on(second.folder());
+      nodes.run(first, "init").expect(0);
+      nodes.run(second, "init").expect(0);
+      ToolRun primary = nodes.start(first, "agent");
+      ToolRun replica = nodes.start(second, "agent");
+      nodes.awaitSuccess(first, "failover");
+
+      two.type(STORAGE, "ec2cluster lease move --to zone");
+      two.type(STORAGE, "ec2cluster lease move --to table --dry-run");
+      assertThat(nodes.zone()).contains("v=1");
+      two.type(STORAGE, "ec2cluster lease move --to table");
+
+      replica.process().destroyForcibly();
+      nodes.die(first, primary);
+      MoreFiles.deleteRecursively(nodes.folder().resolve("cloud/records"));
+      two.type(STORAGE, "ec2cluster lease move --to zone --force --dry-run");
+      assertThat(nodes.zone()).contains("v=2");
+      two.type(STORAGE, "ec2cluster lease move --to zone --force");
+      two.type(STORAGE, "ec2cluster promote");
+      two.type(STORAGE, "ec2cluster lease move --to zone --force");
+      assertThat(nodes.zone()).contains("v=1", "owner=" + second.id());
+    }
+  }
+
+  @Test
   void redisIsBackedUpAndRestored() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       RedisNodes.Node node = nodes.node(11);
@@ -338,7 +370,7 @@ class ShownCommandsIT {
         .contains("done: make the table");
     assertThat(beforeMoto("elb").type(ELB, "ec2cluster elb coordination create").errors())
         .contains("already so: make the table");
-    for (String page : List.of(README, STARTING, "docs/aws.md")) {
+    for (String page : List.of(README, STARTING, STORAGE, "docs/aws.md")) {
       assertThat(beforeMoto("elb").type(page, "ec2cluster coordination create").errors())
           .contains("already so: make the table");
     }

@@ -215,13 +215,21 @@ final class RoleAgent {
         samples,
         answers,
         outside,
-        lease.map(
-            loop ->
-                new Endpoints.Peer(
-                    () -> answers.candidacy(loop.reachability()),
-                    loop::facts,
-                    Map.of("promise", loop::promise, "waive", loop::waive, "second", loop::seconds),
-                    this::wake)));
+        lease
+            .map(FailoverLoop::answers)
+            .map(
+                peer ->
+                    new Endpoints.Peer(
+                        () -> answers.candidacy(peer.reachability()),
+                        peer::facts,
+                        Map.of(
+                            "promise",
+                            peer::promise,
+                            "waive",
+                            peer::waive,
+                            "second",
+                            peer::seconds),
+                        this::wake)));
   }
 
   /** What {@code /overview} shows. */

@@ -48,7 +48,12 @@ public final class TableHeartbeatStore implements HeartbeatStore {
    * @throws io.ec2cluster.UsageException if the back end cannot store records
    */
   public static TableHeartbeatStore of(OperationContext context) {
-    return new TableHeartbeatStore(items(context).answeringWithin(CALL_TIMEOUT));
+    return of(context, CALL_TIMEOUT);
+  }
+
+  /** The same with another limit for each call. */
+  public static TableHeartbeatStore of(OperationContext context, Duration timeout) {
+    return new TableHeartbeatStore(items(context).answeringWithin(timeout));
   }
 
   private static ItemStore items(OperationContext context) {

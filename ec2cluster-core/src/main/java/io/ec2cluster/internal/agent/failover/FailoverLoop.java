@@ -16,7 +16,6 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.BootClock;
-import io.ec2cluster.internal.failover.CandidateFacts;
 import io.ec2cluster.internal.failover.FailoverContext;
 import io.ec2cluster.internal.failover.FailoverNode;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -24,7 +23,6 @@ import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.PrimaryState;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.TakeoverPriority;
-import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.Watchdog;
 import io.ec2cluster.internal.failover.WriteLease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
@@ -62,12 +60,6 @@ public final class FailoverLoop {
   private static final Duration IDLE = Duration.ofSeconds(1);
   private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
-  /** How long a new primary may take to publish itself, while the others watch for it. */
-  private static final Duration SUCCESSION = Duration.ofSeconds(15);
-
-  /** How old a reading of the role record must be to count, after a write whose answer was late. */
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
-
   private final ManagedEngine engine;
   private final Samples samples;
   private final ServerSampler sampler;
@@ -86,6 +78,7 @@ public final class FailoverLoop {
   private final SynchronousReplicas awaited;
   private final TakeoverRecorder notes;
   private final FailoverNode node;
+  private final RecordFeed readings;
   private final StateFile plannedStop;
 
   /** What a handover to this node wants done when that is published. */
@@ -99,14 +92,6 @@ public final class FailoverLoop {
 
   /** When this node lost the role, by the monotonic clock. */
   private long lost;
-
-  /** The heartbeat lease's last grant, and when this node first saw it. */
-  private long token;
-
-  private long granted;
-
-  /** The last write of the role record after which a reading was asked for. */
-  private long reread;
 
   /** The pause before the next round. */
   private Duration next = Duration.ZERO;
@@ -166,6 +151,12 @@ public final class FailoverLoop {
                 time::now,
                 () -> Nonces.fresh(context.random())),
             new PrimaryState(writes));
+    this.readings = new RecordFeed(samples, record, node, time);
+  }
+
+  /** The answers to the other agents. */
+  public PeerAnswers answers() {
+    return new PeerAnswers(engine, samples, seen, node);
   }
 
   /** Waits until the next round is due or wanted. */
@@ -187,7 +178,7 @@ public final class FailoverLoop {
     if (node.role().isEmpty() && !serverRuns() && !resumes && !standsBy()) {
       // Without a running server a node can neither be the primary nor become it, but may come
       // back.
-      seen.read().join().ifPresent(this::checkForNewPrimary);
+      seen.read().join().ifPresent(readings::checkForNewPrimary);
       publish();
       time.sleep(IDLE);
       return;
@@ -195,14 +186,14 @@ public final class FailoverLoop {
     if (resumes) {
       node.onPromoted();
     }
-    samples.reading().ifPresent(this::applyReading);
+    samples.reading().ifPresent(readings::applyReading);
     Duration pause = node.round().join();
     seen.problem()
         .ifPresentOrElse(
             why -> log.warn(HEARTBEAT, "no answer: " + why), () -> log.clearWarning(HEARTBEAT));
     publish();
     if (node.role().isEmpty()) {
-      seen.last().ifPresent(this::checkForNewPrimary);
+      seen.last().ifPresent(readings::checkForNewPrimary);
     }
     next = pause;
   }
@@ -250,43 +241,6 @@ public final class FailoverLoop {
 
   private boolean isWatched() {
     return new Watchdog(lease, List.of()).runs();
-  }
-
-  /**
-   * Lets this node follow a new primary at once: the heartbeat lease, which is read more often than
-   * the role record, shows that there is one.
-   */
-  private void checkForNewPrimary(Heartbeat last) {
-    if (last.token() != token) {
-      token = last.token();
-      granted = time.nanos();
-    }
-    Optional<RoleRecord> read = samples.record();
-    boolean known =
-        read.isPresent()
-            && read.get().state() == RoleState.PUBLISHED
-            && read.get().token().equals(OptionalLong.of(token));
-    if (!known && time.nanos() - granted < SUCCESSION.toNanos()) {
-      samples.wantReading();
-    }
-  }
-
-  /** A reading that came too soon after this node's write is repeated once, when it would count. */
-  private void applyReading(NodeSnapshot.Reading read) {
-    long written = record.written();
-    if (read.begun() - written > SETTLE_TIME.toNanos()) {
-      read.record().filter(record::isSettled).ifPresent(this::onRecord);
-    } else if (time.nanos() - written > SETTLE_TIME.toNanos() && reread != written) {
-      reread = written;
-      samples.wantReading();
-    }
-  }
-
-  private void onRecord(RoleRecord read) {
-    node.onRecord(read);
-    if (samples.isPublished(read)) {
-      node.onPromoted();
-    }
   }
 
   /** Tells the other threads where this node stands. */
@@ -530,58 +484,6 @@ public final class FailoverLoop {
     notes.recordSuccess();
     sampler.sample();
     samples.wantReading();
-  }
-
-  /** Whether this agent would notice a dead primary. Any thread may call this. */
-  public Health reachability() {
-    long now = time.nanos();
-    Optional<Long> answered = seen.answered();
-    if (answered.isEmpty() || now - answered.get() >= after.toNanos()) {
-      return Health.no(
-          "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
-    }
-    Optional<Heartbeat> last = seen.last();
-    boolean beats =
-        last.isPresent()
-            && last.get().version() > 0
-            && now - seen.changed() < after.multipliedBy(2).toNanos();
-    return beats || samples.isPublished()
-        ? Health.yes("watches the heartbeat lease")
-        : Health.no(
-            "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node");
-  }
-
-  /**
-   * Answers a primary that cannot reach the store of the heartbeat lease. Any thread may call this.
-   *
-   * @param nonces by which the primary shows that it knows the lease
-   * @return whether this node promises to take nothing for {@code failover-after}
-   */
-  public boolean promise(List<String> nonces) {
-    Optional<Heartbeat> known = seen.find(nonces);
-    return known.isPresent() && node.promise(known.get().after());
-  }
-
-  /** The same for a waiver, which is the first of the words. */
-  public boolean waive(List<String> words) {
-    return seen.find(words)
-        .flatMap(any -> Waiver.parse(words.get(0)))
-        .map(node::waive)
-        .orElse(false);
-  }
-
-  /** Whether another candidate may take the lease with this nonce. Any thread may call this. */
-  public boolean seconds(List<String> nonces) {
-    return seen.find(nonces).map(node::seconds).orElse(false);
-  }
-
-  /** Any thread may call this. */
-  public CandidateFacts facts() {
-    return new CandidateFacts(
-        samples.cluster(),
-        samples.self(),
-        engine.context().cloud().metadata().availabilityZone(),
-        plannedStop.exists());
   }
 
   /** The agent ends, and the server goes on, unless the machine is being shut down. */

@@ -20,6 +20,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
 public final class FailoverQuery {
   private static final int SOMEBODY = 0;
   private static final int NOBODY = 10;
+
+  /** A command's first request also loads the SDK, which takes seconds on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final OperationContext context;
   private final String engine;
@@ -80,7 +84,7 @@ public final class FailoverQuery {
   }
 
   private Heartbeat lease() {
-    TableHeartbeatStore stored = TableHeartbeatStore.of(context);
+    TableHeartbeatStore stored = TableHeartbeatStore.of(context, TIMEOUT);
     return stored
         .read()
         .join()

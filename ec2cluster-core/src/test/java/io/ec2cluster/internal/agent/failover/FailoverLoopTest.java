@@ -376,13 +376,13 @@ class FailoverLoopTest {
     round();
     runFor(5);
 
-    assertThat(loop.promise(List.of("guessed"))).isFalse();
-    assertThat(loop.promise(List.of(LEASE.nonce()))).isTrue();
+    assertThat(loop.answers().promise(List.of("guessed"))).isFalse();
+    assertThat(loop.answers().promise(List.of(LEASE.nonce()))).isTrue();
 
     runFor(9);
     assertThat(node.samples.term()).isEmpty();
     runFor(1);
-    assertThat(loop.promise(List.of(LEASE.nonce()))).as("after the takeover").isFalse();
+    assertThat(loop.answers().promise(List.of(LEASE.nonce()))).as("after the takeover").isFalse();
   }
 
   @Test
@@ -390,21 +390,21 @@ class FailoverLoopTest {
     node.pass(60);
     node.initAsReplica();
     round();
-    assertThat(loop.reachability().yes()).as("no heartbeat yet").isFalse();
+    assertThat(loop.answers().reachability().yes()).as("no heartbeat yet").isFalse();
 
     node.write(MadeUpHeartbeats.of("i-2", 0, "i-3"));
     round();
     node.beforeTable = NodeInMemory.outage();
     runFor(9);
-    assertThat(loop.reachability().yes()).isTrue();
+    assertThat(loop.answers().reachability().yes()).isTrue();
     runFor(1);
-    assertThat(loop.reachability().yes()).isFalse();
+    assertThat(loop.answers().reachability().yes()).isFalse();
 
     node.beforeTable = () -> {};
     runFor(9);
-    assertThat(loop.reachability().yes()).isTrue();
+    assertThat(loop.answers().reachability().yes()).isTrue();
     runFor(1);
-    assertThat(loop.reachability().yes()).isFalse();
+    assertThat(loop.answers().reachability().yes()).isFalse();
   }
 
   @Test
@@ -541,13 +541,13 @@ class FailoverLoopTest {
     follow(LEASE);
     round();
     String waiver = new Waiver(LEASE.token(), 0, LEASE.version()).text();
-    assertThat(loop.waive(List.of(waiver, "guessed"))).isFalse();
-    assertThat(loop.waive(List.of("1-x-", LEASE.nonce()))).isFalse();
-    assertThat(loop.waive(List.of(waiver, LEASE.nonce()))).isTrue();
+    assertThat(loop.answers().waive(List.of(waiver, "guessed"))).isFalse();
+    assertThat(loop.answers().waive(List.of("1-x-", LEASE.nonce()))).isFalse();
+    assertThat(loop.answers().waive(List.of(waiver, LEASE.nonce()))).isTrue();
     loop = newAgent();
     runFor(20);
     assertThat(node.record().isOwnedBy("i-2")).isTrue();
-    assertThat(loop.seconds(List.of(LEASE.nonce()))).isFalse();
+    assertThat(loop.answers().seconds(List.of(LEASE.nonce()))).isFalse();
   }
 
   @Test
@@ -560,7 +560,7 @@ class FailoverLoopTest {
     node.lease.retire();
     round();
     assertThat(node.heartbeat()).isEqualTo(last);
-    assertThat(loop.promise(List.of(last.nonce()))).isTrue();
+    assertThat(loop.answers().promise(List.of(last.nonce()))).isTrue();
   }
 
   private Optional<Health> succeed(long finalOffset) {

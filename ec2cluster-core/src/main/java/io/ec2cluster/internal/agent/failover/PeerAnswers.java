@@ -1,0 +1,89 @@
+package io.ec2cluster.internal.agent.failover;
+
+import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.common.Health;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.failover.CandidateFacts;
+import io.ec2cluster.internal.failover.FailoverNode;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.Waiver;
+import io.ec2cluster.internal.role.steps.StateFile;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What this agent answers the other agents about failover. Thread-safe. */
+public final class PeerAnswers {
+  private final ManagedEngine engine;
+  private final Samples samples;
+  private final RecentHeartbeats seen;
+  private final FailoverNode node;
+  private final Duration after;
+  private final Time time;
+  private final StateFile plannedStop;
+
+  PeerAnswers(ManagedEngine engine, Samples samples, RecentHeartbeats seen, FailoverNode node) {
+    OperationContext context = engine.context();
+    this.engine = engine;
+    this.samples = samples;
+    this.seen = seen;
+    this.node = node;
+    this.after = context.settings().failoverAfter();
+    this.time = context.time();
+    this.plannedStop = PlannedStop.note(context);
+  }
+
+  /** Whether this agent would notice a dead primary. */
+  public Health reachability() {
+    long now = time.nanos();
+    Optional<Long> answered = seen.answered();
+    if (answered.isEmpty() || now - answered.get() >= after.toNanos()) {
+      return Health.no(
+          "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
+    }
+    Optional<Heartbeat> last = seen.last();
+    boolean beats =
+        last.isPresent()
+            && last.get().version() > 0
+            && now - seen.changed() < after.multipliedBy(2).toNanos();
+    return beats || samples.isPublished()
+        ? Health.yes("watches the heartbeat lease")
+        : Health.no(
+            "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node");
+  }
+
+  /**
+   * Answers a primary that cannot reach the store of the heartbeat lease.
+   *
+   * @param nonces by which the primary shows that it knows the lease
+   * @return whether this node promises to take nothing for {@code failover-after}
+   */
+  public boolean promise(List<String> nonces) {
+    Optional<Heartbeat> known = seen.find(nonces);
+    return known.isPresent() && node.promise(known.get().after());
+  }
+
+  /** The same for a waiver, which is the first of the words. */
+  public boolean waive(List<String> words) {
+    return seen.find(words)
+        .flatMap(any -> Waiver.parse(words.get(0)))
+        .map(node::waive)
+        .orElse(false);
+  }
+
+  /** Whether another candidate may take the lease with this nonce. */
+  public boolean seconds(List<String> nonces) {
+    return seen.find(nonces).map(node::seconds).orElse(false);
+  }
+
+  public CandidateFacts facts() {
+    return new CandidateFacts(
+        samples.cluster(),
+        samples.self(),
+        engine.context().cloud().metadata().availabilityZone(),
+        plannedStop.exists());
+  }
+}
