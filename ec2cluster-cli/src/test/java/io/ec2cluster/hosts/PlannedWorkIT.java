@@ -36,7 +36,7 @@ class PlannedWorkIT {
                   // In turn on the primary, and by a request from a replica.
                   (round % 2 == 0 ? primary : cluster.nodesBut(primary).get(round / 2 % 2))
                       .run("ec2cluster handover");
-                  assertThat(cluster.primary()).isNotEqualTo(primary);
+                  cluster.awaitSuccessorOf(primary);
                 }
               });
       System.out.println("the longest transaction: " + longest);

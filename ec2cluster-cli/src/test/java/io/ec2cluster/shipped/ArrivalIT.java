@@ -34,6 +34,7 @@ class ArrivalIT {
           init, auto-restart,        10, terminated, 11, has no primary
           init, start,               11, unknown,    11, has no primary
           init, start,               12, terminated, 11, has no primary
+          init, auto-restart,        5,  lease move --to zone --force, 11, has lost its table
           etcd, start,               11, unknown,    0,  is still at work
           """)
   void verdictFollowsTheUnitAndTheCluster(

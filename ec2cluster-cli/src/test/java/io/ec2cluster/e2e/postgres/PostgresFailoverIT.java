@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
+import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
 import io.ec2cluster.testing.LoopbackPorts;
@@ -232,7 +233,7 @@ class PostgresFailoverIT {
   @Tag("full")
   void aPrimaryWhoseSettingIsTakenBackIsLeftAlone() throws IOException {
     startCluster();
-    assertThat(nodes.zone()).contains("\"token=");
+    Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("\"token="));
     agent(first).destroyForcibly();
     Path settings = first.folder().resolve("config.yaml");
     Files.writeString(

@@ -100,7 +100,11 @@ class LeaseMoveIT {
 
       tables.deleteTable(request -> request.tableName("move-" + agentPort));
 
-      assertThat(nodes.run(ofNewStack, "init").expect(5).output()).contains("--to zone --force");
+      for (String command : List.of("init", "status")) {
+        assertThat(nodes.run(ofNewStack, command).expect(5).output()).contains("--to zone --force");
+      }
+      nodes.run(ofNewStack, "lease", "move", "--to", "zone", "--force").expect(3);
+      aws.terminate(first.id());
       nodes.run(ofNewStack, "lease", "move", "--to", "zone", "--force").expect(0);
       assertThat(nodes.run(ofNewStack, "lease", "show").expect(0).output())
           .contains("\"format\" : 1", ids.get(0));

@@ -87,7 +87,7 @@ class ScriptFailoverIT {
 
     replica.awaitOutput("takeover: i-12 is the primary of maindb");
     assertThat(nodes.node(12).resolve("why")).hasContent("takeover i-11");
-    assertThat(nodes.zone()).contains("Z/takeover\"");
+    Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("Z/takeover\""));
     assertThat(nodes.role(12).orElseThrow()).startsWith("primary");
     assertThat(nodes.run(11, "status").toString()).contains("this node's engine does not answer");
   }
@@ -102,9 +102,14 @@ class ScriptFailoverIT {
 
     nodes.start(11, "agent").awaitOutput("i-13 is out of the replica pool");
 
-    assertThat(nodes.zone()).contains("127.0.0.12").doesNotContain("127.0.0.13");
+    Eventually.holds(
+        () ->
+            assertThat(nodes.zoneFile())
+                .content()
+                .contains("127.0.0.12")
+                .doesNotContain("127.0.0.13"));
     nodes.start(13, "agent").awaitOutput("join the replica pool");
-    assertThat(nodes.zone()).contains("127.0.0.13");
+    Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("127.0.0.13"));
   }
 
   @Test
@@ -254,7 +259,7 @@ class ScriptFailoverIT {
     startAgents();
     ToolRun handover = nodes.start(11, "handover", "--candidate-waits");
     handover.awaitOutput("to say that it takes the role");
-    assertThat(nodes.zone()).contains("token=", "invited=");
+    Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("token=", "invited="));
     nodes.run(12, "failover").expect(0);
 
     handover.process().destroyForcibly().waitFor();

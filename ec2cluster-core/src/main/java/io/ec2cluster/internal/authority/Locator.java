@@ -1,17 +1,11 @@
 package io.ec2cluster.internal.authority;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Finds out which store decides, and writes nothing. An active item does. Otherwise the zone's TXT
@@ -29,9 +23,6 @@ final class Locator {
 
   /** A little more than lies between two heartbeats, each of which shows the format. */
   static final Duration RECENT = Duration.ofSeconds(3);
-
-  /** How long a primary in format 2 waits for the zone before it starts. */
-  private static final Duration BEFORE_START = Duration.ofSeconds(5);
 
   private static final int ATTEMPTS = 4;
 
@@ -142,28 +133,12 @@ final class Locator {
    */
   void requireNoForcedMove() {
     if (sightings.inTable()
-        && recordIfAnswered().filter(RecordFields::isPlain).isPresent()
+        && OptionalCall.answer(() -> stores.record().filter(RecordFields::isPlain).isPresent())
+            .orElse(false)
         && locate() instanceof InTable) {
       throw new EnvironmentException(
           "the table holds the role, but %s is no mirror of it, as after 'lease move --force': this node does not start as the primary. An agent settles that, and so does 'ec2cluster lease move --to zone'; then run this again"
               .formatted(stores.names().record()));
-    }
-  }
-
-  /** On another thread, because the search for a zone by its name takes no time limit. */
-  private Optional<RecordFields> recordIfAnswered() {
-    FutureTask<Optional<RecordFields>> reading =
-        new FutureTask<>(stores.within(BEFORE_START)::record);
-    new ThreadFactoryBuilder().setDaemon(true).build().newThread(reading).start();
-    try {
-      return reading.get(BEFORE_START.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException silent) {
-      return Optional.empty();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted while the zone was read", interrupted);
-    } finally {
-      reading.cancel(true);
     }
   }
 

@@ -10,6 +10,7 @@ import io.ec2cluster.dns.Weighted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Copies an active item's records to the zone. The copy only moves forward: one batch replaces
@@ -103,11 +104,27 @@ final class Mirror {
     RecordSet record = RecordFields.mirrorOf(names, stores.table());
     List<RecordSet> pointers = pointers(names);
     if (always || !zone.shows(record, pointers)) {
-      stores
-          .zone()
-          .apply(zone.changeTo(record, pointers, "revision " + names.revision() + " of the names"));
+      write(zone, record, pointers, names);
     }
     stores.items().update(names, now -> Optional.of(now.copied(names, stores.time().now())));
+  }
+
+  /**
+   * A pool that the zone refuses, as beside a foreign record, must not hold the primary name back.
+   */
+  private void write(
+      ZoneNames zone, RecordSet record, List<RecordSet> pointers, StoredNames names) {
+    String comment = "revision " + names.revision() + " of the names";
+    try {
+      stores.zone().apply(zone.changeTo(record, pointers, comment));
+    } catch (EnvironmentException refused) {
+      List<RecordSet> samePool = new ArrayList<>(names.primary());
+      zone.pointers().stream().filter(set -> set.weighted().isPresent()).forEach(samePool::add);
+      if (!zone.shows(record, samePool) && !Set.copyOf(samePool).equals(Set.copyOf(pointers))) {
+        stores.zone().apply(zone.changeTo(record, samePool, comment + ", without the pool"));
+      }
+      throw refused;
+    }
   }
 
   /** An empty pool shows the primary, because resolvers remember a missing name for minutes. */

@@ -155,10 +155,12 @@ public final class Move {
    * What {@link #force} would make of the mirror.
    *
    * @param why what is wrong with the table
+   * @param otherTable whether the mirror names another table than the one in use here
    * @param owner the primary's instance id, as far as the mirror knows
    * @param hosts where the owner and the pool's members are reached, by instance id
    */
-  public record Rescue(String why, String owner, Map<String, String> hosts, ChangeBatch batch) {}
+  public record Rescue(
+      String why, boolean otherTable, String owner, Map<String, String> hosts, ChangeBatch batch) {}
 
   /** Empty unless the zone has a mirror whose item is missing or cannot be read. */
   public Optional<Rescue> rescue(RandomGenerator random) {
@@ -181,6 +183,7 @@ public final class Move {
             why ->
                 new Rescue(
                     why,
+                    !mirror.table().equals(stores.table()),
                     mirror.owner(),
                     hosts,
                     zone.changeTo(

@@ -13,6 +13,7 @@ import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /** One cluster's records in either format: the way into this package. Thread-safe. */
@@ -145,6 +146,12 @@ public final class RoleStorage {
   /** Copies the item to the zone now, if that is behind. */
   public void mirror() {
     new Mirror(stores).catchUp();
+  }
+
+  /** The same for a few seconds at most. Returns whether the zone shows the names then. */
+  public boolean tryMirror() {
+    return !stores.sightings().inTable()
+        || OptionalCall.answer(Executors.callable(this::mirror, true)).isPresent();
   }
 
   /**

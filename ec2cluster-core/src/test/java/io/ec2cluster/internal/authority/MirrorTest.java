@@ -47,6 +47,21 @@ class MirrorTest {
   }
 
   @Test
+  void aPoolThatTheZoneRefusesDoesNotHoldThePrimaryNameBack() {
+    RecordSet foreign = RecordSet.pointing(TwoStores.POOL, TwoStores.TTL, "other.example.org");
+    stores.zone.apply(TwoStores.batch().delete(TwoStores.member(2)).create(foreign).build());
+    stores.promote(process, 2);
+
+    assertThat(storage.tryMirror()).isFalse();
+
+    assertThat(stores.zone.contents()).contains(primary(2), foreign);
+    assertThat(storage.readReport().problem()).isPresent();
+    stores.zone.apply(TwoStores.batch().delete(foreign).build());
+    assertThat(storage.tryMirror()).isTrue();
+    assertThat(stores.zone.contents()).contains(TwoStores.member(2));
+  }
+
+  @Test
   void aRestoredTableDoesNotTakeTheNamesBack() {
     StoredRecord old = stores.item().stored();
     stores.promote(process, 2);

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class FailoverReadiness {
   /** For a role record without a token, which nobody may take over. */
   static final String UNARMED =
-      "failover is not armed; the primary's agent arms it again within seconds, once no command changes the role and it can write the heartbeat lease and the role record";
+      "failover is not armed; 'ec2cluster agent' has to run on the primary, and arms it within seconds, once no command changes the role and it can write the heartbeat lease and the role record";
 
   private FailoverReadiness() {}
 

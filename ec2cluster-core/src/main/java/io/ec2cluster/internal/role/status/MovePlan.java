@@ -12,12 +12,14 @@ import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseMoveOptions;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -164,6 +166,11 @@ public final class MovePlan {
     rescue.hosts().forEach((id, host) -> members.putIfAbsent(id, new Member(id, host, 0)));
     for (Member member : members.values()) {
       Optional<Topology> answer = agents.apply(member);
+      if (answer.isEmpty()
+          && rescue.otherTable()
+          && rescue.hosts().containsKey(member.instanceId())) {
+        requireNotRunning(member.instanceId());
+      }
       if (answer.flatMap(Topology::table).map(TableUse::readsRole).orElse(false)) {
         throw new RefusedException(
             "the table is not lost: the agent of %s reads the role there, although this machine cannot (%s). Run this on that node, without --force"
@@ -184,6 +191,16 @@ public final class MovePlan {
                         .formatted(context.names().record(), rescue.why(), rescue.owner()))
                 .action(step -> move.force(rescue)))
         .build();
+  }
+
+  /** A second stack of the same name may reach neither table nor agents of a living cluster. */
+  private void requireNotRunning(String id) {
+    InstanceState state = context.cloud().instances(context.cluster(), Set.of(id)).get(id);
+    if (state != null && state.life() == OwnerLife.NOT_PROVEN) {
+      throw new RefusedException(
+          "the instance %s is %s, its agent does not answer, and it may still use the other table. Stop that instance, or run this with that table as coordination.table"
+              .formatted(id, state.word()));
+    }
   }
 
   private void requireSettled(RoleView view, Set<RoleState> allowed) {

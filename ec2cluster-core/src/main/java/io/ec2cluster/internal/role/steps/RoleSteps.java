@@ -6,6 +6,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.TakeoverHistory;
 import io.ec2cluster.internal.failover.WriteFenceRelease;
@@ -171,7 +172,16 @@ public final class RoleSteps {
 
   /** Adds hooks to the step that publishes the primary name. */
   public List<Step> publishing(Step publish) {
-    return hooks.around(HookPhase.PUBLISH, List.of(publish));
+    Step withNames =
+        publish.withAction(
+            step -> {
+              publish.action().run(step);
+              if (context.settings().hooks().afterPublish().isPresent()
+                  && !RoleStorage.of(context).tryMirror()) {
+                step.note("the hook after-publish runs although the DNS names are still behind");
+              }
+            });
+    return hooks.around(HookPhase.PUBLISH, List.of(withNames));
   }
 
   /** Joins the replica pool, if there is one, once the replica is fit for readers. */

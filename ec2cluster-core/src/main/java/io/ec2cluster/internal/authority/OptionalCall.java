@@ -1,0 +1,38 @@
+package io.ec2cluster.internal.authority;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.ec2cluster.InterruptedOperationException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A use of the zone that a primary in format 2 waits for, but not through an outage. It has a
+ * thread of its own, because the search for a zone by its name takes no time limit.
+ */
+final class OptionalCall {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private OptionalCall() {}
+
+  /** Empty if the call fails or is late. */
+  static <T> Optional<T> answer(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    new ThreadFactoryBuilder().setDaemon(true).build().newThread(task).start();
+    try {
+      return Optional.of(task.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException | TimeoutException silent) {
+      return Optional.empty();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedOperationException(
+          "interrupted while waiting for the zone", interrupted);
+    } finally {
+      task.cancel(true);
+    }
+  }
+}
