@@ -38,11 +38,12 @@ final class FaultSchedule {
   FaultSchedule(Cluster cluster, long seed) {
     this.cluster = cluster;
     SplittableRandom random = new SplittableRandom(seed);
+    List<Fault> faults = List.of(Fault.values());
     Duration at = Duration.ZERO;
     for (int left = random.nextInt(2, MOST_FAULTS + 1); left > 0; left--) {
       Drawn drawn =
           new Drawn(
-              Fault.values()[random.nextInt(Fault.values().length)],
+              faults.get(random.nextInt(faults.size())),
               random.nextInt(2 * cluster.nodes().size()),
               at,
               Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS)));

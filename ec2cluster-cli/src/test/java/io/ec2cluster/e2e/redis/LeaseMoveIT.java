@@ -16,6 +16,7 @@ import io.ec2cluster.testing.standin.Route53Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -121,6 +122,27 @@ class LeaseMoveIT {
           .contains("stays in the zone", "coordination create");
 
       assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "state=published");
+    }
+  }
+
+  @Test
+  void theHookAfterPublishFindsTheName(MotoServer moto) throws IOException {
+    try (AwsFixture aws = new AwsFixture(moto);
+        RedisNodes nodes = new RedisNodes(aws.environment())) {
+      Node first = configured(nodes, 11, aws.runInstances(1).get(0));
+      Path mark = first.folder().resolve("published");
+      Files.writeString(
+          first.folder().resolve("config.yaml"),
+          "hooks: {after-publish: [touch, %s]}\n".formatted(mark),
+          StandardOpenOption.APPEND);
+      nodes.run(first, "coordination", "create").expect(0);
+      aws.route53().faults().delay(Duration.ofMillis(300));
+
+      ToolRun init = nodes.start(first, "init");
+
+      Eventually.holds(() -> assertThat(mark).exists());
+      assertThat(targets(aws, "primary")).containsExactly(first.address());
+      init.await().expect(0);
     }
   }
 

@@ -23,7 +23,6 @@ import java.util.function.Supplier;
  * publication: nobody else writes the record yet, and a run that is killed is repeated up to there.
  */
 final class FoundingMove {
-
   private final OperationContext context;
 
   FoundingMove(OperationContext context) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.status;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
@@ -96,7 +97,7 @@ public final class LeaseQueries {
       return owner.entitled() ? new LeaseCheckReport(false, outdated.get()) : owner;
     }
     context.cloud().presence(context.cluster()).startingEngine();
-    if (!hasWriteLease()) {
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC || !hasWriteLease()) {
       RoleStorage.of(context).requireNoForcedMove();
     }
     RoleView view = lease().view();
