@@ -44,6 +44,9 @@ public final class OperationRun implements NodeContext.PlanExecution {
   /** The pause between attempts to get the lock. An attempt only opens a file. */
   private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
 
+  /** The id under which core itself runs: views, elections, and its part of {@code doctor}. */
+  private static final String CORE = "core";
+
   private final EngineModule engine;
   private final String operation;
   private final OperationInputs inputs;
@@ -72,7 +75,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
   /** Only a cluster with a primary has records that may be in the table. */
   private Cloud route(Cloud cloud) {
     boolean hasRole =
-        (engine instanceof RoleEngine || engine instanceof NoEngine)
+        (engine instanceof RoleEngine || engine.id().equals(CORE))
             && context.settings().dns().primaryName().isPresent();
     if (hasRole && cloud instanceof RoutedCloud shared) {
       RoutedCloud own = shared.forOperation(context);
@@ -86,7 +89,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
   public static OperationContext contextWithoutEngine(
       ClusterSettings settings, Supplier<Cloud> cloud, OperationInputs inputs) {
     return new OperationRun(
-            new NoEngine("core", ""), "view", settings, new NoSettings(), cloud, inputs)
+            new NoEngine(CORE, ""), "view", settings, new NoSettings(), cloud, inputs)
         .context();
   }
 
