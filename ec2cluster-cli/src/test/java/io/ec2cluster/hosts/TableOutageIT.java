@@ -45,6 +45,8 @@ class TableOutageIT {
         Runnable tableIsBack = vpc.gateway().silence(Service.DYNAMODB);
         Runnable zoneIsBack = vpc.gateway().silence(Service.ROUTE_53);
         lost.cutPower();
+        primary.run("systemctl kill --kill-whom=main --signal=KILL ec2cluster-agent.service");
+        Await.until(() -> primary.run(SERVES));
         primary.run("for i in $(seq 60); do sleep 1; %s || exit 1; done".formatted(SERVES));
         primary.run("systemctl restart --no-block ec2cluster-agent.service; sleep 30");
         Await.until(() -> primary.run(SERVES));
@@ -57,10 +59,14 @@ class TableOutageIT {
         Await.until(() -> survivor.run("ec2cluster promote --force"));
         application.awaitWriteTo(survivor);
 
-        // The item still names the old primary, and only that node reaches it.
+        // The item still names the old primary, and without Route 53 nobody can correct it.
+        Runnable zoneIsBackAgain = vpc.gateway().silence(Service.ROUTE_53);
         vpc.network().cut(survivor.address(), Network.GATEWAY);
         tableIsBack.run();
         primary.boot();
+        Await.until(
+            () -> primary.run("journalctl -b -u ec2cluster-init.service | grep 'serves writers'"));
+        zoneIsBackAgain.run();
         Await.until(() -> primary.run("curl -fs localhost:8008/replica"));
         vpc.network().repair(survivor.address(), Network.GATEWAY);
         lost.boot();

@@ -5,6 +5,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.HostedZone;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -53,12 +54,23 @@ public final class RoleTransfer {
   }
 
   /**
-   * Goes on with a role that automatic failover has already taken for this node.
+   * Goes on with a role that automatic failover has already taken for this node. If a crash has
+   * left the data past the reserved timeline, a higher one is reserved first.
    *
    * @param view what was read last; its record names this node
    */
   public Tenure resume(RoleView view) {
-    return new Tenure(names, candidate, store, view.record().orElseThrow(), PrimaryName.of(view));
+    RoleRecord claim = view.record().orElseThrow();
+    OptionalLong needed = candidate.data().primaryTimeline();
+    if (needed.orElse(0) > claim.highestTimeline().orElse(Long.MAX_VALUE)) {
+      // It keeps its nonce, by which the agent recognises its claim.
+      claim = claim.change().timeline(needed).token(claim.token()).forced(claim.forced()).build();
+      zone.apply(
+          ChangeBatch.commented("ec2cluster: timeline " + needed.getAsLong())
+              .replace(view.stored().orElseThrow(), store.stored(claim))
+              .build());
+    }
+    return new Tenure(names, candidate, store, claim, PrimaryName.of(view));
   }
 
   /**

@@ -246,6 +246,15 @@ public interface EngineNode {
   }
 
   /**
+   * Keeps this running replica from receiving, and so from confirming, anything more until it is
+   * told to {@link #follow} or is promoted. With synchronous replicas the candidates do this before
+   * a takeover, because a frozen primary may wake up. No steps by default.
+   */
+  default List<Step> stopStreaming() {
+    return List.of();
+  }
+
+  /**
    * Waits until this running replica can leave without harm to the primary of the assignment. No
    * steps by default.
    *

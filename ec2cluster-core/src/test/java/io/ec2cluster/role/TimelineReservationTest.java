@@ -2,6 +2,9 @@ package io.ec2cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.dns.ChangeBatch;
+import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.FakeTime;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -31,6 +34,22 @@ class TimelineReservationTest {
 
     assertThat(take(third, 3, 2).highestTimeline()).hasValue(3);
     assertThat(take(third, 3, 4).highestTimeline()).hasValue(4);
+  }
+
+  @Test
+  void anAgentReservesAgainAfterACrashInsideThePromotion() {
+    RoleRecord claim = take(founded, 2, 2).rewritten("taken", OptionalLong.of(5));
+    FakeHostedZone zone = FakeHostedZone.of("example.com");
+    zone.apply(ChangeBatch.commented("claim").create(Fixture.stored(claim)).build());
+    RoleTransfer transfer =
+        new RoleTransfer(
+            zone, Fixture.NAMES, Fixture.candidate(2, data(3)), new FakeTime(), new Random(1));
+
+    RoleRecord held = transfer.resume(transfer.observe()).record();
+
+    assertThat(transfer.observe().record()).contains(held);
+    assertThat(held).usingRecursiveComparison().ignoringFields("others").isEqualTo(claim);
+    assertThat(take(held, 3, 2).highestTimeline()).hasValue(4);
   }
 
   @Test
@@ -64,15 +83,16 @@ class TimelineReservationTest {
   }
 
   private static RoleRecord take(RoleRecord record, int node, long lowest) {
-    return take(
-        record,
-        node,
-        new NodeData(
-            NodeData.Kind.PRESENT,
-            Optional.of("sys-1"),
-            Optional.of(Role.REPLICA),
-            "/data",
-            OptionalLong.of(lowest)));
+    return take(record, node, data(lowest));
+  }
+
+  private static NodeData data(long lowest) {
+    return new NodeData(
+        NodeData.Kind.PRESENT,
+        Optional.of("sys-1"),
+        Optional.of(Role.REPLICA),
+        "/data",
+        OptionalLong.of(lowest));
   }
 
   private static RoleRecord take(RoleRecord record, int node, NodeData data) {

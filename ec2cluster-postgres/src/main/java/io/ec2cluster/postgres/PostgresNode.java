@@ -33,6 +33,7 @@ import io.ec2cluster.postgres.internal.steps.ReplicaPreparation;
 import io.ec2cluster.postgres.internal.steps.SettingsTrial;
 import io.ec2cluster.postgres.internal.steps.StartSteps;
 import io.ec2cluster.postgres.internal.steps.StopSteps;
+import io.ec2cluster.postgres.internal.steps.StopStreaming;
 import io.ec2cluster.postgres.internal.steps.VerifySteps;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
@@ -350,6 +351,11 @@ final class PostgresNode implements EngineNode {
   @Override
   public boolean canSynchronise() {
     return true;
+  }
+
+  @Override
+  public List<Step> stopStreaming() {
+    return List.of(new StopStreaming(server.get()).step());
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,48 @@ class PostgresFailoverIT {
       others.add(first);
       first = next;
     }
+  }
+
+  /** A frozen machine closes no connection, and a hook may write. */
+  @Test
+  @Tag("full")
+  @Timeout(300)
+  void replicasConfirmNothingForAFrozenPrimaryAndCommitsOfItsUnpublishedSuccessor()
+      throws Exception {
+    useSynchronousReplicas();
+    List<Node> others = List.of(second, nodes.node(13));
+    nodes.init(first).expect(0);
+    startAgent(first);
+    for (Node node : others) {
+      String hook = "[sh, -c, 'touch $0; while [ -e $0 ]; do sleep 0.1; done', " + node.folder();
+      Files.writeString(
+          node.folder().resolve("config.yaml"),
+          "\nhooks: {before-promote: %1$s/taken], before-publish: %1$s/promoted]}\n"
+              .formatted(hook),
+          StandardOpenOption.APPEND);
+      nodes.init(node).expect(0);
+      startAgent(node);
+    }
+    awaitSynchronous(first, others);
+    talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 2);
+    ToolRun agent = Optional.ofNullable(agents.get(first)).orElseThrow();
+
+    nodes.freeze(first, agent);
+
+    Predicate<Node> hasTaken = node -> Files.exists(node.folder().resolve("taken"));
+    Eventually.holds(() -> assertThat(others).anyMatch(hasTaken));
+    for (Node node : others) {
+      assertThat(nodes.sql(node, "SELECT status FROM pg_stat_wal_receiver"))
+          .doesNotContain("streaming");
+    }
+    Node next = others.stream().filter(hasTaken).findFirst().orElseThrow();
+    Files.delete(next.folder().resolve("taken"));
+    Eventually.holds(() -> assertThat(next.folder().resolve("promoted")).exists());
+    nodes.sql(next, "CREATE TABLE by_a_hook AS SELECT 1");
+    assertThat(nodes.sql(next, "SELECT sync_state FROM pg_stat_replication")).isEqualTo("quorum");
+    Files.delete(next.folder().resolve("promoted"));
+    nodes.thaw(first, agent);
+    talk(next).awaitMetric("ec2cluster_failover_candidates", "", 2);
   }
 
   @Test

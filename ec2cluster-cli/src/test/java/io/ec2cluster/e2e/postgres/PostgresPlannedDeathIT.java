@@ -27,7 +27,7 @@ class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, before-promote, false", "3, before-publish, true"})
+  @CsvSource({"2, before-promote, false", "3, before-publish, true", "3, before-publish, false"})
   @Tag("full")
   void theSuccessorDiesWhileCommitsWaitForReplicas(int size, String phase, boolean strict)
       throws IOException {

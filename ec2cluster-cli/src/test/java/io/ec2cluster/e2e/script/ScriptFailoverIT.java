@@ -10,6 +10,7 @@ import io.ec2cluster.api.Subscription;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
@@ -167,6 +168,62 @@ class ScriptFailoverIT {
     assertThat(nodes.role(12)).contains("primary 2");
     assertThat(nodes.role(11)).contains("replica 2");
     assertThat(nodes.node(12).resolve("why")).hasContent("handover i-11");
+  }
+
+  @Test
+  @Tag("ci")
+  @Tag("full")
+  void aCommandThatAwaitsTheOfferLeavesItToTheAgent() throws IOException {
+    startCluster("automatic");
+    nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor(12);
+    ToolRun waiting = nodes.start(12, "promote", "--await-offer", "1m");
+
+    nodes.run(11, "handover", "--candidate-waits").expect(0);
+
+    assertThat(waiting.await().expect(0).toString())
+        .contains("\"role\" : \"primary\"", "\"epoch\" : 2");
+    replica.awaitOutput("handover: i-12 is the primary of maindb");
+  }
+
+  @Test
+  @Tag("ci")
+  @Tag("full")
+  void soDoesAHandoverOnTheCandidateThroughRemote() throws IOException {
+    startCluster("automatic");
+    Path folder = nodes.node(12).resolveSibling("");
+    RemoteShell.write(folder);
+    nodes.configure(
+        12,
+        "engine: script\n",
+        "engine: script\n" + RemoteShell.SETTING.replace("FOLDER", folder.toString()) + "\n");
+    nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor(12);
+
+    assertThat(nodes.run(12, "handover").expect(0).toString())
+        .contains("\"role\" : \"primary\"", "\"epoch\" : 2");
+
+    replica.awaitOutput("handover: i-12 is the primary of maindb");
+  }
+
+  @Test
+  @Tag("ci")
+  @Tag("full")
+  void theOldPrimaryStartsAgainIfItsSuccessorDies() throws IOException {
+    startCluster("automatic");
+    ToolRun primary = nodes.start(11, "agent");
+    ToolRun replica = nodes.start(12, "agent");
+    awaitSuccessor(12);
+    nodes.replace(12, "hook", "kill -9 " + replica.process().pid());
+
+    assertThat(nodes.run(11, "handover").exitCode()).isNotZero();
+
+    primary.awaitOutput("takeover: i-11 is the primary of maindb");
+    assertThat(nodes.role(11)).contains("primary 3");
+    assertThat(nodes.node(11).resolve("running")).exists();
+    assertThat(nodes.node(12).resolve("running")).doesNotExist();
   }
 
   @Test

@@ -6,10 +6,10 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.internal.agent.actions.ActionRunner;
-import io.ec2cluster.internal.agent.actions.HandoverActions;
 import io.ec2cluster.internal.agent.actions.MaintenanceWorker;
 import io.ec2cluster.internal.agent.actions.NodeActions;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
+import io.ec2cluster.internal.agent.actions.Succession;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
@@ -20,7 +20,6 @@ import io.ec2cluster.internal.agent.http.ClientQueries;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
-import io.ec2cluster.internal.agent.monitor.HandoverCalls;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.RecordSampler;
@@ -54,7 +53,7 @@ final class RoleAgent {
   private final ClusterSettings settings;
   private final Samples samples;
   private final HealthChecks answers;
-  private final HandoverCalls calls;
+  private final Succession succession;
   private final ServerSampler server;
   private final RecordSampler records;
   private final MemberSampler members;
@@ -79,9 +78,9 @@ final class RoleAgent {
     this.samples =
         new Samples(engine.id(), context.cluster(), context.cloud().metadata().instanceId());
     this.answers = new HealthChecks(samples, maxAges, time);
-    this.calls = new HandoverCalls(samples, time.nanos());
+
     this.server = new ServerSampler(engine, samples, time, log);
-    this.records = new RecordSampler(engine, samples, calls, time, log);
+    this.records = new RecordSampler(engine, samples, time, log);
     this.members = new MemberSampler(engine, samples, maxAges, time);
     this.disks = new DiskSampler(engine, samples, log);
     this.outside =
@@ -105,10 +104,10 @@ final class RoleAgent {
         Optional.of(engine.node())
             .filter(PoolerPause::isConfigured)
             .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
-    HandoverActions handovers = new HandoverActions(engine, samples, calls, server, lease, log);
+    this.succession = new Succession(engine, samples, server, lease, log);
     this.runner =
         new ActionRunner(
-            new NodeActions(engine, samples, tasks, lease, handovers, work, log)::run,
+            new NodeActions(engine, samples, tasks, lease, succession, work, log)::run,
             samples.changed());
     NodePolicy policy =
         new NodePolicy(
@@ -128,7 +127,7 @@ final class RoleAgent {
   private Set<Request> requests() {
     Set<Request> requests = EnumSet.noneOf(Request.class);
     lease.ifPresent(loop -> requests.addAll(loop.requests()));
-    calls.open().ifPresent(call -> requests.add(Request.ANSWER));
+
     requests.addAll(work.requests());
     if (tasks.isDue()) {
       requests.add(Request.TASK);
@@ -149,7 +148,7 @@ final class RoleAgent {
     if (call.isEmpty()) {
       work.wake();
     }
-    return calls.wake(call);
+    return records.wake(call).flatMap(succession::result);
   }
 
   private void fence(String reason) {

@@ -6,6 +6,7 @@ import io.ec2cluster.dns.RecordSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds out which store decides, and writes nothing. An active item does. Otherwise the zone's TXT
@@ -128,18 +129,37 @@ final class Locator {
   }
 
   /**
-   * Fails if the zone has a role record of its own beside an active item, which cannot know of a
-   * move by force. If the zone does not answer soon, the item decides.
+   * Fails if an active item is outdated, which it cannot know itself: after a move by force, or in
+   * a restored table. If the zone does not answer soon, the other nodes are asked.
+   *
+   * @param otherPrimary finds another node that serves writers
    */
-  void requireNoForcedMove() {
-    if (sightings.inTable()
-        && OptionalCall.answer(() -> stores.record().filter(RecordFields::isPlain).isPresent())
-            .orElse(false)
-        && locate() instanceof InTable) {
-      throw new EnvironmentException(
-          "the table holds the role, but %s is no mirror of it, as after 'lease move --force': this node does not start as the primary. An agent settles that, and so does 'ec2cluster lease move --to zone'; then run this again"
-              .formatted(stores.names().record()));
+  void requireCurrentItem(Supplier<Optional<String>> otherPrimary) {
+    if (!sightings.inTable()) {
+      return;
     }
+    Optional<Optional<RecordFields>> shown = OptionalCall.answer(stores::record);
+    Optional<String> sign =
+        shown.isPresent()
+            ? shown.get().flatMap(this::contradiction)
+            : otherPrimary.get().map(id -> id + " serves writers");
+    if (sign.isPresent()) {
+      throw new EnvironmentException(
+          "the table holds the role, but %s, as after 'lease move --force' or in a restored table: this node does not start as the primary. An agent settles a forced move, and so does 'ec2cluster lease move --to zone'; then run this again"
+              .formatted(sign.get()));
+    }
+  }
+
+  /** The item is read after the zone, so it has to be at least as new. */
+  private Optional<String> contradiction(RecordFields shown) {
+    if (!(locate() instanceof InTable table)) {
+      return Optional.empty();
+    }
+    if (!shown.isMirrorOf(table.names())) {
+      return Optional.of(stores.names().record() + " is no mirror of it");
+    }
+    return Optional.of("its mirror is newer")
+        .filter(any -> shown.revision() > table.names().revision());
   }
 
   /** Whether the pool can be taken from the zone without reading the TXT record. */

@@ -138,9 +138,9 @@ public final class RoleStorage {
                 Optional.of(Comparators.max(copied.get(), publishedAt.orElse(Instant.EPOCH))));
   }
 
-  /** For a primary that is about to start: see {@link Locator#requireNoForcedMove}. */
-  public void requireNoForcedMove() {
-    new Locator(stores, hasTable).requireNoForcedMove();
+  /** For a primary that is about to start: see {@link Locator#requireCurrentItem}. */
+  public void requireCurrentItem(Supplier<Optional<String>> otherPrimary) {
+    new Locator(stores, hasTable).requireCurrentItem(otherPrimary);
   }
 
   /** Copies the item to the zone now, if that is behind. */

@@ -108,6 +108,10 @@ public final class RoutedCloud implements Cloud {
 
   @Override
   public Optional<String> hostFor(DnsName name, Optional<Instant> publishedAt) {
+    if (publishedAt.equals(Optional.of(Instant.MAX))) {
+      // A replica follows a successor that is not published yet.
+      return Optional.empty();
+    }
     Optional<RoleStorage> storage = own();
     return storage.isPresent()
         ? storage.get().hostFor(name, publishedAt)

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.failover;
 
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.json.JsonRecordReader;
 import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.spi.Member;
@@ -89,6 +90,12 @@ public final class AgentClient {
         context, engine, context.cloud().metadata().instanceId(), host.getHostAddress());
   }
 
+  /** Whether this node has an agent that could take the role. */
+  public static boolean watches(OperationContext context, String engine) {
+    return context.settings().failover() == FailoverPolicy.AUTOMATIC
+        && own(context, engine).checkReachability().verdict() == Status.YES;
+  }
+
   /** Whether the agent watches the heartbeat lease, so that it would notice a dead primary. */
   public CallResult checkReachability() {
     return ask("GET", prefix + "failover", "", TIMEOUT_MILLIS);
@@ -126,7 +133,7 @@ public final class AgentClient {
 
   /** Makes the agent read the role record now. A call that has a text causes nothing else. */
   public void requestReading() {
-    CallResult unused = wake("read");
+    CallResult unused = wake("read" + System.nanoTime());
   }
 
   /** Lets the agent log in to its poolers now, because their clients are about to wait for it. */

@@ -42,7 +42,8 @@ import java.util.stream.Stream;
  * @param paused until when no candidates are named, because a person has asked for that
  * @param floor the position that a candidate must have reached, if the engine reports positions
  * @param givenBackFor why its holder has given it back, if that was reported
- * @param handedOver the old primary's final position, if this grant began with a handover
+ * @param handedOver the old primary's final position, if this grant began with a handover. Without
+ *     positions it only marks the handover of a pair
  * @param seconded whether a candidate needs the agreement of another one's agent to take the lease
  */
 public record Heartbeat(
@@ -156,7 +157,10 @@ public record Heartbeat(
         Optional.empty(),
         last,
         Optional.empty(),
-        last,
+        last.or(
+            () ->
+                Position.parse(TakeoverPriority.UNTOLD)
+                    .filter(any -> named.candidates().size() == 1)),
         false);
   }
 
@@ -200,15 +204,29 @@ public record Heartbeat(
 
   /** The same write with another floor. */
   Heartbeat withFloor(Position newFloor) {
-    return with(Optional.of(newFloor), seconded);
+    return with(candidates, Optional.of(newFloor), seconded);
   }
 
   /** The same write, which does or does not demand another candidate's agreement. */
   Heartbeat seconded(boolean demanded) {
-    return with(floor, demanded);
+    return with(candidates, floor, demanded);
   }
 
-  private Heartbeat with(Optional<Position> newFloor, boolean newSeconded) {
+  /** The same write, for a comparison in which only these candidates count. */
+  Heartbeat among(Set<String> counted) {
+    return with(counted, floor, seconded);
+  }
+
+  /**
+   * Whether the candidates have to stop streaming, because the holder may wake up and confirm
+   * commits.
+   */
+  boolean needsEndedStreams() {
+    return seconded && answers > 1 && holder.isPresent();
+  }
+
+  private Heartbeat with(
+      Set<String> newCandidates, Optional<Position> newFloor, boolean newSeconded) {
     return new Heartbeat(
         version,
         nonce,
@@ -216,7 +234,7 @@ public record Heartbeat(
         token,
         after,
         since,
-        candidates,
+        newCandidates,
         answers,
         places,
         paused,

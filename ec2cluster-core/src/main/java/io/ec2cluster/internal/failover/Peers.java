@@ -1,11 +1,13 @@
 package io.ec2cluster.internal.failover;
 
+import com.google.common.collect.Maps;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The other nodes of the cluster. */
 public interface Peers {
@@ -50,6 +52,20 @@ public interface Peers {
   /** Whether another candidate's agent says within a second that it has promised nothing. */
   CompletableFuture<Boolean> seconds(String instanceId, Heartbeat lease);
 
+  /**
+   * Keeps this replica from confirming more commits of the old primary. Returns whether that is
+   * done.
+   */
+  boolean stopStreaming(Heartbeat lease);
+
   /** Whether these nodes and this one are known to have an Availability Zone each. */
   boolean areInOwnZones(Set<String> instanceIds);
+
+  /** Asks these nodes at once, and returns those that say yes. */
+  static CompletableFuture<Set<String>> agreeing(
+      Set<String> instanceIds, Function<String, CompletableFuture<Boolean>> question) {
+    Map<String, CompletableFuture<Boolean>> answers = Maps.toMap(instanceIds, question::apply);
+    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+        .thenApply(all -> Maps.filterValues(answers, CompletableFuture::join).keySet());
+  }
 }

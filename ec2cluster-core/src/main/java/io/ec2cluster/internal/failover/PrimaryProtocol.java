@@ -1,12 +1,10 @@
 package io.ec2cluster.internal.failover;
 
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
 import io.ec2cluster.internal.failover.PrimaryState.Electorate;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -54,6 +52,14 @@ class PrimaryProtocol {
     epoch = state.record().epoch();
     quorum.inherit(lease());
     onConfirmed();
+  }
+
+  /** For a new agent that cannot reach the table. Returns whether this node has the role then. */
+  CompletableFuture<Boolean> resume() {
+    if (!context.heartbeats().holdsRole() || !state.resume(context.clock().nanos())) {
+      return NOT_DONE;
+    }
+    return askWaivers().thenApply(any -> true);
   }
 
   private void onConfirmed() {
@@ -265,14 +271,9 @@ class PrimaryProtocol {
 
   /** Whether enough candidates say yes, whichever heartbeat the store holds. */
   private CompletableFuture<Boolean> ask(Function<String, CompletableFuture<Boolean>> question) {
-    Map<String, CompletableFuture<Boolean>> answers =
-        Maps.toMap(Electorate.union(asked(state)), question::apply);
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    return Peers.agreeing(Electorate.union(asked(state)), question)
         .thenApply(
-            all -> {
-              Set<String> agreed = Maps.filterValues(answers, CompletableFuture::join).keySet();
-              return isInTime() && asked(state).stream().allMatch(one -> areEnough(agreed, one));
-            });
+            agreed -> isInTime() && asked(state).stream().allMatch(one -> areEnough(agreed, one)));
   }
 
   /** Once the write lease is over, a candidate may have seconded a takeover before it answered. */

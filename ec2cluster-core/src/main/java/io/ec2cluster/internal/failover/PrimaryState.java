@@ -6,13 +6,16 @@ import io.ec2cluster.role.RoleRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * What a primary's agent must still know after it restarts. None of it is valid after a reboot. For
- * use by one thread, except for the write lease, which any thread may use.
+ * What a primary's agent knows. None of it is valid after a reboot. For use by one thread, except
+ * for the write lease, which any thread may use.
  */
 public final class PrimaryState {
   private final WriteLease writes;
+  private final Consumer<Optional<Saved>> store;
+  private final Optional<Saved> inherited;
   private Optional<RoleRecord> record = Optional.empty();
   private Optional<Heartbeat> lease = Optional.empty();
   private Set<Electorate> electorates = Set.of();
@@ -23,7 +26,7 @@ public final class PrimaryState {
    *
    * @param seconded see {@link Heartbeat#seconded()}
    */
-  record Electorate(Set<String> candidates, boolean seconded) {
+  public record Electorate(Set<String> candidates, boolean seconded) {
 
     static Electorate of(Heartbeat lease) {
       return new Electorate(lease.candidates(), lease.seconded());
@@ -36,9 +39,40 @@ public final class PrimaryState {
     }
   }
 
-  /** The state of a node that has just booted. */
-  public PrimaryState(WriteLease writes) {
+  /** What the next agent needs if the table does not answer it. */
+  public record Saved(RoleRecord record, Heartbeat lease, Set<Electorate> electorates) {}
+
+  /**
+   * Creates it.
+   *
+   * @param inherited what the last agent since the boot has saved
+   * @param store must not return while it still has an earlier value
+   */
+  public PrimaryState(
+      WriteLease writes, Optional<Saved> inherited, Consumer<Optional<Saved>> store) {
     this.writes = writes;
+    this.inherited = inherited;
+    this.store = store;
+  }
+
+  /**
+   * Goes on where the last agent has ended, as if that had only been frozen. Returns whether it
+   * could.
+   */
+  boolean resume(long now) {
+    if (inherited.isEmpty() || hasRecord() || !writes.lasts(now)) {
+      return false;
+    }
+    record = inherited.map(Saved::record);
+    lease = inherited.map(Saved::lease);
+    electorates = inherited.get().electorates();
+    // Once the table is back it begins like any new agent, whose settings may differ.
+    disarming = true;
+    return true;
+  }
+
+  private void save() {
+    store.accept(record.flatMap(own -> lease.map(held -> new Saved(own, held, electorates))));
   }
 
   /** The lease that says until when the engine may accept writes. */
@@ -100,16 +134,19 @@ public final class PrimaryState {
     disarming = false;
     lease = Optional.of(grant);
     electorates = Set.of(new Electorate(ImmutableSet.copyOf(candidates), false));
+    save();
   }
 
   /** Called before a heartbeat is sent. */
   void onSending(Heartbeat next) {
     electorates = Sets.union(electorates, Set.of(Electorate.of(next))).immutableCopy();
+    save();
   }
 
   /** Called when so many candidates have given a waiver that none can take over. */
   void markWaived() {
     electorates = Set.of();
+    save();
     writes.makeEndless();
   }
 
@@ -133,6 +170,7 @@ public final class PrimaryState {
     record = Optional.of(written);
     lease = Optional.empty();
     disarming = false;
+    save();
     writes.makeEndless();
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.failover;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +37,9 @@ class ReplicaProtocol {
   private Deadline lastRead = Deadline.NONE;
   private boolean taking;
 
+  /** The heartbeat after which this node has last stopped streaming. */
+  private volatile Optional<Heartbeat> streamEnded = Optional.empty();
+
   /** What was read in advance, once for each silence. */
   private Optional<Prepared> known = Optional.empty();
 
@@ -71,7 +75,18 @@ class ReplicaProtocol {
    * the role now.
    */
   CompletableFuture<Boolean> round() {
-    return context.heartbeats().read().thenCompose(this::evaluate);
+    return context
+        .heartbeats()
+        .read()
+        .thenCompose(
+            lease ->
+                lease.isPresent()
+                    ? evaluate(lease)
+                    : primary
+                        .resume()
+                        .thenCompose(
+                            leads ->
+                                leads ? CompletableFuture.completedFuture(true) : evaluate(lease)));
   }
 
   /** How long to wait until the next round. */
@@ -185,10 +200,17 @@ class ReplicaProtocol {
     if (free.isEmpty() || record.token().isEmpty()) {
       return NOT_DONE;
     }
+    if (mayStillConfirm(free.get()) && context.peers().stopStreaming(free.get())) {
+      streamEnded = free;
+    }
     return context
         .peers()
         .turn(free.get(), record)
         .thenCompose(turn -> isDue(turn, free.get()) ? takeOver(free.get(), record) : NOT_DONE);
+  }
+
+  private boolean mayStillConfirm(Heartbeat lease) {
+    return lease.needsEndedStreams() && !lease.isStoredAs(streamEnded);
   }
 
   /** Asks ever more seldom, because each time the role record is read as well. */
@@ -212,7 +234,7 @@ class ReplicaProtocol {
     if (!isFree(free, context.clock().nanos())) {
       return NOT_DONE;
     }
-    return isSeconded(free)
+    return isSeconded(free, record)
         .thenCompose(
             seconded ->
                 seconded && beginsToTake(free, before)
@@ -221,14 +243,24 @@ class ReplicaProtocol {
   }
 
   /** The write lease is over once two candidates are free of promises at the same time. */
-  CompletableFuture<Boolean> isSeconded(Heartbeat free) {
+  CompletableFuture<Boolean> isSeconded(Heartbeat free, RoleRecord record) {
     if (!free.seconded()) {
       return CompletableFuture.completedFuture(true);
     }
-    return free.candidates().stream()
-        .filter(id -> !id.equals(context.self()))
-        .map(id -> context.peers().seconds(id, free))
-        .reduce(NOT_DONE, (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+    Set<String> self = Set.of(context.self());
+    return Peers.agreeing(
+            Sets.difference(free.candidates(), self), id -> context.peers().seconds(id, free))
+        .thenCompose(
+            agreed -> {
+              if (agreed.isEmpty() || !free.needsEndedStreams()) {
+                return CompletableFuture.completedFuture(!agreed.isEmpty());
+              }
+              // Only now are their positions final.
+              return context
+                  .peers()
+                  .turn(free.among(Sets.union(agreed, self)), record)
+                  .thenApply(turn -> turn != TakeoverPriority.NEVER);
+            });
   }
 
   /**
@@ -342,6 +374,8 @@ class ReplicaProtocol {
    */
   synchronized boolean seconds(Heartbeat lease) {
     long now = context.clock().nanos();
-    return !started.plus(lease.after()).isAhead(now) && isFree(lease, now);
+    return !started.plus(lease.after()).isAhead(now)
+        && isFree(lease, now)
+        && !mayStillConfirm(lease);
   }
 }

@@ -77,6 +77,11 @@ public final class WriteLeaseFile {
     return file;
   }
 
+  /** Where the agent saves its {@link PrimaryState}. */
+  public Path stateFile() {
+    return file.resolveSibling(file.getFileName() + ".state");
+  }
+
   /** Why a lease could not be begun here now; empty if it could. */
   public Optional<String> whyNotWritable() {
     return TrialWrite.failure(file.resolveSibling(""))

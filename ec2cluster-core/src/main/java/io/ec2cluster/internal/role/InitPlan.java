@@ -6,11 +6,11 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.Change;
-import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalEngine;
+import io.ec2cluster.internal.role.steps.OutdatedItem;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -87,7 +87,7 @@ final class InitPlan {
           "synchronous.strict: found true, and this engine confirms writes before a replica has them; expected false. Remove it");
     }
     if (!candidate.data().madeFor().equals(Optional.of(Role.REPLICA))) {
-      RoleStorage.of(context).requireNoForcedMove();
+      OutdatedItem.refuse(context, node);
     }
     RoleView view = election.observe();
     restores = new DataEpoch(context).matters(view.record());

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.Handover;
@@ -232,6 +233,34 @@ public final class RecoveryPlans {
               .ifPresent(record -> new FollowSteps(context, node).addTo(plan, record, true));
           return plan.build();
         });
+  }
+
+  /** Lets a running replica follow the node that has claimed the role, once that is promoted. */
+  public static Change<NoSettings> followSuccessor(RoleEngine engine) {
+    return change(
+        "follow",
+        "Let this replica follow the next primary",
+        context -> true,
+        context -> {
+          EngineNode node = engine.node(context);
+          Plan.Builder plan = Plan.builder();
+          RoleSteps.lease(context)
+              .view()
+              .record()
+              .filter(
+                  record ->
+                      record.state() == RoleState.CLAIMED
+                          && node.standing().role().equals(Optional.of(Role.REPLICA)))
+              .filter(record -> node.standingOf(PoolMembers.of(record.owner())).isPrimary())
+              .map(record -> RoleSteps.following(context.names(), unpublished(record)))
+              .ifPresent(successor -> plan.steps(RoleSteps.follow(context, node, () -> successor)));
+          return plan.build();
+        });
+  }
+
+  /** The name still leads to the old primary, so its publication lies in the future. */
+  private static Leader unpublished(RoleRecord claim) {
+    return new Leader(claim.owner(), claim.epoch(), claim.dataIdentity(), Optional.of(Instant.MAX));
   }
 
   /**

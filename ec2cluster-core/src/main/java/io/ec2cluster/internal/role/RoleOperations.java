@@ -3,6 +3,7 @@ package io.ec2cluster.internal.role;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
 import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.maintenance.NodeRestart;
@@ -97,7 +98,17 @@ public final class RoleOperations {
             "Make this replica the primary, once the old one is proven to be gone or hands its role"
                 + " over",
             PromoteOptions.class,
-            (context, options) -> promote(engine, context, options),
+            new DelegatingPlanner<PromoteOptions>() {
+              @Override
+              public Optional<Plan> elsewhere(OperationContext context, PromoteOptions options) {
+                return promoteByAgent(engine, context, options);
+              }
+
+              @Override
+              public Plan here(OperationContext context, PromoteOptions options) {
+                return promote(engine, context, options);
+              }
+            },
             // If a handover died, its candidate may still be waiting for the offer. The next
             // promotion waits for it to end.
             options -> options.awaitOffer().orElse(SHORTLY)),
@@ -228,14 +239,10 @@ public final class RoleOperations {
         });
   }
 
-  /**
-   * The part of this replica in a handover, which its agent plays.
-   *
-   * @param view is asked once the node is locked
-   */
+  /** The part of this replica in a handover, which its agent plays. */
   public static Change<NoSettings> partInHandover(
       RoleEngine engine,
-      Supplier<RoleView> view,
+      RoleView view,
       Optional<PoolMembers> pool,
       Consumer<RoleRecord> onProgress) {
     return byHand(
@@ -247,7 +254,7 @@ public final class RoleOperations {
           Candidate candidate = new LocalCandidate(context).of(local.node());
           return new PromotePlan(
                   local, candidate, transfer(context, candidate), PromoteOptions.plain())
-              .partInHandover(view.get(), pool, onProgress);
+              .partInHandover(view, pool, onProgress);
         });
   }
 
@@ -359,6 +366,19 @@ public final class RoleOperations {
     LocalEngine local = LocalEngine.of(context, engine);
     Candidate candidate = new LocalCandidate(context).of(local.node());
     return new InitPlan(local, candidate, self -> election(context, self), options).plan();
+  }
+
+  private static Optional<Plan> promoteByAgent(
+      RoleEngine engine, OperationContext context, PromoteOptions options) {
+    if (options.force()
+        || options.candidate().isPresent()
+        || !AgentClient.watches(context, engine.id())) {
+      return Optional.empty();
+    }
+    LocalEngine local = LocalEngine.of(context, engine);
+    Candidate candidate = new LocalCandidate(context).of(local.node());
+    return new PromotePlan(local, candidate, transfer(context, candidate), options)
+        .byAgent(AgentClient.own(context, engine.id()));
   }
 
   static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {

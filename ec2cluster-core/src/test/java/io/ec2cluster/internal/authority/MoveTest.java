@@ -174,10 +174,16 @@ class MoveTest {
 
     RoleStorage storage = new RoleStorage(booted, true);
 
-    assertThatThrownBy(storage::requireNoForcedMove).hasMessageContaining("does not start");
+    assertThatThrownBy(() -> storage.requireCurrentItem(Optional::empty))
+        .hasMessageContaining("is no mirror");
+    stores.zoneDown();
+    assertThatThrownBy(() -> storage.requireCurrentItem(() -> Optional.of("i-2")))
+        .hasMessageContaining("i-2 serves writers");
+    storage.requireCurrentItem(Optional::empty);
+    stores.heal();
 
     new Mirror(booted).compare();
-    storage.requireNoForcedMove();
+    storage.requireCurrentItem(Optional::empty);
 
     assertThat(role(booted)).isEqualTo(record("i-2", 2));
   }

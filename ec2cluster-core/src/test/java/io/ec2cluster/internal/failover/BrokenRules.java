@@ -31,8 +31,7 @@ final class BrokenRules {
         || (action == NodeAction.RESUME && lack(SafetyRule.RESUMED))
         || (action == NodeAction.FOLLOW && lack(SafetyRule.FOLLOWED))
         || (action == NodeAction.WITHDRAW && lack(SafetyRule.WITHDRAWN))
-        || (action == NodeAction.BRING_BACK && lack(SafetyRule.BROUGHT_BACK))
-        || (action == NodeAction.TAKE_OFFER && lack(SafetyRule.OFFER_TAKEN));
+        || (action == NodeAction.BRING_BACK && lack(SafetyRule.BROUGHT_BACK));
   }
 
   /** The lease as a candidate sees it that compares itself with the others. */
@@ -192,8 +191,8 @@ final class BrokenRules {
     }
 
     @Override
-    CompletableFuture<Boolean> isSeconded(Heartbeat free) {
-      return lack(SafetyRule.SECONDED) ? DONE : super.isSeconded(free);
+    CompletableFuture<Boolean> isSeconded(Heartbeat free, RoleRecord record) {
+      return lack(SafetyRule.SECONDED) ? DONE : super.isSeconded(free, record);
     }
 
     @Override

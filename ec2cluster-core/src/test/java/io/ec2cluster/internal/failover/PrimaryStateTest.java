@@ -4,6 +4,7 @@ import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.role.RoleRecord;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class PrimaryStateTest {
   private static final RoleRecord WITHOUT_TOKEN = publishedBy("i-1", 1);
 
-  private final PrimaryState state = new PrimaryState(new WriteLease());
+  private final PrimaryState state =
+      new PrimaryState(new WriteLease(), Optional.empty(), saved -> {});
 
   @BeforeEach
   void disarm() {

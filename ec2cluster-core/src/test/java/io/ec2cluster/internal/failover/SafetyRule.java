@@ -29,6 +29,7 @@ enum SafetyRule {
   ALL_BUT_ONE("where a takeover has to be seconded, one candidate's promise may be missing"),
   SECONDED("such a takeover needs another candidate's agreement"),
   SECOND_IS_FREE("which none gives against its own promise or waiver"),
+  STREAM_ENDED("nor before it has stopped streaming from the old primary"),
   PROMOTION_GUARDED("a promotion ends with the write lease, and the watchdog outlasts it"),
   RESTARTED("a crashed or fenced engine that nobody has replaced is started again"),
   RESUMED("a takeover that a reboot has cut off is finished"),

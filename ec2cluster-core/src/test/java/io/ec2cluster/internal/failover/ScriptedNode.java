@@ -53,6 +53,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   Set<String> seconding = Set.of();
   Runnable whileAsking = () -> {};
   final WaiversInMemory waivers = new WaiversInMemory();
+  boolean streamEnds = true;
   boolean holdsRole;
   boolean ownZones;
   boolean caughtUp = true;
@@ -68,6 +69,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
 
   private long now;
   private int nonces;
+  private Optional<PrimaryState.Saved> saved = Optional.empty();
   private FailoverNode protocol = start();
 
   /** The primary, whose last heartbeat has just named these candidates. */
@@ -102,14 +104,14 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
             () -> now,
             () -> Instant.EPOCH.plusNanos(now),
             () -> "n" + ++nonces),
-        new PrimaryState(writes));
+        new PrimaryState(writes, saved, latest -> saved = latest));
   }
 
   FailoverNode protocol() {
     return protocol;
   }
 
-  /** Only the write lease outlives an agent. */
+  /** Only the write lease and the saved state outlive an agent. */
   void restartAgent() {
     protocol = start();
   }
@@ -241,6 +243,11 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   private CompletableFuture<Boolean> ask(String instanceId, Set<String> agreeing) {
     whileAsking.run();
     return completedFuture(agreeing.contains(instanceId));
+  }
+
+  @Override
+  public boolean stopStreaming(Heartbeat last) {
+    return streamEnds;
   }
 
   @Override

@@ -196,7 +196,7 @@ final class SimulatedCluster {
     static Kind of(SafetyRule rule) {
       return switch (rule) {
         case WAIVED, ALL_BUT_ONE -> OUTAGE;
-        case WAIVER_ON_DISK, WAIVER_COVERS, SECONDED, SECOND_IS_FREE -> TABLE;
+        case WAIVER_ON_DISK, WAIVER_COVERS, SECONDED, SECOND_IS_FREE, STREAM_ENDED -> TABLE;
         case OFFER_TAKEN, OFFER_ARMED, INHERITED, STAY_NAMED, STANDS_BY -> DEATH;
         case PROMOTION_GUARDED, RESTARTED, RESUMED, FOLLOWED, WITHDRAWN, BROUGHT_BACK -> HEALING;
         default -> PROTOCOL;

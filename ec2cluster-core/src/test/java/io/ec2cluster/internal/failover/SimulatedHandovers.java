@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.agent.rules.ServerState;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.Previous;
@@ -161,15 +161,10 @@ final class SimulatedHandovers {
 
   // On the candidate.
 
-  CompletableFuture<Boolean> answer() {
-    requests.remove(Request.ANSWER);
+  CompletableFuture<Boolean> succeed() {
     return onRecord(
-        now -> task(now) != CandidateTask.NONE,
-        now -> task(now) == CandidateTask.ACCEPT ? accept(now) : take(now));
-  }
-
-  CompletableFuture<Boolean> takeOffer() {
-    return onRecord(now -> task(now) == CandidateTask.PROMOTE, this::take);
+        now -> RoleOffer.awaitsAgent(now, node.id()),
+        now -> now.invitation().isPresent() ? accept(now) : take(now));
   }
 
   private CompletableFuture<Boolean> accept(RoleRecord invited) {
@@ -211,10 +206,6 @@ final class SimulatedHandovers {
               node.startAsPrimary(claim.get(), false);
               return node.writes(claim.get(), published(claim.get(), node.nonce()));
             });
-  }
-
-  private CandidateTask task(RoleRecord now) {
-    return CandidateTask.of(Optional.of(now), node.id());
   }
 
   private boolean isOwnPublished(RoleRecord now) {

@@ -74,6 +74,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private final Map<String, Long> attended = new HashMap<>();
   private BrokenRules.Lease writes;
   private PrimaryState state;
+  private Optional<PrimaryState.Saved> saved = Optional.empty();
   private FailoverNode node;
   private boolean runs;
   private boolean accepts;
@@ -108,6 +109,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private boolean fenced;
   private Optional<Heartbeat> heartbeat = Optional.empty();
   private long heard;
+  private Optional<Heartbeat> streamEnded = Optional.empty();
 
   /** By the table's last answer. */
   private boolean holdsRole;
@@ -161,7 +163,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
             WALL,
             world.random);
     this.writes = world.rules.writeLease(this::clock);
-    this.state = new PrimaryState(writes);
+    this.state = new PrimaryState(writes, saved, latest -> saved = latest);
     this.node = world.rules.node(context, state);
   }
 
@@ -309,6 +311,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         waivers.given.clear();
       }
       // What /run held is gone.
+      saved = Optional.empty();
       runs = false;
       accepts = false;
       crashed = world.heals && !stopped;
@@ -317,7 +320,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     }
     attended.clear();
     offer = Optional.empty();
-    state = new PrimaryState(writes);
+    state = new PrimaryState(writes, saved, latest -> saved = latest);
     node = world.rules.node(context, state);
     start();
   }
@@ -417,7 +420,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   /** Calls another node's agent for a handover. */
   void call(String candidate) {
     SimulatedNode other = find(candidate);
-    world.send(place, other.place, () -> other.ask(NodeSnapshot.Request.ANSWER));
+    world.send(place, other.place, () -> other.rules.ifPresent(SimulatedRules::onCall));
   }
 
   /** Its replicas get the rest of its data, if they are connected. */
@@ -718,6 +721,22 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   }
 
   @Override
+  public boolean stopStreaming(Heartbeat lease) {
+    streamEnded = Optional.of(lease).filter(any -> !world.rules.lack(SafetyRule.STREAM_ENDED));
+    return true;
+  }
+
+  /** Whether it could confirm a commit that its successor lacks, if it woke up now. */
+  private boolean couldConfirmWithout(String successor, Heartbeat last) {
+    return accepts
+        && awaited.stream()
+                .filter(
+                    other -> !other.equals(successor) && !last.isStoredAs(find(other).streamEnded))
+                .count()
+            >= world.replicas;
+  }
+
+  @Override
   public boolean areInOwnZones(Set<String> instanceIds) {
     return world.ownZones;
   }
@@ -766,6 +785,12 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
             : next.token() == seen.token()
                 ? Step.HEARTBEAT
                 : next.candidates().isEmpty() ? Step.ARM_LEASE : Step.TAKE_LEASE;
+    if (step == Step.TAKE_LEASE
+        && seen.needsEndedStreams()
+        && seen.isSameWrite(world.leases.value())
+        && find(seen.holder().orElseThrow()).couldConfirmWithout(id, seen)) {
+      world.failed(new AssertionError("the old primary can still confirm commits"));
+    }
     return write(step, this::askTable, () -> world.leases.swap(seen, next));
   }
 

@@ -42,6 +42,7 @@ final class SimulatedRules {
   private boolean promotion;
   private boolean resuming;
   private boolean cancelled;
+  private boolean called;
 
   SimulatedRules(SimulatedCluster world, SimulatedNode node) {
     this.world = world;
@@ -69,6 +70,10 @@ final class SimulatedRules {
 
   void ask(Request request) {
     handovers.ask(request);
+  }
+
+  void onCall() {
+    called = true;
   }
 
   void ordersPromotion(RoleRecord record) {
@@ -163,11 +168,13 @@ final class SimulatedRules {
       case REMEMBER -> done(() -> node.noted = decision.memory().history().epoch().orElseThrow());
       case FORGET -> done(() -> node.demoted = false);
       case HAND_OVER -> handovers.handOver();
-      case ANSWER -> handovers.answer();
-      case TAKE_OFFER -> handovers.takeOffer();
+      case SUCCEED ->
+          called || !world.rules.lack(SafetyRule.OFFER_TAKEN)
+              ? succeed()
+              : CompletableFuture.completedFuture(false);
       case WITHDRAW -> handovers.withdraw();
       case BRING_BACK -> handovers.bringBack();
-      case REPAIR -> done(() -> {});
+      case REPAIR, FOLLOW_SUCCESSOR -> done(() -> {});
       default -> throw new AssertionError("nothing has asked for " + decision);
     };
   }
@@ -179,6 +186,11 @@ final class SimulatedRules {
 
   private CompletableFuture<Boolean> onRecord(Predicate<RoleRecord> act) {
     return node.records().read().thenApply(record -> record.filter(act).isPresent());
+  }
+
+  private CompletableFuture<Boolean> succeed() {
+    called = false;
+    return handovers.succeed();
   }
 
   private void resume() {

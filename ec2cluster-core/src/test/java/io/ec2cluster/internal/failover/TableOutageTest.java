@@ -115,6 +115,77 @@ class TableOutageTest {
     assertThat(node.protocol().seconds(node.lease)).isTrue();
   }
 
+  @Test
+  void aSynchronousReplicaSecondsOnlyOnceItsStreamHasEnded() {
+    ScriptedNode node = ScriptedNode.replica(2, "i-1", "i-3");
+    node.lease = node.lease.seconded(true);
+    node.streamEnds = false;
+    node.runFor(12);
+    assertThat(node.protocol().seconds(node.lease)).isFalse();
+
+    node.streamEnds = true;
+    node.runFor(1);
+    assertThat(node.protocol().seconds(node.lease)).isTrue();
+  }
+
+  @Test
+  void whatASeconderHasReceivedUntilItsAnswerCounts() {
+    ScriptedNode node = ScriptedNode.replica(2, "i-1", "i-3");
+    node.lease = node.lease.seconded(true);
+    node.seconding = Set.of("i-3");
+    node.whileAsking = () -> node.priority = TakeoverPriority.NEVER;
+    node.runFor(15);
+    assertThat(node.acceptsWrites()).isFalse();
+
+    node.whileAsking = () -> {};
+    node.priority = TakeoverPriority.FIRST;
+    node.runFor(10);
+    assertThat(node.acceptsWrites()).isTrue();
+  }
+
+  @Test
+  void theNextAgentGetsTheWaiversIfOneCrashes() {
+    ScriptedNode node = cutOffPrimary(false, "i-2", "i-3");
+    node.pass(3);
+    node.restartAgent();
+
+    node.runFor(60);
+    assertThat(node.hasEndlessLease()).isTrue();
+
+    node.leaseFault = Fault.NONE;
+    node.recordFault = Fault.NONE;
+    node.runFor(2);
+    assertThat(node.left()).as("armed again").isPresent();
+  }
+
+  @Test
+  void theNextAgentAlsoAsksWhomAnUnansweredHeartbeatHasNamed() {
+    ScriptedNode node = cutOffPrimary(false, "i-2", "i-3");
+    node.fit = Set.of("i-2", "i-3", "i-4");
+    node.round();
+    node.restartAgent();
+
+    node.runFor(10);
+
+    assertThat(node.acceptsWrites()).isFalse();
+  }
+
+  @Test
+  void theNextAgentKeepsTheWaiversAndTheListOfSynchronousReplicas() {
+    ScriptedNode node = cutOffPrimary(false, "i-2", "i-3");
+    node.runFor(31);
+    node.promising = Set.of();
+    node.waiving = Set.of();
+    node.restartAgent();
+    node.replicas = 1;
+    node.fit = Set.of("i-2");
+
+    node.runFor(60);
+
+    assertThat(node.hasEndlessLease()).isTrue();
+    assertThat(node.awaited).containsExactly(Set.of("i-2"));
+  }
+
   private static ScriptedNode cutOffPrimary(boolean ownZones, String... answering) {
     ScriptedNode node = ScriptedNode.primary("i-2", "i-3");
     node.holdsRole = true;

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.rules.NextAction;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -35,7 +36,7 @@ public final class NodeActions {
   private final Samples samples;
   private final TaskScheduler tasks;
   private final Optional<FailoverLoop> lease;
-  private final HandoverActions handovers;
+  private final Succession succession;
   private final MaintenanceWorker work;
   private final RecoveryActions recovery;
   private final AgentLog log;
@@ -51,14 +52,14 @@ public final class NodeActions {
       Samples samples,
       TaskScheduler tasks,
       Optional<FailoverLoop> lease,
-      HandoverActions handovers,
+      Succession succession,
       MaintenanceWorker work,
       AgentLog log) {
     this.engine = engine;
     this.samples = samples;
     this.tasks = tasks;
     this.lease = lease;
-    this.handovers = handovers;
+    this.succession = succession;
     this.work = work;
     this.recovery = new RecoveryActions(engine, samples, log);
     this.log = log;
@@ -72,9 +73,8 @@ public final class NodeActions {
       case WAIT, CANCEL, FENCE -> throw new IllegalArgumentException(decision.toString());
       case DEMOTE -> demote(reason, epoch);
       case PROMOTE -> lease.orElseThrow().promote() ? Result.DONE : Result.FAILED;
-      case ANSWER -> handovers.answer(reason);
-      case TAKE_OFFER -> handovers.takeOffer(reason);
-      case WITHDRAW -> handovers.withdraw();
+      case SUCCEED -> succession.run(reason);
+      case WITHDRAW -> withdraw();
       case DISARM -> disarm(reason);
       case SYNCHRONISE -> done(lease.orElseThrow()::synchronise);
       case RESUME -> unlessLocked(() -> recovery.resume(reason, lease.orElseThrow()));
@@ -83,6 +83,7 @@ public final class NodeActions {
       case OFFER -> unlessLocked(() -> recovery.offer(reason));
       case START -> unlessLocked(() -> recovery.start(reason));
       case FOLLOW -> unlessLocked(() -> follow(decision.memory().hasNewPrimary()));
+      case FOLLOW_SUCCESSOR -> unlessLocked(this::followSuccessor);
       case REPAIR -> unlessLocked(recovery::repair);
       case BRING_BACK -> unlessLocked(() -> recovery.bringBack(lease.isPresent()));
       case HAND_OVER -> work.carryOut(true);
@@ -139,6 +140,24 @@ public final class NodeActions {
     return ActionResults.logged("demotion", report, log);
   }
 
+  /** Ends this primary's invitation, unless the command that has written it still runs. */
+  private Result withdraw() {
+    Optional<NodeLock> free = ActionResults.tryLock(engine);
+    if (free.isEmpty()) {
+      return Result.POSTPONED;
+    }
+    NodeLock lock = free.get();
+    try (lock) {
+      OperationContext context = engine.context();
+      RoleView view = samples.readRecord(context);
+      if (view.record().filter(samples::isPublished).flatMap(RoleRecord::invitation).isEmpty()) {
+        return Result.DONE;
+      }
+      log.warn("handover: its command is gone, so the invitation is withdrawn");
+      return ActionResults.rewrite(context, view, samples) ? Result.DONE : Result.FAILED;
+    }
+  }
+
   /** Writes the record without its token, after which no watchdog is needed. */
   private Result disarm(String reason) {
     OperationContext context = engine.context();
@@ -178,5 +197,10 @@ public final class NodeActions {
     OptionalLong pid = samples.lastPid();
     return ActionResults.logged(
         "follow", engine.run(RecoveryPlans.follow(engine.engine(), known, pid)), log);
+  }
+
+  private Result followSuccessor() {
+    return ActionResults.logged(
+        "follow", engine.run(RecoveryPlans.followSuccessor(engine.engine())), log);
   }
 }

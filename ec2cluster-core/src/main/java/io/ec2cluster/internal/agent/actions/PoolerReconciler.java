@@ -15,9 +15,9 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StateFile;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -143,7 +143,7 @@ public final class PoolerReconciler {
         .filter(read -> time.nanos() - read.begun() < PROMOTION.toNanos())
         .flatMap(NodeSnapshot.Reading::record)
         .filter(record -> !record.isOwnedBy(samples.self()))
-        .filter(record -> CandidateTask.isBeingTaken(record, record.owner().instanceId()))
+        .filter(record -> RoleOffer.isBeingTaken(record, record.owner().instanceId()))
         .map(record -> PoolMembers.of(record.owner()));
   }
 

@@ -4,7 +4,9 @@ import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -141,6 +143,21 @@ final class CandidateComparison {
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Without the node's lock: its holder may be waiting for the dead primary. */
+  boolean stopStreaming() {
+    OperationContext context = engine.context();
+    EngineNode node = comparing.orElseGet(engine::node);
+    if (node.standing().isPrimary()) {
+      return true;
+    }
+    Report report =
+        Interruptible.ask(() -> context.run(Plan.builder().steps(node.stopStreaming()).build()));
+    if (report.outcome() != Outcome.DONE) {
+      log.warn("this node cannot agree to a takeover", report.message());
+    }
+    return report.outcome() == Outcome.DONE;
   }
 
   private Optional<PoolMembers> readPool(OperationContext context, EngineNode node) {

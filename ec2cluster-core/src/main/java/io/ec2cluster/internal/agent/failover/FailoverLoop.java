@@ -28,8 +28,9 @@ import io.ec2cluster.internal.failover.WriteLease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StateFile;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
+import io.ec2cluster.internal.role.transfer.TakeoverPlan;
 import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.internal.util.Nonces;
 import io.ec2cluster.role.Previous;
@@ -80,6 +81,7 @@ public final class FailoverLoop {
   private final FailoverNode node;
   private final RecordFeed readings;
   private final StateFile plannedStop;
+  private final PrimaryStateFile saved;
 
   /** What a handover to this node wants done when that is published. */
   private volatile Optional<Runnable> handover = Optional.empty();
@@ -136,6 +138,13 @@ public final class FailoverLoop {
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = PlannedStop.note(context);
     this.others = new PeerAgents(engine, samples, members, promotion, guard, seen, log);
+    this.saved = new PrimaryStateFile(lease.stateFile());
+    Optional<PrimaryStateFile.Content> inherited =
+        writes.lasts(clock.nanos()) ? saved.read() : Optional.empty();
+    if (inherited.isPresent()) {
+      seen.inherit(inherited.get().nonces());
+      others.inherit(inherited.get().members());
+    }
     this.node =
         FailoverNode.of(
             new FailoverContext(
@@ -150,8 +159,16 @@ public final class FailoverLoop {
                 clock,
                 time::now,
                 () -> Nonces.fresh(context.random())),
-            new PrimaryState(writes));
+            new PrimaryState(writes, inherited.map(PrimaryStateFile.Content::state), this::save));
     this.readings = new RecordFeed(samples, record, node, time);
+  }
+
+  /** A promotion cannot be finished without the table, and in format 1 the zone helps instead. */
+  private void save(Optional<PrimaryState.Saved> state) {
+    state
+        .filter(now -> seen.holdsRole() && samples.isPublished(now.record()))
+        .map(now -> PrimaryStateFile.Content.of(now, seen.nonces(), others.known()))
+        .ifPresentOrElse(saved::write, saved::delete);
   }
 
   /** The answers to the other agents. */
@@ -236,7 +253,8 @@ public final class FailoverLoop {
     return last.isPresent()
         && last.get().handedOver().isPresent()
         && server.probe().running() == Probe.Running.NO
-        && TakeoverPriority.isPredecessor(last.get(), server.standing());
+        && (TakeoverPriority.isPredecessor(last.get(), server.standing())
+            || TakeoverPlan.isStoppedPrimaryWithoutPosition(server));
   }
 
   private boolean isWatched() {
@@ -291,7 +309,7 @@ public final class FailoverLoop {
         .filter(grant -> taken.token().equals(OptionalLong.of(grant.token())))
         .ifPresent(others::inherit);
     samples.leaseWanted().raise();
-    if (CandidateTask.isBeingTaken(taken, samples.self())) {
+    if (RoleOffer.isBeingTaken(taken, samples.self())) {
       return;
     }
     Previous before = taken.previous().orElseThrow();
@@ -416,12 +434,15 @@ public final class FailoverLoop {
   }
 
   /**
-   * Commits would wait for replicas that follow only once this node is published, and a hook may
-   * write.
+   * In a pair, commits would wait for the old primary, which follows only once this node is
+   * published. And a hook may write.
    */
   private boolean couldBlockHook() {
     ClusterSettings settings = engine.context().settings();
     return awaited.replicas() > 0
+        && seen.last().stream()
+            .flatMap(last -> last.candidates().stream())
+            .allMatch(samples.self()::equals)
         && !settings.synchronous().strict()
         && (settings.hooks().afterPromote().isPresent()
             || settings.hooks().beforePublish().isPresent());

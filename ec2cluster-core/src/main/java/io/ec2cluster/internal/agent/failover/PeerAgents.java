@@ -115,6 +115,19 @@ final class PeerAgents implements Peers {
     }
   }
 
+  /** Called at the start, with what the last agent had as {@link #known}. */
+  void inherit(List<Member> known) {
+    known.forEach(member -> places.put(member.instanceId(), member));
+    members.inherit(Map.copyOf(places));
+  }
+
+  /** All who have been candidates, by their addresses. */
+  List<Member> known() {
+    return places.values().stream()
+        .map(member -> resolved.getOrDefault(member.instanceId(), member))
+        .toList();
+  }
+
   @Override
   public Set<String> fit() {
     floor = replicas().flatMap(ReplicaSample::floor);
@@ -287,6 +300,11 @@ final class PeerAgents implements Peers {
             isYes(
                 "agreement of " + member,
                 AgentClient.of(engine.context(), engine.id(), member).second(lease)));
+  }
+
+  @Override
+  public boolean stopStreaming(Heartbeat lease) {
+    return comparison.stopStreaming();
   }
 
   /**

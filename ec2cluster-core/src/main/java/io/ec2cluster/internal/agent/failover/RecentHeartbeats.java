@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.agent.failover;
 
 import com.google.common.collect.EvictingQueue;
-import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.monitor.Samples;
@@ -36,6 +35,7 @@ final class RecentHeartbeats implements HeartbeatStore {
   private Optional<Long> answered = Optional.empty();
   private Optional<SeenHeartbeat> ofAnother = Optional.empty();
   private long changed;
+  private List<String> inherited = List.of();
 
   /** A write of the lease, and when this node first saw it. */
   record SeenHeartbeat(Heartbeat heartbeat, long at) {}
@@ -119,7 +119,12 @@ final class RecentHeartbeats implements HeartbeatStore {
 
   /** The texts by which the last heartbeats are known. */
   synchronized List<String> nonces() {
-    return last.stream().map(Heartbeat::nonce).collect(ImmutableList.toImmutableList());
+    return last.isEmpty() ? inherited : last.stream().map(Heartbeat::nonce).toList();
+  }
+
+  /** The last agent's {@link #nonces}, which serve until the store answers. */
+  synchronized void inherit(List<String> nonces) {
+    inherited = nonces;
   }
 
   /** The last heartbeat with one of these texts. */

@@ -11,7 +11,7 @@ import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.internal.role.transfer.TakeoverPlan.TakenRole;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleChange;
@@ -80,7 +80,7 @@ final class TakeoverPromotion {
       // The role is kept, so a promotion that has failed is tried again.
       failed = false;
       subject =
-          CandidateTask.isBeingTaken(record, record.owner().instanceId())
+          RoleOffer.isBeingTaken(record, record.owner().instanceId())
               ? RoleChange.HANDOVER
               : RoleChange.TAKEOVER;
       ordered = Optional.of(record.nonce());

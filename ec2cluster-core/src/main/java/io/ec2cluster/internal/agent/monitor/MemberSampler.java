@@ -55,6 +55,7 @@ public final class MemberSampler {
   private long askedAt;
   private volatile Map<String, Member> fit = Map.of();
   private volatile Optional<Map<String, Member>> alive = Optional.empty();
+  private volatile Optional<Map<String, Member>> inherited = Optional.empty();
 
   public MemberSampler(ManagedEngine engine, Samples samples, MaxAges maxAges, Time time) {
     ClusterSettings settings = engine.context().settings();
@@ -73,7 +74,12 @@ public final class MemberSampler {
 
   /** The members that answered, fit or not; empty until they have been asked. */
   public Optional<Map<String, Member>> alive() {
-    return alive;
+    return samples.reading().isPresent() ? alive : inherited;
+  }
+
+  /** These count as alive until the role record can be read. */
+  public void inherit(Map<String, Member> members) {
+    inherited = Optional.of(members);
   }
 
   /** While in doubt, the members are asked often. Any thread may call this. */

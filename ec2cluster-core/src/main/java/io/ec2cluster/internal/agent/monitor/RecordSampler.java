@@ -10,6 +10,8 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.role.steps.LastReplicas;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Member;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +30,7 @@ public final class RecordSampler {
 
   private final ManagedEngine engine;
   private final Samples samples;
-  private final HandoverCalls calls;
+  private final ReadRequests requests;
   private final Time time;
   private final AgentLog log;
   private final Duration tick;
@@ -37,11 +39,10 @@ public final class RecordSampler {
   private ServerState state = ServerState.UNKNOWN;
   private volatile List<Member> replicas = List.of();
 
-  public RecordSampler(
-      ManagedEngine engine, Samples samples, HandoverCalls calls, Time time, AgentLog log) {
+  public RecordSampler(ManagedEngine engine, Samples samples, Time time, AgentLog log) {
     this.engine = engine;
     this.samples = samples;
-    this.calls = calls;
+    this.requests = new ReadRequests(time.nanos());
     this.time = time;
     this.log = log;
     ClusterSettings settings = engine.context().settings();
@@ -55,7 +56,7 @@ public final class RecordSampler {
 
   /** Waits until a reading may be due, or somebody calls. */
   public void pause() throws InterruptedException {
-    boolean calm = !samples.isReadingWanted() && !calls.isWaiting() && !isUnsettled();
+    boolean calm = !samples.isReadingWanted() && !requests.isWaiting() && !isUnsettled();
     Duration left = last.map(at -> interval.calm().minusNanos(time.nanos() - at)).orElse(tick);
     samples
         .recordSampler()
@@ -69,7 +70,7 @@ public final class RecordSampler {
       interval.onRoleChanged();
     }
     long now = time.nanos();
-    Optional<String> call = calls.admit(now);
+    Optional<String> call = requests.admit(now);
     if (call.equals(Optional.of(""))) {
       samples.probeWanted().raise();
     }
@@ -83,8 +84,14 @@ public final class RecordSampler {
     samples.clearReadingWanted();
     last = Optional.of(now);
     try {
-      calls.onRecord(call, samples.readRecord(engine.context()), time.nanos());
-      samples.changed().raise();
+      Optional<RoleRecord> asked =
+          samples
+              .readRecord(engine.context())
+              .record()
+              .filter(record -> RoleOffer.awaitsAgent(record, samples.self()));
+      if (call.isPresent() && asked.isPresent()) {
+        requests.settle(call.get(), asked.get());
+      }
       log.clearWarning(RECORD);
       noteReplicas();
     } catch (InterruptedOperationException end) {
@@ -94,6 +101,18 @@ public final class RecordSampler {
     } finally {
       interval.read(isUnsettled());
     }
+  }
+
+  /**
+   * Has the record read now. Any thread may call this.
+   *
+   * @param call see {@link ReadRequests#add}
+   * @return the invitation or offer that was found for this call, if one was
+   */
+  public Optional<RoleRecord> wake(String call) {
+    Optional<RoleRecord> found = requests.add(call);
+    samples.recordSampler().raise();
+    return found;
   }
 
   /** On the primary, the pool as its last check noted it. Any thread may ask. */

@@ -38,6 +38,7 @@ public final class Samples {
   private final AtomicBoolean readingWanted = new AtomicBoolean();
   private volatile Optional<ServerSample> seen = Optional.empty();
   private volatile Optional<Reading> reading = Optional.empty();
+  private volatile Optional<RoleView> lastView = Optional.empty();
   private volatile LeaseSample lease = LeaseSample.NONE;
   private volatile Optional<PrimaryTerm> term = Optional.empty();
   private volatile BackupHealth backups = BackupHealth.NONE;
@@ -168,6 +169,11 @@ public final class Samples {
     return reading.flatMap(Reading::record);
   }
 
+  /** The same with what a write needs; empty if this node has written the record since. */
+  public Optional<RoleView> view() {
+    return lastView.filter(view -> view.record().equals(record()));
+  }
+
   public LeaseSample lease() {
     return lease;
   }
@@ -200,6 +206,7 @@ public final class Samples {
     long begun = context.time().nanos();
     try {
       RoleView view = RoleSteps.lease(context).view();
+      lastView = Optional.of(view);
       recordReading(view.record(), begun);
       return view;
     } catch (InterruptedOperationException end) {

@@ -14,10 +14,8 @@ public enum NodeAction {
   DEMOTE(5, 60),
   /** Promotes the server after a takeover. */
   PROMOTE(0.1, 2),
-  /** Does what a handover asks of this replica, and tells the primary that has called. */
-  ANSWER(0, 0),
-  /** Takes an offered role although nobody has called. */
-  TAKE_OFFER(5, 60),
+  /** Accepts the invitation of a handover, or takes the offered role. */
+  SUCCEED(5, 60),
   /** Ends an invitation whose command is gone. */
   WITHDRAW(5, 60),
   /** Removes the token from the role record, because failover is no longer automatic. */
@@ -36,6 +34,8 @@ public enum NodeAction {
   START(2, 120),
   /** Lets a replica follow the published primary. */
   FOLLOW(5, 60),
+  /** Lets a replica follow a node that is promoted, and not published yet. */
+  FOLLOW_SUCCESSOR(1, 5),
   /** Gives a replica a fresh copy if it is proven that it can never catch up. */
   REPAIR(10, 120),
   /** Brings back a server whose restart or handover was cut off. */
@@ -101,6 +101,7 @@ public enum NodeAction {
     return this == REJOIN
         || this == COPY
         || this == FOLLOW
+        || this == FOLLOW_SUCCESSOR
         || this == REPAIR
         || this == RESTART
         || this == RUN_TASK;

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Reading;
 import io.ec2cluster.internal.role.Demotion;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.util.OptionalLong;
@@ -23,7 +22,8 @@ import java.util.stream.Stream;
  * @param healthy whether it is a primary, or a replica that is fit for readers
  * @param healthyAt when that was last so, or else when the agent started
  * @param ledAt when this node last had a write lease, or else when the agent started
- * @param unofferedAt when the record last did not offer this node the role
+ * @param unclaimedAt when the record last showed no promotion under way
+ * @param offer the nonce of the last invitation or offer to this node
  */
 public record NodeHistory(
     OptionalLong epoch,
@@ -34,11 +34,21 @@ public record NodeHistory(
     boolean healthy,
     long healthyAt,
     long ledAt,
-    long unofferedAt) {
+    long unclaimedAt,
+    String offer) {
 
   static NodeHistory empty(long now) {
     return new NodeHistory(
-        OptionalLong.empty(), 0, OptionalLong.empty(), 0, ImmutableSet.of(), false, now, now, now);
+        OptionalLong.empty(),
+        0,
+        OptionalLong.empty(),
+        0,
+        ImmutableSet.of(),
+        false,
+        now,
+        now,
+        now,
+        "");
   }
 
   NodeHistory seeing(RuleContext now) {
@@ -61,7 +71,18 @@ public record NodeHistory(
         now.state() == ServerState.UNKNOWN ? healthy : now.isHealthy(),
         now.isHealthy() ? seen.now() : healthyAt,
         seen.lease().leads() ? seen.now() : ledAt,
-        now.part() == CandidateTask.PROMOTE ? unofferedAt : seen.now());
+        now.record().filter(record -> record.state() == RoleState.CLAIMED).isPresent()
+            ? unclaimedAt
+            : seen.now(),
+        offer(now));
+  }
+
+  /** One that comes during an action counts as new after it. */
+  private String offer(RuleContext now) {
+    return now.handover()
+        .filter(record -> now.memory().running().isEmpty() && !record.isOwnedBy(now.self()))
+        .map(RoleRecord::nonce)
+        .orElse(offer);
   }
 
   /** A reading that has failed, or has found no record, proves nothing and ends the row. */

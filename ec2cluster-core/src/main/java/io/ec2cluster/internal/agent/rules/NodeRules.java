@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableList;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.role.transfer.CandidateTask;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -43,21 +42,18 @@ public final class NodeRules {
   /** Enough for an action that waits for nothing. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** A primary calls within this time of its offer. */
-  private static final Duration CALL = Duration.ofSeconds(2);
+  /** A promotion without hooks is published within this time. */
+  private static final Duration PUBLICATION = Duration.ofSeconds(2);
 
   /** After so many attempts with the data that is here, a fresh copy is tried once. */
   private static final int ATTEMPTS = 3;
-
-  private static final String OFFERED = "handover: this node takes the role";
 
   private static final ImmutableList<Rule> TABLE =
       ImmutableList.of(
           new Rule(NodeAction.FENCE, NodeRules::strayPrimary),
           new Rule(NodeAction.DEMOTE, NodeRules::roleHasMoved),
           asked(NodeAction.PROMOTE, Request.PROMOTION, "this node has taken the role"),
-          new Rule(NodeAction.ANSWER, NodeRules::called),
-          new Rule(NodeAction.TAKE_OFFER, NodeRules::offered),
+          new Rule(NodeAction.SUCCEED, NodeRules::invited),
           new Rule(NodeAction.WITHDRAW, NodeRules::invitationStands),
           new Rule(NodeAction.DISARM, NodeRules::armedByMistake),
           new Rule(NodeAction.SYNCHRONISE, NodeRules::awaitsOthers),
@@ -71,6 +67,7 @@ public final class NodeRules {
           new Rule(NodeAction.START, NodeRules::primaryDown),
           new Rule(NodeAction.START, NodeRules::replicaCrashed),
           new Rule(NodeAction.FOLLOW, NodeRules::newPrimary),
+          new Rule(NodeAction.FOLLOW_SUCCESSOR, NodeRules::successorWaits),
           new Rule(NodeAction.WAIT, NodeRules::takeoverAhead),
           new Rule(NodeAction.WAIT, NodeRules::successorAhead),
           asked(NodeAction.HAND_OVER, Request.HANDOVER, "a handover is requested"),
@@ -136,7 +133,7 @@ public final class NodeRules {
       case DEMOTE ->
           running.action() != NodeAction.DEMOTE && running.action() != NodeAction.HAND_OVER;
       case PROMOTE -> running.action().isMaintenance() || running.action() == NodeAction.HAND_OVER;
-      case ANSWER, TAKE_OFFER -> running.action().isMaintenance();
+      case SUCCEED -> running.action().isMaintenance();
       case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, OFFER, START ->
           running.action() == NodeAction.RUN_TASK && now.hasPassed(GRACE, running.begun());
       default -> false;
@@ -202,20 +199,13 @@ public final class NodeRules {
                     .formatted(record.owner(), record.state().label(), record.epoch()));
   }
 
-  /** Anybody may call, so only the role record says what is to be done. */
-  private static Optional<String> called(RuleContext now) {
-    return switch (now.isAskedFor(Request.ANSWER) ? now.part() : CandidateTask.NONE) {
-      case NONE -> Optional.empty();
-      case ACCEPT -> Optional.of("handover: this node is invited to take the role");
-      case PROMOTE -> Optional.of(OFFERED);
-    };
-  }
-
-  /** A call goes first, because only its answer tells the primary why a promotion has failed. */
-  private static Optional<String> offered(RuleContext now) {
-    return when(
-        now.part() == CandidateTask.PROMOTE && now.hasPassed(CALL, now.history().unofferedAt()),
-        OFFERED);
+  private static Optional<String> invited(RuleContext now) {
+    return now.handover()
+        .map(
+            record ->
+                record.invitation().isPresent()
+                    ? "handover: this node is invited to take the role"
+                    : "handover: this node takes the role");
   }
 
   /** Failover cannot be armed while an invitation stands, so none may outlive its command. */
@@ -378,6 +368,19 @@ public final class NodeRules {
     return now.publishedElsewhere()
         .filter(record -> record.epoch() > now.memory().followed().orElse(record.epoch()))
         .map(record -> "the replica turns to " + record.owner() + ", epoch " + record.epoch());
+  }
+
+  /** A hook that writes before the successor is published would wait for ever. */
+  private static Optional<String> successorWaits(RuleContext now) {
+    boolean synchronous = now.lease().heartbeat().filter(lease -> lease.answers() > 0).isPresent();
+    return now.record()
+        .filter(record -> record.state() == RoleState.CLAIMED && isArmedByAnother(record, now))
+        .filter(
+            any ->
+                synchronous
+                    && now.state() == ServerState.REPLICA
+                    && now.hasPassed(PUBLICATION, now.history().unclaimedAt()))
+        .map(record -> "the commits of " + record.owner() + " wait for this replica");
   }
 
   /** What is begun now would hold the node's lock, and has to end before a promotion. */

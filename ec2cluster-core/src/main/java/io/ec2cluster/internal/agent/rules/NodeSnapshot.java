@@ -100,8 +100,7 @@ public record NodeSnapshot(
     PROMOTION,
     /** Commits are to wait for other replicas. */
     SYNCHRONISATION,
-    /** A primary waits for the answer to its call in a handover. */
-    ANSWER,
+
     /** A takeover is not in the list of takeovers yet. */
     HISTORY,
     /** A request asks this primary to hand over. */

@@ -1,6 +1,6 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.internal.role.transfer.CandidateTask;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import java.time.Duration;
@@ -71,11 +71,11 @@ record RuleContext(NodePolicy policy, NodeSnapshot snapshot, RuleState memory) {
         .filter(record -> record.state() == RoleState.PUBLISHED && !record.isOwnedBy(self()));
   }
 
-  /** What a handover expects of this node's agent. */
-  CandidateTask part() {
-    return policy.automatic() && !isAskedFor(NodeSnapshot.Request.PROMOTION)
-        ? CandidateTask.of(record(), self())
-        : CandidateTask.NONE;
+  /** The record, if it shows a handover that waits for this node's agent. */
+  Optional<RoleRecord> handover() {
+    return record()
+        .filter(any -> policy.automatic() && !isAskedFor(NodeSnapshot.Request.PROMOTION))
+        .filter(record -> RoleOffer.awaitsAgent(record, self()));
   }
 
   /** The epoch in which the server is the published primary, or a replica, now. */

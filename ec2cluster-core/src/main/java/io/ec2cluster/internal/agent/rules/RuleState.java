@@ -73,10 +73,7 @@ public record RuleState(
     // What has failed with a former primary says nothing about the present one.
     boolean outdated = action.isMaintenance() && ended.isBefore(history.published());
     next.put(action.countsAs(), attempt(action, outdated ? Result.POSTPONED : result, now));
-    if (action == NodeAction.ANSWER && result != Result.DONE) {
-      // The primary takes its offer back meanwhile.
-      next.put(NodeAction.TAKE_OFFER, attempt(NodeAction.TAKE_OFFER, Result.FAILED, now));
-    }
+
     OptionalLong turned = followed;
     if (result == Result.DONE && action == NodeAction.FOLLOW) {
       turned = OptionalLong.of(ended.epoch());
@@ -111,6 +108,9 @@ public record RuleState(
     Set<NodeAction> over = EnumSet.noneOf(NodeAction.class);
     if ((now.isHealthy() && !history.healthy()) || next.published() > history.published()) {
       over.addAll(List.of(NodeAction.REJOIN, NodeAction.FOLLOW, NodeAction.REPAIR));
+    }
+    if (!next.offer().equals(history.offer())) {
+      over.add(NodeAction.SUCCEED);
     }
     if (now.state().isUp() && now.hasLasted(STABLE)) {
       over.addAll(List.of(NodeAction.START, NodeAction.OFFER, NodeAction.RESUME));

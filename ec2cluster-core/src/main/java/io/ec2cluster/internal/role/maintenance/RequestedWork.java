@@ -7,11 +7,13 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
@@ -35,15 +37,18 @@ public final class RequestedWork {
   private RequestedWork() {}
 
   /**
-   * The plan that asks the primary's agent to hand over. Empty where {@code handover} has another
-   * way: on the primary, with {@code remote}, or if there is a handover to finish on this node.
+   * The plan that asks the primary to hand over. Empty where {@code handover} has another way: on
+   * the primary, with {@code remote} and no agent here, or if there is a handover to finish on this
+   * node.
    */
   public static Optional<Plan> handover(
       OperationContext context, RoleEngine engine, HandoverOptions options) {
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC || options.candidateWaits()) {
       return Optional.empty();
     }
-    if (Membership.instanceId(context).isPresent() && OtherNode.isReachable(context.settings())) {
+    boolean remote =
+        Membership.instanceId(context).isPresent() && OtherNode.isReachable(context.settings());
+    if (remote && !AgentClient.watches(context, engine.id())) {
       return Optional.empty();
     }
     // Spares the primary a request to the zone.
@@ -70,9 +75,15 @@ public final class RequestedWork {
                 .map(found::isOwnedBy)
                 .orElseGet(() -> UnfinishedHandover.of(context).ledTo(found))
             && ServerStatus.runsAsReplica(engine.node(context));
-    return asks
-        ? Optional.of(asking(context, engine.id(), found, options, options.to().or(() -> self)))
-        : Optional.empty();
+    if (!asks) {
+      return Optional.empty();
+    }
+    Optional<String> to = options.to().or(() -> self);
+    return Optional.of(
+        remote
+            ? RemoteHandoverPlan.toAgent(
+                context, engine.id(), found, new HandoverOptions(to, options.deadline(), false))
+            : asking(context, engine.id(), found, options, to));
   }
 
   private static Plan asking(

@@ -2,10 +2,10 @@ package io.ec2cluster.internal.role.status;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.LastReplicas;
+import io.ec2cluster.internal.role.steps.OutdatedItem;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseCheckReport;
@@ -98,7 +98,7 @@ public final class LeaseQueries {
     }
     context.cloud().presence(context.cluster()).startingEngine();
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC || !hasWriteLease()) {
-      RoleStorage.of(context).requireNoForcedMove();
+      OutdatedItem.refuse(context, node);
     }
     RoleView view = lease().view();
     LeaseCheckReport check = owner(view);

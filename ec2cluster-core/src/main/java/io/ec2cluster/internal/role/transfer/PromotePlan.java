@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
+import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.candidates.FenceStep;
 import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
 import io.ec2cluster.internal.role.candidates.PromotionCheck;
@@ -25,6 +26,7 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -90,17 +92,59 @@ public final class PromotePlan {
       RoleView view, Optional<PoolMembers> pool, Consumer<RoleRecord> onProgress) {
     steps.reportTo((stage, record) -> onProgress.accept(record));
     Plan.Builder plan = Plan.builder();
-    CandidateTask part = CandidateTask.of(view.record(), candidate.self().instanceId());
-    if (part == CandidateTask.ACCEPT) {
+    if (offer.isInvited(view)) {
       requireAble(view);
       // Planned only for its refusals, which must come before the primary stops.
       addPromotion(Plan.builder());
       plan.steps(node.preparePromotion());
       plan.step(Step.named("accept the invitation").action(step -> accept(view)));
-    } else if (part == CandidateTask.PROMOTE && hasRoleToTake(view, pool)) {
+    } else if (view.record().isPresent()
+        && RoleOffer.isToBeTaken(view.record().get(), candidate.self().instanceId())
+        && hasRoleToTake(view, pool)) {
       addPromotion(plan);
     }
     return plan.build();
+  }
+
+  /**
+   * The plan of {@code --await-offer} that leaves the promotion to this node's agent, so that
+   * failover stays armed. It needs no lock. Empty if there is no offer to wait for.
+   */
+  public Optional<Plan> byAgent(AgentClient agent) {
+    RoleView view = transfer.observe();
+    Optional<Duration> timeout = offerTimeout(view);
+    if (timeout.isEmpty()) {
+      return Optional.empty();
+    }
+    context.progress().progress(offer.instructions(view, timeout.get()));
+    return Optional.of(
+        Plan.builder()
+            .step(
+                awaitOffer(timeout.get())
+                    .withAction(step -> offer.await(step, timeout.get(), this::requireAble)))
+            .step(
+                Step.named("take the role")
+                    .description("Wait until this node's agent has taken the role and published it")
+                    .action(step -> awaitAgent(new AgentCall(context, agent), step)))
+            .build());
+  }
+
+  private void awaitAgent(AgentCall call, StepContext step) throws InterruptedException {
+    String self = candidate.self().instanceId();
+    TimeLimit limit = TimeLimit.of(step.time(), context.settings().roleDeadline(), "role-deadline");
+    call.onOffered(step);
+    RoleView view = transfer.observe();
+    while (!(transfer.judge(view) instanceof PromotionVerdict.AlreadyPrimary)) {
+      if (call.hasFailed() || !offer.isDecided(view) || limit.isOver()) {
+        call.end(step);
+        throw new EnvironmentException(
+            "this node's agent has not made it the primary: see 'ec2cluster status'");
+      }
+      call.pause(step);
+      view = transfer.observe();
+    }
+    context.reportRole(Role.PRIMARY, view.record().orElseThrow().epoch());
+    context.conclude(() -> Optional.of(self + " is the primary of " + context.cluster()));
   }
 
   /** If a write fails, the record shows whether it has arrived or is not wanted any more. */

@@ -54,6 +54,7 @@ final class PromotionSteps {
   private Optional<Tenure> tenure = Optional.empty();
   private boolean promotionBegun;
   private boolean serving;
+  private boolean starts;
 
   /** What this node was already. */
   private Optional<Assignment> before = Optional.empty();
@@ -138,10 +139,25 @@ final class PromotionSteps {
           guard.run();
           promotionBegun = true;
         };
-    plan.steps(
-            steps.promoting(RoleSteps.before(reported(node.promote(this::assignment)), beginning)))
+    plan.steps(steps.promoting(RoleSteps.before(reported(ofEngine()), beginning)))
         .steps(steps.publishing(publish()));
     addFinalSteps(plan, () -> assignment().primary());
+  }
+
+  /** For a stopped engine that was the primary before. */
+  void startInstead() {
+    starts = true;
+  }
+
+  private List<Step> ofEngine() {
+    return starts
+        ? Stream.of(
+                node.prepare(Role.PRIMARY, this::assignment),
+                node.start(Role.PRIMARY, this::assignment),
+                node.verify(Role.PRIMARY, this::assignment))
+            .flatMap(List::stream)
+            .toList()
+        : node.promote(this::assignment);
   }
 
   /**

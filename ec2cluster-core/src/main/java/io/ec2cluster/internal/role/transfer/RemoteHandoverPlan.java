@@ -6,6 +6,7 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.HandoverOptions;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
@@ -102,6 +103,27 @@ public final class RemoteHandoverPlan {
               .formatted(command.shown("handover"), record.owner()));
     }
     return Plan.builder().step(calling(context, command, record, options)).build();
+  }
+
+  /**
+   * The plan on a replica whose agent takes the role if it is the candidate, and needs its lock for
+   * that.
+   */
+  public static Plan toAgent(
+      OperationContext context, String engine, RoleRecord record, HandoverOptions options) {
+    Step call = calling(context, NodeCommand.of(context, engine), record, options);
+    return Plan.builder()
+        .step(
+            call.withAction(
+                step -> {
+                  call.action().run(step);
+                  RoleSteps.lease(context)
+                      .view()
+                      .record()
+                      .filter(now -> now.isOwnedBy(context.cloud().metadata().instanceId()))
+                      .ifPresent(own -> context.reportRole(Role.PRIMARY, own.epoch()));
+                }))
+        .build();
   }
 
   /** The role record, without which there is no handover. */

@@ -2,6 +2,9 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.role.Invitation;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.StepContext;
@@ -10,8 +13,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Waits for a primary to offer its role to this node, as {@code promote --await-offer} demands. */
-final class RoleOffer {
+/** A handover as its candidate sees it in the role record: the invitation, and then the offer. */
+public final class RoleOffer {
+  /**
+   * An agent's answer to an invitation. One that answers otherwise is older, and takes a position
+   * that it does not know for the final one.
+   */
+  public static final String ACCEPTED = "has accepted, and will check the final position";
+
   /**
    * The pause between readings of the record. It is short, because the cluster has no primary
    * between the offer and its acceptance. Route 53 allows five requests/s, and the two nodes take
@@ -51,7 +60,40 @@ final class RoleOffer {
 
   /** Whether the primary is looking for a candidate and this node may accept. */
   boolean isInvited(RoleView view) {
-    return CandidateTask.of(view.record(), self) == CandidateTask.ACCEPT;
+    return view.record().isPresent() && invites(view.record().get(), self);
+  }
+
+  private static boolean invites(RoleRecord record, String self) {
+    return record.state() == RoleState.PUBLISHED
+        && !record.isOwnedBy(self)
+        && record.invitation().isPresent()
+        && record.invitation().get().isOpenTo(self);
+  }
+
+  /**
+   * Whether a node's agent has something to do. An invitation to any replica is left to a person.
+   */
+  public static boolean awaitsAgent(RoleRecord record, String self) {
+    return isToBeTaken(record, self)
+        || (invites(record, self)
+            && record.invitation().flatMap(Invitation::candidate).isPresent());
+  }
+
+  /**
+   * Whether the role is offered to a node, which may have begun to take it. A claim with a token is
+   * finished like any takeover.
+   */
+  public static boolean isToBeTaken(RoleRecord record, String self) {
+    return record.isOfferedTo(self) || (isBeingTaken(record, self) && record.token().isEmpty());
+  }
+
+  /** In a later epoch this node has displaced the candidate, which only a person may vouch for. */
+  public static boolean isBeingTaken(RoleRecord record, String self) {
+    return record.isOwnedBy(self)
+        && record.state() == RoleState.CLAIMED
+        && record.previous().isPresent()
+        && record.previous().get().state() == RoleState.HANDOVER
+        && record.previous().get().epoch() + 1 == record.epoch();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.PromotionVerdict;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
@@ -14,6 +15,8 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import java.util.Optional;
 import java.util.Set;
@@ -80,15 +83,26 @@ public final class TakeoverPlan {
           "the role record, as just read, does not name this node: the reading may be out of date");
     }
     steps.reportTo((stage, record) -> listener(stage).run());
+    boolean begun = taken.requested() || steps.isPromoted();
     steps.prepare(
         verdict.get().next(),
         taken.members().orElseGet(() -> PoolMembers.read(context, node)),
-        taken.requested() || steps.isPromoted(),
+        begun,
         RoleChange.TAKEOVER);
     Plan.Builder plan = Plan.builder().step(holding(view));
     taken.awaited().ifPresent(ids -> plan.steps(node.synchronise(() -> ids)));
+    if (begun && isStoppedPrimaryWithoutPosition(node)) {
+      steps.startInstead();
+    }
     steps.addTo(plan, this::requireEntitled);
     return plan.build();
+  }
+
+  /** Such an engine may not know how to promote what is no running replica. */
+  public static boolean isStoppedPrimaryWithoutPosition(EngineNode node) {
+    return node.standing().answer() == Standing.Answer.UNTOLD
+        && node.probe().running() == Probe.Running.NO
+        && node.data().madeFor().equals(Optional.of(Role.PRIMARY));
   }
 
   private Runnable listener(PromotionSteps.Stage stage) {

@@ -68,8 +68,16 @@ public final class MadeUpRecords {
 
   /** The owner has invited any replica to take its role. */
   public static RoleRecord invitedBy(String owner) {
-    Invitation open = new Invitation(Optional.empty(), Optional.empty());
-    return record(owner, 1, RoleState.PUBLISHED, Optional.empty(), Optional.of(open));
+    return invitedBy(owner, Optional.empty());
+  }
+
+  public static RoleRecord invitedBy(String owner, Optional<String> candidate) {
+    return record(
+        owner,
+        1,
+        RoleState.PUBLISHED,
+        Optional.empty(),
+        Optional.of(new Invitation(candidate, Optional.empty())));
   }
 
   /** The owner has stopped, and offers its role. */

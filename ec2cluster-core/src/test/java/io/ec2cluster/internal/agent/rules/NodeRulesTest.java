@@ -12,6 +12,7 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot.Notes;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -108,31 +109,29 @@ class NodeRulesTest {
   }
 
   @Test
-  void anInvitationIsAcceptedOnlyOnACallThatTheRecordConfirms() {
+  void anInvitationIsAcceptedOnlyIfItNamesThisNode() {
     assertThat(replica.reads(invitedBy("i-2")).next()).startsWith("never");
-    replica.requests.add(Request.ANSWER);
-    assertThat(replica.reads(publishedBy("i-2", 1)).next()).startsWith("never");
-
-    assertThat(replica.reads(invitedBy("i-2")).next())
-        .isEqualTo("ANSWER after 1 s: handover: this node is invited to take the role");
+    assertThat(replica.reads(invitedBy("i-2", Optional.of("i-3"))).next()).startsWith("never");
+    assertThat(replica.reads(invitedBy("i-2", Optional.of("i-1"))).next())
+        .isEqualTo("SUCCEED after 1 s: handover: this node is invited to take the role");
   }
 
   @Test
-  void anOfferIsTakenWithoutACall() {
+  void anOfferIsTakenByItsCandidateAlone() {
     assertThat(replica.reads(offered("i-2", "i-3")).next()).startsWith("never");
     assertThat(replica.reads(offered("i-2", "i-1")).next())
-        .isEqualTo("TAKE_OFFER after 2 s: handover: this node takes the role");
+        .isEqualTo("SUCCEED after 1 s: handover: this node takes the role");
   }
 
   @Test
-  void afterAFailedAnswerThePrimaryHasTimeToTakeItsOfferBack() {
-    replica.requests.add(Request.ANSWER);
-    assertThat(replica.reads(offered("i-2", "i-1")).next()).startsWith("ANSWER after 1 s");
-    replica.requests.clear();
-
+  void afterAFailureThePrimaryHasTimeToTakeItsOfferBackButANewOneDoesNotWait() {
+    assertThat(replica.reads(offered("i-2", "i-1")).next()).startsWith("SUCCEED after 1 s");
+    replica.ends(Result.FAILED);
+    assertThat(replica.next()).startsWith("SUCCEED after 5 s");
     replica.ends(Result.FAILED);
 
-    assertThat(replica.next()).startsWith("TAKE_OFFER after 5 s");
+    assertThat(replica.reads(offered("i-2", "i-1").rewritten("next", OptionalLong.empty())).next())
+        .startsWith("SUCCEED after 1 s");
   }
 
   @Test

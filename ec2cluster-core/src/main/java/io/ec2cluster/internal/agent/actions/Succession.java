@@ -1,0 +1,151 @@
+package io.ec2cluster.internal.agent.actions;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
+import io.ec2cluster.Time;
+import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.agent.common.Health;
+import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.failover.FailoverLoop;
+import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.agent.monitor.ServerSampler;
+import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.transfer.RoleOffer;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The agent's {@code promote --await-offer}. One thread acts, and any may ask for the {@link
+ * #result}.
+ */
+public final class Succession {
+  /** For how long the pool serves that was read at the invitation. */
+  private static final Duration POOL_MAX_AGE = Duration.ofSeconds(30);
+
+  private final ManagedEngine engine;
+  private final Samples samples;
+  private final ServerSampler server;
+  private final Optional<FailoverLoop> lease;
+  private final Time time;
+  private final AgentLog log;
+  private Optional<PoolMembers> pool = Optional.empty();
+  private long poolRead;
+
+  /** The last result, by the nonce of its invitation or offer. */
+  private volatile Map<String, Health> last = Map.of();
+
+  public Succession(
+      ManagedEngine engine,
+      Samples samples,
+      ServerSampler server,
+      Optional<FailoverLoop> lease,
+      AgentLog log) {
+    this.engine = engine;
+    this.samples = samples;
+    this.server = server;
+    this.lease = lease;
+    this.time = engine.context().time();
+    this.log = log;
+  }
+
+  /** What has come of an invitation or offer; empty until that is known. */
+  public Optional<Health> result(RoleRecord asked) {
+    return Optional.ofNullable(last.get(asked.nonce()));
+  }
+
+  /** The first attempt uses the sampler's reading: clients wait, and each write is conditional. */
+  Result run(String reason) {
+    RoleView view =
+        samples
+            .view()
+            .filter(read -> read.record().flatMap(this::result).isEmpty())
+            .orElseGet(() -> samples.readRecord(engine.context()));
+    Optional<RoleRecord> asked =
+        view.record().filter(record -> RoleOffer.awaitsAgent(record, samples.self()));
+    if (asked.isEmpty() || result(asked.get()).map(Health::yes).orElse(false)) {
+      return Result.DONE;
+    }
+    log.info(reason);
+    String nonce = asked.get().nonce();
+    boolean invited = asked.get().invitation().isPresent();
+    Runnable published =
+        () -> {
+          last = Map.of(nonce, Health.yes("is the primary"));
+          wakeReplicas();
+        };
+    Health result = takeOver(view, published).orElseGet(() -> byPlan(view, invited, published));
+    last = Map.of(nonce, result.yes() ? result : Health.no("has failed: " + result.reason()));
+    if (result.yes() && invited) {
+      readPool();
+    }
+    return result.yes() ? Result.DONE : Result.FAILED;
+  }
+
+  /** A command that works on this node may be taking the role itself. */
+  private Optional<Health> takeOver(RoleView view, Runnable published) {
+    return view.record()
+        .filter(record -> record.isOfferedTo(samples.self()))
+        .filter(any -> ActionResults.isUnlocked(engine))
+        .flatMap(any -> lease)
+        .flatMap(loop -> loop.succeed(view, recentPool(), published));
+  }
+
+  /** Accepts an invitation, or takes an offer while failover is paused or not armed. */
+  private Health byPlan(RoleView view, boolean invited, Runnable published) {
+    Report report =
+        engine.run(
+            RoleOperations.partInHandover(
+                engine.engine(),
+                view,
+                recentPool(),
+                record -> {
+                  if (samples.isPublished(record)) {
+                    published.run();
+                  }
+                  samples.recordReading(Optional.of(record), time.nanos());
+                  server.sample();
+                }));
+    if (report.outcome() != Outcome.DONE) {
+      log.warn("handover: not done: " + report.message());
+      return Health.no(report.message());
+    }
+    if (invited) {
+      return Health.yes(RoleOffer.ACCEPTED);
+    }
+    log.info("handover: " + report.conclusion().orElse("done"));
+    return Health.yes("has done its part");
+  }
+
+  /** Now, because clients wait for whatever the promotion has to read. */
+  private void readPool() {
+    try {
+      poolRead = time.nanos();
+      pool = Optional.of(PoolMembers.read(engine.context(), engine.node()));
+    } catch (EnvironmentException later) {
+      pool = Optional.empty();
+    }
+  }
+
+  private Optional<PoolMembers> recentPool() {
+    return pool.filter(any -> time.nanos() - poolRead < POOL_MAX_AGE.toNanos());
+  }
+
+  /** Commits may wait for them to follow, and the heartbeat lease would tell them seconds later. */
+  private void wakeReplicas() {
+    for (Member replica : pool.map(PoolMembers::others).orElse(List.of())) {
+      AgentClient agent = AgentClient.of(engine.context(), engine.id(), replica);
+      Thread call = new Thread(agent::wake, "wake " + replica.instanceId());
+      call.setDaemon(true);
+      call.start();
+    }
+  }
+}

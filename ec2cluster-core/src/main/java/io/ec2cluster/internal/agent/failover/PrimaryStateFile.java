@@ -1,0 +1,104 @@
+package io.ec2cluster.internal.agent.failover;
+
+import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.PrimaryState;
+import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.json.JsonRecordReader;
+import io.ec2cluster.internal.json.JsonRecordText;
+import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lets the next agent keep the primary going while the table is out of reach. The file lies beside
+ * the write lease, and counts only while that lasts. For use by one thread.
+ */
+final class PrimaryStateFile {
+  private static final RecordKey KEY = RecordKey.of("failover");
+
+  /** The nonces are what candidates know the primary by. */
+  private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-------");
+
+  private final AtomicFile file;
+
+  /**
+   * What the file holds.
+   *
+   * @param nonces of the last heartbeats
+   * @param members where the candidates are
+   */
+  record Content(
+      RoleRecord record,
+      StoredRecord lease,
+      List<Named> electorates,
+      List<String> nonces,
+      List<Member> members) {
+    static Content of(PrimaryState.Saved state, List<String> nonces, List<Member> members) {
+      return new Content(
+          state.record(),
+          state.lease().stored(KEY),
+          state.electorates().stream()
+              .map(one -> new Named(List.copyOf(one.candidates()), one.seconded()))
+              .toList(),
+          nonces,
+          members);
+    }
+
+    PrimaryState.Saved state() {
+      return new PrimaryState.Saved(
+          record,
+          Heartbeat.of(lease),
+          electorates.stream()
+              .map(one -> new PrimaryState.Electorate(Set.copyOf(one.candidates()), one.seconded()))
+              .collect(ImmutableSet.toImmutableSet()));
+    }
+  }
+
+  record Named(List<String> candidates, boolean seconded) {}
+
+  PrimaryStateFile(Path path) {
+    this.file = new AtomicFile(path);
+  }
+
+  /** Empty also if it cannot be read: the agent then needs the table, as after a boot. */
+  Optional<Content> read() {
+    try {
+      return file.find().map(text -> JsonRecordReader.read(JsonTree.parse(text), Content.class));
+    } catch (IOException | UsageException | IllegalArgumentException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** On a full disk it is deleted, because an outdated one may lack a candidate. */
+  void write(Content content) {
+    try {
+      file.write(JsonRecordText.of(content), MODE);
+    } catch (IOException noRoom) {
+      delete();
+    }
+  }
+
+  void delete() {
+    try {
+      if (Files.exists(file.path())) {
+        file.delete();
+      }
+    } catch (IOException failure) {
+      throw new EnvironmentException(
+          "cannot delete the outdated %s: %s".formatted(file.path(), failure), failure);
+    }
+  }
+}

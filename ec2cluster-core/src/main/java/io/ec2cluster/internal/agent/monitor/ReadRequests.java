@@ -1,0 +1,71 @@
+package io.ec2cluster.internal.agent.monitor;
+
+import io.ec2cluster.role.RoleRecord;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Requests to read the role record now. Anybody may send one, and Route 53 bears few, so they are
+ * limited. Thread-safe.
+ */
+final class ReadRequests {
+  private static final Duration BETWEEN = Duration.ofSeconds(2);
+  private static final Duration SAVED_UP = BETWEEN.multipliedBy(10);
+
+  private Optional<String> waiting = Optional.empty();
+  private boolean changed;
+  private Map<String, RoleRecord> settled = Map.of();
+
+  /** From when on one is admitted, by the monotonic clock. */
+  private long free;
+
+  ReadRequests(long now) {
+    this.free = now - SAVED_UP.toNanos();
+  }
+
+  /**
+   * Returns the record that has settled this call, if one has.
+   *
+   * @param call the text by which another node knows its call; empty from a command on this node
+   */
+  synchronized Optional<RoleRecord> add(String call) {
+    if (call.isEmpty()) {
+      changed = true;
+    } else {
+      waiting = Optional.of(call);
+    }
+    return Optional.ofNullable(settled.get(call));
+  }
+
+  synchronized boolean isWaiting() {
+    return changed || waiting.isPresent();
+  }
+
+  /** The call that the record is to be read for now. */
+  synchronized Optional<String> admit(long now) {
+    if (now - free < 0) {
+      return Optional.empty();
+    }
+    Optional<String> call = waiting.filter(text -> !settled.containsKey(text));
+    waiting = Optional.empty();
+    if (call.isEmpty() && changed) {
+      changed = false;
+      call = Optional.of("");
+    }
+    if (call.isPresent()) {
+      free = now - Math.min(now - free, SAVED_UP.toNanos()) + BETWEEN.toNanos();
+    }
+    return call;
+  }
+
+  /**
+   * A call that has found work needs no further reading. The first one to find it does not count.
+   */
+  synchronized void settle(String call, RoleRecord found) {
+    if (!call.isEmpty()) {
+      free -= settled.containsValue(found) ? 0 : BETWEEN.toNanos();
+      settled = Map.of(call, found);
+    }
+  }
+}
