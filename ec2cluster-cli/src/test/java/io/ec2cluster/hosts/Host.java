@@ -90,6 +90,14 @@ final class Host implements AutoCloseable {
     inChassis("install -m 644 \"$1\" \"$2\"", file.toAbsolutePath(), "/mnt/root" + path);
   }
 
+  /** Copies one of its files to this machine, where it appears when it is whole. */
+  void download(String path, Path file) {
+    inChassis(
+        "install -D -m 644 \"$1\" \"$2.$$\"; mv \"$2.$$\" \"$2\"",
+        "/mnt/root" + path,
+        file.toAbsolutePath());
+  }
+
   /** Switches it on, and returns when commands can be run there. */
   void boot() {
     network.reconnect(address);

@@ -34,7 +34,12 @@ final class Manual {
 
   /** The blocks between a heading and the next one. */
   static List<Block> section(String page, String heading) throws IOException {
-    String text = Document.read(page).text();
+    // The manual's commands name the version of Debian 13.
+    String text =
+        Document.read(page)
+            .text()
+            .replace(
+                "postgresql-" + Debian.TRIXIE.postgres, "postgresql-" + Debian.CHOSEN.postgres);
     assertThat(text).contains("# " + heading + "\n");
     String section =
         text.substring(text.indexOf("# " + heading + "\n")).replaceFirst("(?s)\n## .*", "");
@@ -49,6 +54,7 @@ final class Manual {
   void prepareNodes() throws IOException {
     nodes.forEach(node -> node.upload(Program.deb(), "/srv/" + Program.deb().getFileName()));
     follow(section("getting-started.md", "Prepare EC2 nodes"));
+    nodes.forEach(ClassArchive::install);
   }
 
   void follow(List<Block> blocks) {

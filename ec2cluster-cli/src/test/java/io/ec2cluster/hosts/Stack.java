@@ -95,6 +95,7 @@ final class Stack {
   List<Host> launch(String dataFolder) throws InterruptedException {
     List<Host> launched = boot(dataFolder);
     Await.each(launched, host -> host.run("bash /root/user-data"));
+    launched.forEach(ClassArchive::install);
     return launched;
   }
 

@@ -89,6 +89,7 @@ class TerraformIT {
           node.write("/root/user-data", userData);
           node.run("chmod +x /root/user-data; /root/user-data");
         });
+    nodes.forEach(ClassArchive::install);
     return nodes;
   }
 

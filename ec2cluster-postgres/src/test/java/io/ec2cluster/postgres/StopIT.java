@@ -7,13 +7,18 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /** A server that is told to stop, and whose archive or replica does not answer. */
 @Tag("ci")
@@ -53,6 +58,35 @@ class StopIT {
     } finally {
       cluster.signal(receiver, "CONT");
     }
+  }
+
+  @Test
+  void aLogicalReaderThatConfirmsNothingHoldsNobodyUp() throws SQLException {
+    Node primary =
+        cluster.node(
+            11,
+            s ->
+                s.settings(
+                    Map.of("fsync", "off", "wal_level", "logical", "wal_sender_timeout", "0")));
+    Node replica = cluster.node(12);
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    assertThat(cluster.init(replica).outcome()).isEqualTo(Outcome.DONE);
+    cluster.sql(primary, "SELECT pg_create_logical_replication_slot('reader', 'test_decoding');");
+    String url =
+        "jdbc:postgresql://%s:%d/postgres?user=replicator&replication=database&preferQueryMode=simple&assumeMinServerVersion=11";
+    try (Connection reader =
+        DriverManager.getConnection(url.formatted(primary.address(), cluster.port()))) {
+      reader
+          .unwrap(PGConnection.class)
+          .getCopyAPI()
+          .copyDual("START_REPLICATION SLOT reader LOGICAL 0/0");
+      cluster.sql(primary, "CREATE TABLE unconfirmed AS SELECT 1;");
+
+      assertThat(stop(primary).notes()).singleElement().asString().contains("was disconnected");
+    }
+
+    Position last = cluster.engine(primary).standing().position().orElseThrow();
+    assertThat(cluster.engine(replica).standing().position().orElseThrow().reaches(last)).isTrue();
   }
 
   @Test

@@ -155,9 +155,34 @@ class PostgresFailoverIT {
     Eventually.holds(() -> assertThat(next.folder().resolve("promoted")).exists());
     nodes.sql(next, "CREATE TABLE by_a_hook AS SELECT 1");
     assertThat(nodes.sql(next, "SELECT sync_state FROM pg_stat_replication")).isEqualTo("quorum");
+    Node other = others.get(1 - others.indexOf(next));
+    die(other);
+    nodes.sql(next, "CREATE TABLE without_a_replica AS SELECT 1");
+    startAgent(other);
     Files.delete(next.folder().resolve("promoted"));
     nodes.thaw(first, agent);
     talk(next).awaitMetric("ec2cluster_failover_candidates", "", 2);
+  }
+
+  @Test
+  @Tag("full")
+  void aReplicaStreamsAgainIfNobodyHasTakenOver() throws IOException {
+    useSynchronousReplicas();
+    Node third = nodes.node(13);
+    for (Node node : List.of(first, second, third)) {
+      nodes.init(node).expect(0);
+      startAgent(node);
+    }
+    awaitSynchronous(first, List.of(second, third));
+    talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 2);
+
+    die(first);
+    die(third);
+    nodes.awaitSql(second, "SHOW primary_slot_name", "ec2cluster_waits_for_a_takeover");
+    nodes.init(first).expect(0);
+    startAgent(first);
+
+    awaitSynchronous(first, List.of(second));
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 class UpgradeUnderWritesIT {
   private static final Path EARLIER = Path.of(System.getProperty("ec2cluster.test.earlier", ""));
+  private static final String LATEST = "e12adad7";
   private static final int OK = 200;
 
   private final int agentPort = LoopbackPorts.free();
@@ -75,6 +77,9 @@ class UpgradeUnderWritesIT {
           }
         }
         nodes.awaitSuccess(second, "failover");
+        if (version.equals(LATEST)) {
+          moveToTheTable(nodes, first, second);
+        }
         assertThat(nodes.server(first.data())).as("never restarted").isPresent().isEqualTo(server);
 
         nodes.die(first, Optional.ofNullable(agents.get(first)).orElseThrow());
@@ -84,6 +89,34 @@ class UpgradeUnderWritesIT {
       writers.assertOnePrimary().print("after an upgrade under writes", second);
       agents.put(first, nodes.start(first, "agent"));
       new AgentHttpClient(first.address(), agentPort).await("/replica", OK);
+      nodes.assertReplicates(second, List.of(first));
+    }
+  }
+
+  private static void moveToTheTable(PostgresNodes nodes, Node primary, Node replica) {
+    assertThat(nodes.awaitSuccess(primary, "status").toString()).contains("lease move --to table");
+    nodes.run(primary, "lease", "move", "--to", "table").expect(0);
+
+    nodes.launcher(replica, EARLIER.resolve(LATEST).resolve("ec2cluster"));
+    nodes.run(replica, "promote", "--force").expect(3);
+    nodes.launcher(replica, Tool.launcher());
+  }
+
+  @Test
+  @Tag("full")
+  void anEarlierPrimaryHandsOverToAnUpgradedReplica() throws IOException {
+    try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort))) {
+      Node first = nodes.node(11);
+      Node second = nodes.node(12);
+      nodes.launcher(first, EARLIER.resolve(LATEST).resolve("ec2cluster"));
+      for (Node node : List.of(first, second)) {
+        nodes.init(node).expect(0);
+        agents.put(node, nodes.start(node, "agent"));
+      }
+      nodes.awaitSuccess(second, "failover");
+
+      nodes.run(first, "handover").expect(0);
+
       nodes.assertReplicates(second, List.of(first));
     }
   }

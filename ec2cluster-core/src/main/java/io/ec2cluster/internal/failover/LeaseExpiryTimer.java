@@ -68,4 +68,8 @@ final class LeaseExpiryTimer {
   boolean hasStoodFor(Duration length, long moment) {
     return seen.isPresent() && moment - since >= length.toNanos();
   }
+
+  boolean isLatest(Heartbeat lease) {
+    return lease.isStoredAs(seen);
+  }
 }

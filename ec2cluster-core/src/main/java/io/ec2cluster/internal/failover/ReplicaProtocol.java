@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +20,9 @@ class ReplicaProtocol {
 
   /** Before the lease of a silent primary is over. */
   private static final Duration PREPARATION = Duration.ofSeconds(3);
+
+  /** While the other candidates are about to end their streams too. */
+  private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
   /** Seconds. */
   private static final int MAX_WAIT_SECONDS = 10;
@@ -39,6 +43,10 @@ class ReplicaProtocol {
 
   /** The heartbeat after which this node has last stopped streaming. */
   private volatile Optional<Heartbeat> streamEnded = Optional.empty();
+
+  /** The one that another candidate wants to take. This node may have lost the table since. */
+  private final AtomicReference<Optional<Heartbeat>> wanted =
+      new AtomicReference<>(Optional.empty());
 
   /** What was read in advance, once for each silence. */
   private Optional<Prepared> known = Optional.empty();
@@ -75,6 +83,7 @@ class ReplicaProtocol {
    * the role now.
    */
   CompletableFuture<Boolean> round() {
+    wanted.getAndSet(Optional.empty()).filter(expiry::isLatest).ifPresent(this::endStream);
     return context
         .heartbeats()
         .read()
@@ -91,7 +100,13 @@ class ReplicaProtocol {
 
   /** How long to wait until the next round. */
   Duration pause() {
-    return expiry.pause(context.clock().nanos());
+    long now = context.clock().nanos();
+    boolean othersFollow =
+        streamEnded
+            .filter(expiry::isLatest)
+            .filter(free -> !expiry.isOver(free, PRECEDENCE, now))
+            .isPresent();
+    return othersFollow ? ASK_AGAIN : expiry.pause(now);
   }
 
   private CompletableFuture<Boolean> evaluate(Optional<Heartbeat> lease) {
@@ -200,13 +215,17 @@ class ReplicaProtocol {
     if (free.isEmpty() || record.token().isEmpty()) {
       return NOT_DONE;
     }
-    if (mayStillConfirm(free.get()) && context.peers().stopStreaming(free.get())) {
-      streamEnded = free;
-    }
+    endStream(free.get());
     return context
         .peers()
         .turn(free.get(), record)
         .thenCompose(turn -> isDue(turn, free.get()) ? takeOver(free.get(), record) : NOT_DONE);
+  }
+
+  private void endStream(Heartbeat free) {
+    if (mayStillConfirm(free) && context.peers().stopStreaming(free)) {
+      streamEnded = Optional.of(free);
+    }
   }
 
   private boolean mayStillConfirm(Heartbeat lease) {
@@ -374,8 +393,10 @@ class ReplicaProtocol {
    */
   synchronized boolean seconds(Heartbeat lease) {
     long now = context.clock().nanos();
-    return !started.plus(lease.after()).isAhead(now)
-        && isFree(lease, now)
-        && !mayStillConfirm(lease);
+    if (started.plus(lease.after()).isAhead(now) || !isFree(lease, now)) {
+      return false;
+    }
+    wanted.set(Optional.of(lease));
+    return !mayStillConfirm(lease);
   }
 }

@@ -124,6 +124,7 @@ class TableOutageTest {
     assertThat(node.protocol().seconds(node.lease)).isFalse();
 
     node.streamEnds = true;
+    node.cutOff();
     node.runFor(1);
     assertThat(node.protocol().seconds(node.lease)).isTrue();
   }

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
@@ -204,6 +203,7 @@ public final class FailoverLoop {
       node.onPromoted();
     }
     samples.reading().ifPresent(readings::applyReading);
+    awaited.checkPromotion();
     Duration pause = node.round().join();
     seen.problem()
         .ifPresentOrElse(
@@ -245,16 +245,18 @@ public final class FailoverLoop {
         && last.isPresent()
         && last.get().candidates().contains(samples.self())
         && (demoted || plannedStop.exists())
-        && isPredecessor(engine.node());
+        && isPredecessor(engine.node(), samples.record());
   }
 
-  private boolean isPredecessor(EngineNode server) {
+  /** Without positions nothing says how much a published successor has written. */
+  private boolean isPredecessor(EngineNode server, Optional<RoleRecord> now) {
     Optional<Heartbeat> last = seen.last();
     return last.isPresent()
         && last.get().handedOver().isPresent()
         && server.probe().running() == Probe.Running.NO
         && (TakeoverPriority.isPredecessor(last.get(), server.standing())
-            || TakeoverPlan.isStoppedPrimaryWithoutPosition(server));
+            || (now.filter(found -> found.state() != RoleState.PUBLISHED).isPresent()
+                && TakeoverPlan.isStoppedPrimaryWithoutPosition(server)));
   }
 
   private boolean isWatched() {
@@ -403,7 +405,6 @@ public final class FailoverLoop {
     if (offered.token().isEmpty()
         || engine.node().killCommand().isEmpty()
         || lease.whyNotWritable().isPresent()
-        || couldBlockHook()
         || !others.comparison().maySucceed(offered, pool)) {
       return false;
     }
@@ -433,21 +434,6 @@ public final class FailoverLoop {
     }
   }
 
-  /**
-   * In a pair, commits would wait for the old primary, which follows only once this node is
-   * published. And a hook may write.
-   */
-  private boolean couldBlockHook() {
-    ClusterSettings settings = engine.context().settings();
-    return awaited.replicas() > 0
-        && seen.last().stream()
-            .flatMap(last -> last.candidates().stream())
-            .allMatch(samples.self()::equals)
-        && !settings.synchronous().strict()
-        && (settings.hooks().afterPromote().isPresent()
-            || settings.hooks().beforePublish().isPresent());
-  }
-
   private void onPublished() {
     samples.wantReading();
     handover.orElse(others::wake).run();
@@ -473,7 +459,7 @@ public final class FailoverLoop {
   /** What a promotion has to know after this node has written the role record. */
   private TakenRole takenRole(Optional<String> nonce) {
     Optional<Set<String>> followers =
-        awaited.replicas() == 0
+        awaited.replicas() == 0 || promotion.isAlone()
             ? Optional.empty()
             : Optional.of(
                 Sets.difference(others.comparison().candidates(), ImmutableSet.of(samples.self()))
@@ -487,7 +473,7 @@ public final class FailoverLoop {
         awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty(),
         promotion.isRequested(),
         this::beforePromotion,
-        sampler::sample,
+        this::onServing,
         this::onPromoted,
         this::onPublished);
   }
@@ -497,6 +483,11 @@ public final class FailoverLoop {
       throw new RefusedException("no watchdog runs, and another node may take over from this one");
     }
     promotion.request();
+  }
+
+  private void onServing() {
+    promotion.markServing();
+    sampler.sample();
   }
 
   /** Called when the server has become the primary, and again when that is published. */

@@ -136,6 +136,10 @@ final class PeerAgents implements Peers {
       // The role was offered during this very round, so this heartbeat is the last.
       return guard.isRetired() && absent.isStopPlanned() ? kept() : Set.of();
     }
+    if (promotion.isAlone()) {
+      absent.onPresent(Set.of(), floor);
+      return Set.of();
+    }
     if (promotion.isPending()) {
       // If this node dies now, the other candidates have what they had before, and go on.
       absent.onInherited(comparison.candidates(), comparison.floor());

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,7 +55,7 @@ final class RoleRecordClient implements RoleRecordStore {
   private final String self;
   private final Supplier<Optional<Duration>> writeLease;
   private final Runnable rewritten;
-  private final Predicate<EngineNode> isPredecessor;
+  private final BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor;
   private final StateFile rewrites;
   private final Time time;
   private final AgentLog log;
@@ -72,7 +73,7 @@ final class RoleRecordClient implements RoleRecordStore {
       ManagedEngine engine,
       Supplier<Optional<Duration>> writeLease,
       Runnable rewritten,
-      Predicate<EngineNode> isPredecessor,
+      BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor,
       AgentLog log) {
     OperationContext context = engine.context();
     this.engine = engine;
@@ -202,7 +203,7 @@ final class RoleRecordClient implements RoleRecordStore {
           new RoleTransfer(
               context.cloud().zone(),
               context.names(),
-              candidate(context),
+              candidate(context, found),
               context.time(),
               context.random());
       PromotionVerdict verdict =
@@ -218,11 +219,12 @@ final class RoleRecordClient implements RoleRecordStore {
   }
 
   /** A primary that has handed over, and has not run since, has the same data as a replica. */
-  private Candidate candidate(OperationContext context) {
+  private Candidate candidate(OperationContext context, RoleRecord found) {
     EngineNode node = engine.engine().node(context);
     Candidate own = new LocalCandidate(context).of(node);
     NodeData data = own.data();
-    return data.madeFor().equals(Optional.of(Role.PRIMARY)) && isPredecessor.test(node)
+    return data.madeFor().equals(Optional.of(Role.PRIMARY))
+            && isPredecessor.test(node, Optional.of(found))
         ? own.withData(
             new NodeData(
                 data.kind(),

@@ -17,6 +17,7 @@ import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
 import java.time.Duration;
 import java.util.List;
@@ -84,9 +85,24 @@ final class SynchronousReplicas implements SynchronousCommits {
     followTimeout = Deadline.at(time.nanos()).plus(FOLLOW_TIMEOUT);
   }
 
+  /**
+   * Without {@code strict}, a hook of the promotion must not wait for a replica that never comes.
+   */
+  void checkPromotion() {
+    if (replicas > 0
+        && promotion.isPending()
+        && !engine.context().settings().synchronous().strict()
+        && samples.term().flatMap(PrimaryTerm::caughtUp).equals(Optional.of(Set.of()))) {
+      promotion.goAloneAfter(FOLLOW_TIMEOUT);
+    }
+  }
+
   /** Not known while the members turn to a new primary. */
   @Override
   public Optional<Set<String>> connected() {
+    if (promotion.isAlone()) {
+      return Optional.of(Set.of());
+    }
     if (promotion.isPending() || followTimeout.isAhead(time.nanos())) {
       return Optional.empty();
     }
@@ -113,10 +129,20 @@ final class SynchronousReplicas implements SynchronousCommits {
 
   @Override
   public CompletableFuture<Boolean> await(Set<String> instanceIds) {
+    if (promotion.isAlone()) {
+      return CompletableFuture.supplyAsync(this::awaitNobody).exceptionally(failure -> false);
+    }
     PendingChange next = new PendingChange(instanceIds, samples.term(), new CompletableFuture<>());
     pending = Optional.of(next);
     samples.changed().raise();
     return next.done();
+  }
+
+  /** The promotion holds both the thread of the actions and the node's lock. */
+  private boolean awaitNobody() {
+    log.warn("no replica follows this promotion: commits are confirmed without one");
+    Plan plan = Plan.builder().steps(engine.node().synchronise(Set::of)).build();
+    return Interruptible.ask(() -> engine.context().run(plan)).outcome() == Outcome.DONE;
   }
 
   boolean isDue() {

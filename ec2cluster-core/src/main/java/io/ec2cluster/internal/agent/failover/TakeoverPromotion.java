@@ -7,6 +7,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Cancellation;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -45,6 +46,8 @@ final class TakeoverPromotion {
   private volatile Optional<Long> firstAttempt = Optional.empty();
   private volatile boolean requested;
   private volatile boolean failed;
+  private volatile Deadline serving = Deadline.NONE;
+  private volatile boolean alone;
   private volatile String subject = RoleChange.TAKEOVER;
   private volatile Optional<String> failure = Optional.empty();
 
@@ -100,6 +103,23 @@ final class TakeoverPromotion {
   /** Whether the engine may have been asked to promote itself, and so may do it at any time. */
   boolean isRequested() {
     return requested;
+  }
+
+  /** Called when the engine is seen to be a primary. */
+  synchronized void markServing() {
+    if (isPending() && !serving.set()) {
+      serving = Deadline.at(clock.nanos());
+    }
+  }
+
+  /** Gives the other candidates up, if the engine has been a primary for so long without them. */
+  synchronized void goAloneAfter(Duration length) {
+    alone |= serving.set() && !serving.plus(length).isAhead(clock.nanos());
+  }
+
+  /** Whether it is pending, and commits are to wait for nobody until its end. */
+  boolean isAlone() {
+    return alone;
   }
 
   /** Whether the role is to be given up. */
@@ -196,6 +216,8 @@ final class TakeoverPromotion {
     ordered = Optional.empty();
     firstAttempt = Optional.empty();
     requested = false;
+    serving = Deadline.NONE;
+    alone = false;
     failed = false;
     cancellation.cancel();
   }

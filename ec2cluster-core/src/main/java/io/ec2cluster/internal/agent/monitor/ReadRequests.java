@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.monitor;
 
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,10 +13,13 @@ import java.util.Optional;
 final class ReadRequests {
   private static final Duration BETWEEN = Duration.ofSeconds(2);
   private static final Duration SAVED_UP = BETWEEN.multipliedBy(10);
+  private static final int MOST_CALLS = 8;
 
   private Optional<String> waiting = Optional.empty();
   private boolean changed;
-  private Map<String, RoleRecord> settled = Map.of();
+
+  /** The primary calls, and so may a command that waits here. */
+  private final Map<String, RoleRecord> settled = new HashMap<>();
 
   /** From when on one is admitted, by the monotonic clock. */
   private long free;
@@ -64,8 +68,16 @@ final class ReadRequests {
    */
   synchronized void settle(String call, RoleRecord found) {
     if (!call.isEmpty()) {
-      free -= settled.containsValue(found) ? 0 : BETWEEN.toNanos();
-      settled = Map.of(call, found);
+      if (!hasFound(found) || settled.size() == MOST_CALLS) {
+        free -= hasFound(found) ? 0 : BETWEEN.toNanos();
+        settled.clear();
+      }
+      settled.put(call, found);
     }
+  }
+
+  /** Whether somebody has called because of this write of the record. */
+  synchronized boolean hasFound(RoleRecord record) {
+    return settled.values().stream().anyMatch(found -> found.nonce().equals(record.nonce()));
   }
 }

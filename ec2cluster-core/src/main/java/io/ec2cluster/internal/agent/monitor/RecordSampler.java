@@ -9,6 +9,7 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.ServerState;
+import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.role.RoleRecord;
@@ -28,6 +29,9 @@ public final class RecordSampler {
    */
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
 
+  /** An offer follows its invitation within this time. */
+  private static final Duration OFFER = Duration.ofMinutes(2);
+
   private final ManagedEngine engine;
   private final Samples samples;
   private final ReadRequests requests;
@@ -36,6 +40,11 @@ public final class RecordSampler {
   private final Duration tick;
   private final RecordPollInterval interval;
   private Optional<Long> last = Optional.empty();
+
+  /** The last invitation or offer to this node. */
+  private Optional<RoleRecord> asked = Optional.empty();
+
+  private Deadline offerExpected = Deadline.NONE;
   private ServerState state = ServerState.UNKNOWN;
   private volatile List<Member> replicas = List.of();
 
@@ -84,14 +93,10 @@ public final class RecordSampler {
     samples.clearReadingWanted();
     last = Optional.of(now);
     try {
-      Optional<RoleRecord> asked =
-          samples
-              .readRecord(engine.context())
-              .record()
-              .filter(record -> RoleOffer.awaitsAgent(record, samples.self()));
-      if (call.isPresent() && asked.isPresent()) {
-        requests.settle(call.get(), asked.get());
-      }
+      samples
+          .readRecord(engine.context())
+          .record()
+          .ifPresent(record -> watchHandover(record, call));
       log.clearWarning(RECORD);
       noteReplicas();
     } catch (InterruptedOperationException end) {
@@ -118,6 +123,27 @@ public final class RecordSampler {
   /** On the primary, the pool as its last check noted it. Any thread may ask. */
   public List<Member> replicas() {
     return replicas;
+  }
+
+  private void watchHandover(RoleRecord record, Optional<String> call) {
+    boolean awaits = RoleOffer.awaitsAgent(record, samples.self());
+    if (awaits && !asked.map(RoleRecord::nonce).equals(Optional.of(record.nonce()))) {
+      asked = Optional.of(record);
+      offerExpected = Deadline.at(time.nanos()).plus(OFFER);
+    }
+    if (asked.isEmpty()) {
+      return;
+    }
+    // The agent may have taken the role before the call came.
+    if (call.isPresent() && (awaits || RoleOffer.isBeingTaken(record, samples.self()))) {
+      requests.settle(call.get(), asked.get());
+    }
+    if (record.invitation().isPresent()
+        && offerExpected.isAhead(time.nanos())
+        && !requests.hasFound(record)) {
+      // A primary that has not called for its invitation will not call for its offer.
+      samples.wantReading();
+    }
   }
 
   private void noteReplicas() {

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent.rules;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Reading;
+import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param ledAt when this node last had a write lease, or else when the agent started
  * @param unclaimedAt when the record last showed no promotion under way
  * @param offer the nonce of the last invitation or offer to this node
+ * @param grant the heartbeat lease's last token
  */
 public record NodeHistory(
     OptionalLong epoch,
@@ -35,7 +37,8 @@ public record NodeHistory(
     long healthyAt,
     long ledAt,
     long unclaimedAt,
-    String offer) {
+    String offer,
+    long grant) {
 
   static NodeHistory empty(long now) {
     return new NodeHistory(
@@ -48,7 +51,8 @@ public record NodeHistory(
         now,
         now,
         now,
-        "");
+        "",
+        0);
   }
 
   NodeHistory seeing(RuleContext now) {
@@ -74,13 +78,17 @@ public record NodeHistory(
         now.record().filter(record -> record.state() == RoleState.CLAIMED).isPresent()
             ? unclaimedAt
             : seen.now(),
-        offer(now));
+        offer(now),
+        seen.lease().heartbeat().map(Heartbeat::token).orElse(grant));
   }
 
-  /** One that comes during an action counts as new after it. */
+  /** One that comes while the last is answered counts as new afterwards. */
   private String offer(RuleContext now) {
     return now.handover()
-        .filter(record -> now.memory().running().isEmpty() && !record.isOwnedBy(now.self()))
+        .filter(
+            record ->
+                now.memory().running().filter(run -> run.action() == NodeAction.SUCCEED).isEmpty()
+                    && !record.isOwnedBy(now.self()))
         .map(RoleRecord::nonce)
         .orElse(offer);
   }

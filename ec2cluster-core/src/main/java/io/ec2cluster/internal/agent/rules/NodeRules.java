@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableList;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.role.Invitation;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
@@ -68,6 +69,7 @@ public final class NodeRules {
           new Rule(NodeAction.START, NodeRules::replicaCrashed),
           new Rule(NodeAction.FOLLOW, NodeRules::newPrimary),
           new Rule(NodeAction.FOLLOW_SUCCESSOR, NodeRules::successorWaits),
+          new Rule(NodeAction.WAIT, NodeRules::offerAhead),
           new Rule(NodeAction.WAIT, NodeRules::takeoverAhead),
           new Rule(NodeAction.WAIT, NodeRules::successorAhead),
           asked(NodeAction.HAND_OVER, Request.HANDOVER, "a handover is requested"),
@@ -381,6 +383,18 @@ public final class NodeRules {
                     && now.state() == ServerState.REPLICA
                     && now.hasPassed(PUBLICATION, now.history().unclaimedAt()))
         .map(record -> "the commits of " + record.owner() + " wait for this replica");
+  }
+
+  /** What is begun now would ask a primary that stops, while clients wait for this node. */
+  private static Optional<String> offerAhead(RuleContext now) {
+    Optional<Invitation> invitation = now.publishedElsewhere().flatMap(RoleRecord::invitation);
+    return when(
+        invitation
+                .flatMap(open -> open.acceptedBy().or(open::candidate))
+                .equals(Optional.of(now.self()))
+            && now.lease().heartbeat().isPresent()
+            && !now.hasPassed(now.policy().failoverAfter(), now.lease().changed()),
+        "handover: this node waits for the offer");
   }
 
   /** What is begun now would hold the node's lock, and has to end before a promotion. */

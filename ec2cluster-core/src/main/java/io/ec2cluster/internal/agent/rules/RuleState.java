@@ -109,6 +109,10 @@ public record RuleState(
     if ((now.isHealthy() && !history.healthy()) || next.published() > history.published()) {
       over.addAll(List.of(NodeAction.REJOIN, NodeAction.FOLLOW, NodeAction.REPAIR));
     }
+    if (next.grant() != history.grant()) {
+      // The primary may be back, and this replica may have stopped streaming for a takeover.
+      over.add(NodeAction.FOLLOW);
+    }
     if (!next.offer().equals(history.offer())) {
       over.add(NodeAction.SUCCEED);
     }

@@ -62,6 +62,7 @@ public final class HandoverPlan {
   private final PlannedStop stop;
   private final Supplier<PoolMembers> pool;
   private boolean leaves;
+  private boolean closed;
   private Optional<RoleView> outcome = Optional.empty();
 
   /** What happens to the stopped former primary once another node is published. */
@@ -340,16 +341,19 @@ public final class HandoverPlan {
                 step -> {
                   stop.end();
                   unfinished.end();
-                  requireIntended();
+                  closed = true;
                 }));
+    // No step, because its failure must undo nothing.
+    if (options.to().isPresent()) {
+      plan.finalizer("check who has the role", step -> requireIntended(options.to().get()));
+    }
   }
 
-  private void requireIntended() {
-    String primary = replica().primary().instanceId();
-    if (options.to().isPresent() && !options.to().get().equals(primary)) {
+  private void requireIntended(String intended) {
+    if (closed && !intended.equals(replica().primary().instanceId())) {
       throw new DeadlineException(
-          "%s has not finished its promotion, and %s has taken over: this node is its replica. See 'ec2cluster status'"
-              .formatted(options.to().get(), primary));
+          "%s has not become the primary in time, and %s has taken over: this node is its replica. See 'ec2cluster status'"
+              .formatted(intended, replica().primary().instanceId()));
     }
   }
 

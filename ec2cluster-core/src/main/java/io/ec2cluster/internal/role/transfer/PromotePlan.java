@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.transfer;
 
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.disk.Disks;
@@ -17,6 +18,7 @@ import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
@@ -134,11 +136,16 @@ public final class PromotePlan {
     TimeLimit limit = TimeLimit.of(step.time(), context.settings().roleDeadline(), "role-deadline");
     call.onOffered(step);
     RoleView view = transfer.observe();
-    while (!(transfer.judge(view) instanceof PromotionVerdict.AlreadyPrimary)) {
+    while (view.record()
+        .filter(now -> now.isOwnedBy(self) && now.state() == RoleState.PUBLISHED)
+        .isEmpty()) {
       if (call.hasFailed() || !offer.isDecided(view) || limit.isOver()) {
         call.end(step);
-        throw new EnvironmentException(
-            "this node's agent has not made it the primary: see 'ec2cluster status'");
+        String message = "this node's agent has not made it the primary: see 'ec2cluster status'";
+        if (call.hasFailed()) {
+          throw new EnvironmentException(message);
+        }
+        throw limit.isOver() ? new DeadlineException(message) : new RefusedException(message);
       }
       call.pause(step);
       view = transfer.observe();

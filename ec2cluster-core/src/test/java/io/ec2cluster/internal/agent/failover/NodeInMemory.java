@@ -209,7 +209,7 @@ final class NodeInMemory {
   }
 
   RoleRecordClient recordClient(Runnable rewritten) {
-    return new RoleRecordClient(engine, Optional::empty, rewritten, any -> false, log);
+    return new RoleRecordClient(engine, Optional::empty, rewritten, (node, found) -> false, log);
   }
 
   RoleRecord record() {

@@ -378,6 +378,16 @@ class NodeRulesTest {
   }
 
   @Test
+  void noTaskBeginsBetweenAnInvitationAndItsOffer() {
+    replica.hears();
+    assertThat(replica.reads(invitedBy("i-2", Optional.of("i-1"))).next()).startsWith("SUCCEED");
+    replica.ends(Result.FAILED);
+    replica.requests.add(Request.TASK);
+
+    assertThat(replica.decide().reason()).isEqualTo("handover: this node waits for the offer");
+  }
+
+  @Test
   void noTaskBeginsWhileATakeoverMayBeAhead() {
     replica.hears();
     IntStream.range(0, 3).forEach(second -> replica.decide());

@@ -46,6 +46,8 @@ public final class ServerControl {
    */
   private static final Pattern RELABEL = Pattern.compile(" to \\S*:postgresql_db_t\\b");
 
+  private static final Pattern STREAMING = Pattern.compile(" streaming \\p{XDigit}+/");
+
   private final PostgresLayout layout;
   private final PostgresSettings settings;
   private final Machine machine;
@@ -277,7 +279,7 @@ public final class ServerControl {
           acts = now;
           lastMove = time.nanos();
         } else if (time.nanos() - lastMove >= STALL_TIMEOUT.toNanos()) {
-          endIfComplete(step, acts);
+          endStall(step, acts);
           lastMove = time.nanos();
         }
         nextCheck = time.nanos() + PROGRESS_CHECK_INTERVAL.toNanos();
@@ -287,15 +289,34 @@ public final class ServerControl {
     return true;
   }
 
-  private void endIfComplete(StepContext step, Map<Long, String> acts) throws InterruptedException {
-    if (new DataDirectory(layout, programs).control().stoppedInOrder()) {
+  private void endStall(StepContext step, Map<Long, String> acts) throws InterruptedException {
+    ControlFile control = new DataDirectory(layout, programs).control();
+    if (control.stoppedInOrder()) {
       step.note(
           "the data is complete, and the server was ended while it still waited: "
               + String.join("; ", acts.values())
               + ". What its archiver has not archived is marked .ready in "
               + layout.dataDirectory().resolve("pg_wal/archive_status"));
       programs.run(pgCtl(List.of("stop", "-D", data(), "-m", "immediate", "-W")));
+    } else if (control.state().equals("in production")
+        && processes.postmaster().map(PostmasterPidFile::isStopping).orElse(false)) {
+      endLogicalSenders(step, acts);
     }
+  }
+
+  /**
+   * The shutdown checkpoint waits until the readers of logical slots have confirmed everything,
+   * which some never do (source, {@code WalSndWaitStopping}). Only a physical sender shows
+   * "streaming" in its title ({@code XLogSendPhysical}).
+   */
+  private static void endLogicalSenders(StepContext step, Map<Long, String> acts) {
+    acts.forEach(
+        (pid, title) -> {
+          if (title.contains("walsender") && !STREAMING.matcher(title).find()) {
+            step.note("a reader of the log held the stop up, and was disconnected: " + title);
+            ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
+          }
+        });
   }
 
   /** Makes the server read its settings again. */
