@@ -30,16 +30,17 @@ class TableOutageIT {
               Stack.of(vpc, engine, Program.deb()).launch(engine.dataFolder));
       try (Application application =
           new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
+        // On a busy machine an agent needs seconds to start.
+        cluster.configure("failover-after: 20s\n");
+        Await.until(
+            () ->
+                assertThat(Iterables.getLast(vpc.gateway().heartbeats()).request())
+                    .contains("seconded", "PT20S"));
         Host primary = cluster.awaitAll();
         Host lost = cluster.nodesBut(primary).get(0);
         Host survivor = cluster.nodesBut(primary).get(1);
         String server = "systemctl show --property=MainPID " + engine.unit;
         String before = primary.run(server);
-
-        Await.until(
-            () ->
-                assertThat(Iterables.getLast(vpc.gateway().heartbeats()).request())
-                    .contains("seconded"));
 
         // The zone with the only NAT gateway is lost.
         Runnable tableIsBack = vpc.gateway().silence(Service.DYNAMODB);

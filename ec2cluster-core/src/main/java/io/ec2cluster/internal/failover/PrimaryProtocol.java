@@ -54,11 +54,13 @@ class PrimaryProtocol {
     onConfirmed();
   }
 
-  /** For a new agent that cannot reach the table. Returns whether this node has the role then. */
+  boolean canResume() {
+    return context.heartbeats().holdsRole() && state.canResume(context.clock().nanos());
+  }
+
+  /** Lets a new agent go on as the primary without the table. Completes with true. */
   CompletableFuture<Boolean> resume() {
-    if (!context.heartbeats().holdsRole() || !state.resume(context.clock().nanos())) {
-      return NOT_DONE;
-    }
+    state.resume();
     return askWaivers().thenApply(any -> true);
   }
 

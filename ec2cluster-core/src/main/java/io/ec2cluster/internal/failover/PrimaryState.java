@@ -55,20 +55,17 @@ public final class PrimaryState {
     this.store = store;
   }
 
-  /**
-   * Goes on where the last agent has ended, as if that had only been frozen. Returns whether it
-   * could.
-   */
-  boolean resume(long now) {
-    if (inherited.isEmpty() || hasRecord() || !writes.lasts(now)) {
-      return false;
-    }
+  boolean canResume(long now) {
+    return inherited.isPresent() && !hasRecord() && writes.lasts(now);
+  }
+
+  /** Goes on where the last agent has ended, as if that had only been frozen. */
+  void resume() {
     record = inherited.map(Saved::record);
     lease = inherited.map(Saved::lease);
-    electorates = inherited.get().electorates();
+    electorates = inherited.orElseThrow().electorates();
     // Once the table is back it begins like any new agent, whose settings may differ.
     disarming = true;
-    return true;
   }
 
   private void save() {

@@ -84,18 +84,15 @@ class ReplicaProtocol {
    */
   CompletableFuture<Boolean> round() {
     wanted.getAndSet(Optional.empty()).filter(expiry::isLatest).ifPresent(this::endStream);
+    // A write lease that runs out leaves no time to find out whether the table answers.
+    if (state.writes().left(context.clock().nanos()).isPresent() && primary.canResume()) {
+      return primary.resume();
+    }
     return context
         .heartbeats()
         .read()
         .thenCompose(
-            lease ->
-                lease.isPresent()
-                    ? evaluate(lease)
-                    : primary
-                        .resume()
-                        .thenCompose(
-                            leads ->
-                                leads ? CompletableFuture.completedFuture(true) : evaluate(lease)));
+            lease -> lease.isEmpty() && primary.canResume() ? primary.resume() : evaluate(lease));
   }
 
   /** How long to wait until the next round. */

@@ -385,7 +385,7 @@ final class SimulatedCluster {
       }
     }
     if (failure == null && writers == 0 && (isOrderly() || isSomebodyLeft())) {
-      failure = new AssertionError("no primary");
+      failure = new AssertionError("no primary: " + zone.value() + ", " + leases.value());
     }
     if (failure == null && heals && !isHealed()) {
       failure = new AssertionError("a person is needed: " + zone.value() + ", " + leases.value());

@@ -149,6 +149,9 @@ final class SimulatedHandovers {
     return onRecord(
         now -> now.state() == RoleState.PUBLISHED,
         now -> {
+          if (now.isOwnedBy(node.id()) && now.invitation().isPresent()) {
+            return withdraw().thenCompose(done -> done ? bringBack() : completedFuture(false));
+          }
           node.stopNoted = false;
           if (!now.isOwnedBy(node.id())) {
             node.demoted = true;

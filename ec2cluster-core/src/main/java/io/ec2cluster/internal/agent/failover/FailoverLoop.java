@@ -190,6 +190,10 @@ public final class FailoverLoop {
       // Before any request, because it cancels a promotion.
       publish();
     }
+    if (samples.seen().isEmpty() && writes.left(clock.nanos()).isPresent()) {
+      // The last agent has crashed, and no request may be in the way when the first probe ends.
+      return;
+    }
     boolean resumes = resuming.getAndSet(false);
     if (node.role().isEmpty() && !serverRuns() && !resumes && !standsBy()) {
       // Without a running server a node can neither be the primary nor become it, but may come
@@ -297,7 +301,9 @@ public final class FailoverLoop {
   /** A node that is promoted by hand takes the heartbeat lease within seconds. */
   private Optional<Long> heldUntil() {
     Optional<Heartbeat> last = seen.last();
-    if (seen.holdsRole() && seen.problem().isPresent() && writes.lasts(clock.nanos())) {
+    boolean withoutTable =
+        seen.problem().isPresent() || (last.isEmpty() && node.role().isPresent());
+    if (seen.holdsRole() && withoutTable && writes.lasts(clock.nanos())) {
       // Nothing can say otherwise while the table is out of reach, which may be for hours.
       return Optional.of(time.nanos() + after.toNanos());
     }

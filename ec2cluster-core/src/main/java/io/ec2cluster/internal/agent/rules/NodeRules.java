@@ -232,7 +232,11 @@ public final class NodeRules {
 
   /** The other candidates go first: they have lost nothing. */
   private static Optional<String> promotionCutOff(RuleContext now) {
-    boolean left = now.state() == ServerState.PRIMARY || isKilled(now);
+    // A primary that has handed over takes its successor's place while it is still stopped.
+    boolean predecessor =
+        now.state() == ServerState.STOPPED
+            && (now.isAskedFor(Request.RETURN) || now.server().notes().demoted());
+    boolean left = now.state() == ServerState.PRIMARY || isKilled(now) || predecessor;
     Optional<RoleRecord> own = now.ownRecord();
     boolean claimed =
         own.isPresent()

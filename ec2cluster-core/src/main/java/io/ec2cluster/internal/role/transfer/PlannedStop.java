@@ -10,11 +10,14 @@ import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.util.Nonces;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Brings back a server that was stopped for a restart or a handover. The agent leaves a server
@@ -161,13 +165,13 @@ public final class PlannedStop {
       end();
       return;
     }
-    Optional<RoleRecord> now = RoleSteps.lease(context).view().record();
+    Optional<RoleRecord> now = withoutInvitation();
     if (now.flatMap(RoleRecord::handover).isPresent()) {
       // The rules take an offer back only for a server that is stopped.
       NestedStepContext.run(node.finishStop(), step);
     }
     RoleRecord record =
-        now.filter(found -> found.state() == RoleState.PUBLISHED)
+        now.filter(found -> found.state() == RoleState.PUBLISHED && !invites(found))
             .orElseThrow(() -> new RefusedException("no primary is published yet"));
     if (isOwn(record) && node.hasCrashed()) {
       // A takeover goes first, as after any crash.
@@ -178,6 +182,27 @@ public final class PlannedStop {
       new StoredRoleState(context).recordDemotion("its handover was cut off");
       end();
     }
+  }
+
+  /**
+   * The offer of a killed handover may still be on its way, and can arrive while its invitation
+   * stands.
+   */
+  private Optional<RoleRecord> withoutInvitation() {
+    RoleLease lease = RoleSteps.lease(context);
+    RoleView view = lease.view();
+    return view.record()
+        .filter(this::invites)
+        .map(
+            own ->
+                lease.swap(
+                    view, own.rewritten(Nonces.fresh(context.random()), OptionalLong.empty())))
+        .orElse(view)
+        .record();
+  }
+
+  private boolean invites(RoleRecord record) {
+    return isOwn(record) && record.invitation().isPresent() && !node.hasCrashed();
   }
 
   /** This node's assignment by a published record. */

@@ -378,6 +378,16 @@ class NodeRulesTest {
   }
 
   @Test
+  void aStoppedPredecessorFinishesItsOwnPromotion() {
+    replica.reads(claimedBy("i-1", 3)).is(ServerState.STOPPED).restartAgent();
+    assertThat(replica.next()).startsWith("never");
+
+    replica.requests.add(Request.RETURN);
+
+    assertThat(replica.next()).startsWith("RESUME");
+  }
+
+  @Test
   void noTaskBeginsBetweenAnInvitationAndItsOffer() {
     replica.hears();
     assertThat(replica.reads(invitedBy("i-2", Optional.of("i-1"))).next()).startsWith("SUCCEED");
