@@ -73,7 +73,7 @@ public final class NodeActions {
       case WAIT, CANCEL, FENCE -> throw new IllegalArgumentException(decision.toString());
       case DEMOTE -> demote(reason, epoch);
       case PROMOTE -> lease.orElseThrow().promote() ? Result.DONE : Result.FAILED;
-      case SUCCEED -> succession.run(reason);
+      case SUCCEED -> succession.run();
       case WITHDRAW -> withdraw();
       case DISARM -> disarm(reason);
       case SYNCHRONISE -> done(lease.orElseThrow()::synchronise);

@@ -63,7 +63,7 @@ public final class Succession {
   }
 
   /** The first attempt uses the sampler's reading: clients wait, and each write is conditional. */
-  Result run(String reason) {
+  Result run() {
     RoleView view =
         samples
             .view()
@@ -74,9 +74,10 @@ public final class Succession {
     if (asked.isEmpty() || result(asked.get()).map(Health::yes).orElse(false)) {
       return Result.DONE;
     }
-    log.info(reason);
+
     String nonce = asked.get().nonce();
     boolean invited = asked.get().invitation().isPresent();
+    log.info("handover: this node " + (invited ? "is invited to take the role" : "takes the role"));
     Runnable published =
         () -> {
           last = Map.of(nonce, Health.yes("is the primary"));
