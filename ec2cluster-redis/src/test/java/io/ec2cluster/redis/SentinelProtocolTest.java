@@ -153,6 +153,21 @@ class SentinelProtocolTest {
   }
 
   @Test
+  void aSubscriberThatMayHaveBeenToldOfNoPrimaryHearsThatTheSameOneIsBack() throws IOException {
+    listen("");
+    Socket subscriber = connect();
+    exchange(subscriber, "subscribe +switch-master|", SUBSCRIBED);
+    Optional<Primary> first = primary;
+
+    primary = Optional.empty();
+    exchange(connect(), "sentinel master db|", "-ERR no primary is known now|");
+    primary = first;
+
+    expect(
+        subscriber, "*3|" + texts("message", "+switch-master", "db 10.0.0.1 6379 10.0.0.1 6379"));
+  }
+
+  @Test
   void aPromotedNodeIsNoReplica() throws IOException {
     primary = SECOND;
     listen("");

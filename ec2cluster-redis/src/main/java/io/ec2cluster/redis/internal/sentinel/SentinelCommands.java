@@ -76,7 +76,13 @@ final class SentinelCommands {
 
   /** Notifies a subscriber of what has changed. */
   void announce(Topology now) throws IOException {
-    if (!isSubscriber() || now.primary().isEmpty()) {
+    if (!isSubscriber()) {
+      return;
+    }
+    if (now.primary().isEmpty()) {
+      // A client that asks now gets no primary. Lettuce asks again only after an event
+      // (SentinelTopologyRefresh), so it needs one even if the same primary returns.
+      known = known.withoutPrimary();
       return;
     }
     if (!greeted) {

@@ -42,6 +42,10 @@ record Topology(
     return Hashing.sha256().hashString(instanceId, UTF_8).toString().substring(0, 40);
   }
 
+  Topology withoutPrimary() {
+    return new Topology(name, self, port, Optional.empty(), lastPrimary, replicas, peers);
+  }
+
   /** The entry of {@code SENTINEL MASTER}; empty while no primary is known. */
   Optional<Map<String, String>> masterEntry() {
     return primary.map(

@@ -48,7 +48,7 @@ final class TopologyReader {
   Topology read() {
     Optional<Primary> primary = view.primary();
     lastPrimary = primary.or(() -> lastPrimary);
-    // The last word of a promoted node's agent may still be that it serves readers.
+    // The primary may have changed between the two questions.
     String promoted = primary.map(Primary::instanceId).orElse("");
     List<Replica> replicas =
         view.replicas().stream().filter(replica -> !replica.instanceId().equals(promoted)).toList();
