@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.api.Primary;
+import io.ec2cluster.api.Replica;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.testing.standin.AgentStandIns;
 import java.io.IOException;
@@ -99,6 +100,25 @@ class AgentViewTest {
     try (AgentView view = AgentView.of(agents.at(FIRST) + ", " + agents.at(SECOND))) {
       await(() -> view.problem().orElse("").contains("several clusters"));
       assertThat(view.awaitAnswer(Duration.ZERO)).isFalse();
+
+      agents.stop(FIRST);
+      assertThat(view.awaitAnswer(Duration.ofSeconds(2))).as("silence settles nothing").isFalse();
+
+      agents.answer(FIRST, "primary.staging.example.com", primary(SECOND, 1), List.of(SECOND));
+      assertThat(view.awaitAnswer(Duration.ofSeconds(50))).isTrue();
+    }
+  }
+
+  @Test
+  void aPromotedNodeIsNoReplicaWhateverItsAgentSaidLast() throws IOException, InterruptedException {
+    agents.agree(primary(FIRST, 1), FIRST, SECOND, THIRD);
+    try (AgentView view = follow(FIRST)) {
+      await(() -> view.replicas().size() == 2);
+
+      agents.answer(THIRD, "primary.example.com", primary(SECOND, 2), List.of(SECOND, THIRD));
+
+      assertThat(primary(SECOND, 2)).contains(heard.take());
+      assertThat(view.replicas()).extracting(Replica::instanceId).containsExactly("i-3");
     }
   }
 

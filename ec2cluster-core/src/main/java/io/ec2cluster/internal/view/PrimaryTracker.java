@@ -110,11 +110,14 @@ public final class PrimaryTracker {
 
   /** By their agents' word; if none answers, as the pool listed them. */
   public synchronized List<Replica> replicas() {
-    return answers.isEmpty()
-        ? pool
-        : whoseAnswer(Topology::servesReaders)
-            .map(member -> new Replica(member.instanceId(), member.host(), member.port()))
-            .toList();
+    Stream<Replica> named =
+        answers.isEmpty()
+            ? pool.stream()
+            : whoseAnswer(Topology::servesReaders)
+                .map(member -> new Replica(member.instanceId(), member.host(), member.port()));
+    // The last word of a promoted node's agent may still be that it serves readers.
+    String promoted = primary().map(Primary::instanceId).orElse("");
+    return named.filter(replica -> !replica.instanceId().equals(promoted)).toList();
   }
 
   /** The members whose agents answer, beginning with the primary. */

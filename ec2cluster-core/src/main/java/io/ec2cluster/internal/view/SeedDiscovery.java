@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -112,36 +111,38 @@ public final class SeedDiscovery {
 
   private void survey() throws InterruptedException {
     SeedSurvey.Result result = SeedSurvey.ask(seeds, engine);
-    if (first.isEmpty() && conflict.isEmpty()) {
+    // An address that has fallen silent may still lead to the other cluster.
+    if (first.isEmpty() && (conflict.isEmpty() || result.complete())) {
       choose(result.answers());
     }
     List<String> reasons = new ArrayList<>(result.failures());
-    result
-        .answers()
-        .forEach(
-            (seed, answer) -> {
-              if (first.filter(ours -> isSameCluster(ours, answer)).isEmpty()) {
-                reasons.add(seed + ": it belongs to another cluster, " + name(answer));
-                return;
-              }
-              agentPort = answer.contact().map(Topology.Contact::agentPort).orElse(seed.port());
-              tracker.learn(answer);
-              if (answer.members().isEmpty()) {
-                reasons.add(seed + ": its agent knows no member yet");
-              }
-            });
+    result.answers().forEach(one -> take(one.seed(), one.topology()).ifPresent(reasons::add));
     failures = reasons;
   }
 
-  private void choose(Map<AgentAddress, Topology> answers) {
-    Optional<Topology> any = answers.values().stream().findAny();
-    if (answers.values().stream().allMatch(one -> isSameCluster(any.orElseThrow(), one))) {
+  /** Returns why the answer does not help. */
+  private Optional<String> take(AgentAddress seed, Topology answer) {
+    if (first.filter(ours -> isSameCluster(ours, answer)).isEmpty()) {
+      return Optional.of(seed + ": it belongs to another cluster, " + name(answer));
+    }
+    agentPort = answer.contact().map(Topology.Contact::agentPort).orElse(seed.port());
+    tracker.learn(answer);
+    return answer.members().isEmpty()
+        ? Optional.of(seed + ": its agent knows no member yet")
+        : Optional.empty();
+  }
+
+  private void choose(List<SeedSurvey.Answer> answers) {
+    Optional<Topology> any = answers.stream().map(SeedSurvey.Answer::topology).findAny();
+    if (answers.stream().allMatch(one -> isSameCluster(any.orElseThrow(), one.topology()))) {
       first = any;
+      conflict = Optional.empty();
     } else {
       conflict =
           Optional.of(
-              answers.entrySet().stream()
-                  .map(answer -> answer.getKey() + " to " + name(answer.getValue()))
+              answers.stream()
+                  .map(answer -> answer.seed() + " to " + name(answer.topology()))
+                  .distinct()
                   .sorted()
                   .collect(
                       Collectors.joining(

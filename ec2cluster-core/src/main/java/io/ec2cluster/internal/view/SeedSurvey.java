@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,21 @@ final class SeedSurvey {
   private static final Duration TIMEOUT = AgentConnection.TIMEOUT.multipliedBy(5);
 
   private final Optional<String> engine;
-  private final Map<AgentAddress, Topology> answers = new LinkedHashMap<>();
+  private final List<Answer> answers = new ArrayList<>();
   private final Map<AgentAddress, String> failures = new LinkedHashMap<>();
   private int pending;
   private long end = System.nanoTime() + TIMEOUT.toNanos();
 
-  /** What has come back, by the name that was given. */
-  record Result(Map<AgentAddress, Topology> answers, List<String> failures) {}
+  /** What the agent at one address of a seed has said. */
+  record Answer(AgentAddress seed, Topology topology) {}
+
+  /**
+   * What has come back.
+   *
+   * @param failures one for each seed of which no address has answered
+   * @param complete whether every address of every seed has answered
+   */
+  record Result(List<Answer> answers, List<String> failures, boolean complete) {}
 
   private SeedSurvey(Optional<String> engine) {
     this.engine = engine;
@@ -72,7 +81,7 @@ final class SeedSurvey {
     if (answers.isEmpty()) {
       end = System.nanoTime() + GRACE.toNanos();
     }
-    answers.put(seed, answer);
+    answers.add(new Answer(seed, answer));
   }
 
   private synchronized void onFailure(AgentAddress seed, String reason) {
@@ -89,10 +98,11 @@ final class SeedSurvey {
       TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
     return new Result(
-        new LinkedHashMap<>(answers),
+        List.copyOf(answers),
         seeds.stream()
-            .filter(seed -> !answers.containsKey(seed))
+            .filter(seed -> answers.stream().noneMatch(answer -> answer.seed().equals(seed)))
             .map(seed -> seed + ": " + failures.getOrDefault(seed, "no answer in time"))
-            .toList());
+            .toList(),
+        pending == 0 && failures.isEmpty());
   }
 }
