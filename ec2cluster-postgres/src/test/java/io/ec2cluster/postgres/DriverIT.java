@@ -113,6 +113,8 @@ class DriverIT {
     Connection bySql = inTransaction("by SQL");
     Connection working = inTransaction("working");
     Connection pausing = inTransaction("pausing");
+    Connection finished = inTransaction("finished");
+    finished.commit();
     relay.silence();
     Future<?> insert =
         blocked(
@@ -128,7 +130,7 @@ class DriverIT {
     Future<?> sqlCommit = blocked("processResults", () -> ask(bySql, "SELECT 1; commit"));
     Future<?> query = blocked("processResults", () -> ask(working, "SELECT 1"));
     Future<Connection> login = blocked("logIn", () -> connect(""));
-    cluster.awaitSql(server, "SELECT count(*) FROM notes", "3");
+    cluster.awaitSql(server, "SELECT count(*) FROM notes", "4");
 
     agents.agree(primary(successor, 2), successor);
 
@@ -137,10 +139,16 @@ class DriverIT {
     }
     assertFails(query, "08003", "committed nothing");
     assertThat(ask(login.get(), "SELECT string_agg(note, ', ' ORDER BY note) FROM notes"))
-        .isEqualTo("automatic, by SQL, committing");
-    while (!idle.isClosed() || !pausing.isClosed()) {
+        .isEqualTo("automatic, by SQL, committing, finished");
+    while (!idle.isClosed() || !pausing.isClosed() || !finished.isClosed()) {
       Thread.sleep(10);
     }
+    assertThatThrownBy(() -> finished.setAutoCommit(true))
+        .hasFieldOrPropertyWithValue("SQLState", "08006")
+        .hasMessageContaining("do not repeat");
+    assertThatThrownBy(() -> idle.setAutoCommit(false))
+        .hasFieldOrPropertyWithValue("SQLState", "08003");
+    assertThatThrownBy(pausing::clearWarnings).hasFieldOrPropertyWithValue("SQLState", "08003");
     assertThatThrownBy(pausing::commit).hasFieldOrPropertyWithValue("SQLState", "08003");
     assertThatThrownBy(committing::rollback).hasFieldOrPropertyWithValue("SQLState", "08007");
   }

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
 
 /**
  * Passes the calls of a connection and its statements on to pgjdbc. If the connection is lost, the
@@ -26,33 +27,45 @@ final class ConnectionProxy {
   /** connection_does_not_exist. */
   private static final String NOT_COMMITTED = "08003";
 
+  /** connection_failure. */
+  private static final String NO_TRANSACTION = "08006";
+
   /** What can end a transaction block. A match in a string or a CASE errs on the safe side. */
   private static final Pattern COMMITS = Pattern.compile("(?i)\\b(commit|end|prepare)\\b");
 
-  private final Connection connection;
+  private final BaseConnection connection;
   private final Session session;
   private final Connection proxy;
   private volatile boolean closedByUser;
 
   /** Lasts, because frameworks report the failure of their rollback in place of the first one. */
-  private volatile boolean unknown;
+  private volatile String verdict = NO_TRANSACTION;
 
-  private ConnectionProxy(Connection connection, Session session) {
+  private ConnectionProxy(BaseConnection connection, Session session) {
     this.connection = connection;
     this.session = session;
-    this.proxy =
-        (Connection) wrap(new Calls(connection, null), Connection.class, BaseConnection.class);
+    this.proxy = (Connection) wrap(new Calls(connection, null), Connection.class);
   }
 
-  static Connection of(Connection connection, Session session) {
-    return new ConnectionProxy(connection, session).proxy;
+  static Connection of(Connection connection, Session session) throws SQLException {
+    return new ConnectionProxy(connection.unwrap(BaseConnection.class), session).proxy;
   }
 
-  private static Object wrap(Calls calls, Class<?>... types) {
-    return Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), types, calls);
+  private static Object wrap(Calls calls, Class<?> type) {
+    return Proxy.newProxyInstance(
+        ConnectionProxy.class.getClassLoader(),
+        new Class<?>[] {type, type == Connection.class ? BaseConnection.class : PGStatement.class},
+        calls);
   }
 
-  private SQLException explain(SQLException failed, boolean mayHaveCommitted) throws SQLException {
+  /**
+   * The error for the application.
+   *
+   * @param works whether the call belongs to a transaction. Others may follow a commit, such as a
+   *     pool's clean-up, and must not lead the application to repeat what it has committed
+   */
+  private SQLException explain(SQLException failed, boolean works, boolean mayHaveCommitted)
+      throws SQLException {
     String state = String.valueOf(failed.getSQLState());
     // A foreign server's errors have these states too, but leave this connection open.
     boolean lost =
@@ -62,17 +75,26 @@ final class ConnectionProxy {
       return failed;
     }
     if (mayHaveCommitted) {
-      unknown = true;
+      verdict = OUTCOME_UNKNOWN;
+    } else if (verdict.equals(NO_TRANSACTION)
+        && (works || connection.getTransactionState() != TransactionState.IDLE)) {
+      verdict = NOT_COMMITTED;
     }
+    String found = verdict;
     return new SQLNonTransientConnectionException(
         "the connection to %s is lost (%s). %s"
             .formatted(
                 session.server(),
                 session.aborted().orElse(failed.getMessage()),
-                unknown
-                    ? "The outcome of its last transaction is unknown: check whether it was committed before you repeat it"
-                    : "This call has committed nothing, and an open transaction is rolled back: get a new connection"),
-        unknown ? OUTCOME_UNKNOWN : NOT_COMMITTED,
+                switch (found) {
+                  case OUTCOME_UNKNOWN ->
+                      "The outcome of its last transaction is unknown: check whether it was committed before you repeat it";
+                  case NOT_COMMITTED ->
+                      "This call has committed nothing, and an open transaction is rolled back: get a new connection";
+                  default ->
+                      "No transaction was open, so do not repeat one that was committed: get a new connection";
+                }),
+        found,
         failed);
   }
 
@@ -112,6 +134,7 @@ final class ConnectionProxy {
           // The batch of a plain statement can hold any SQL.
           throw explain(
               failed,
+              executes || beginsOrCommits(name, first),
               sends && (commits || autoCommit || sql == null || COMMITS.matcher(sql).find()));
         }
         throw thrown.getTargetException();
@@ -124,9 +147,17 @@ final class ConnectionProxy {
         return proxy;
       }
       return result != null && Statement.class.isAssignableFrom(type)
-          ? wrap(new Calls(result, sql), type, PGStatement.class)
+          ? wrap(new Calls(result, sql), type)
           : result;
     }
+  }
+
+  private static boolean beginsOrCommits(String method, @Nullable Object first) {
+    return switch (method) {
+      case "createStatement", "prepareStatement", "prepareCall", "commit" -> true;
+      case "setAutoCommit" -> Boolean.FALSE.equals(first);
+      default -> false;
+    };
   }
 
   /** Closes an aborted connection first, so that a call which was not counted as sent is not. */

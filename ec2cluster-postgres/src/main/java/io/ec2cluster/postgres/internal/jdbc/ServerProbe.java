@@ -27,16 +27,14 @@ final class ServerProbe {
     this.address = address;
   }
 
-  /** Whether its port is closed, or has been silent for a while. */
+  /** Whether its port has been closed or silent for a while. A proxy may refuse for a moment. */
   boolean isDead() {
     if (System.nanoTime() - due < 0) {
       return false;
     }
     try (Socket socket = new Socket()) {
       socket.connect(address, (int) CONNECT_TIMEOUT.toMillis());
-    } catch (ConnectException closed) {
-      return true;
-    } catch (SocketTimeoutException | NoRouteToHostException silent) {
+    } catch (ConnectException | SocketTimeoutException | NoRouteToHostException missed) {
       return ++misses >= MOST_MISSES;
     } catch (IOException notAsked) {
       return false;
