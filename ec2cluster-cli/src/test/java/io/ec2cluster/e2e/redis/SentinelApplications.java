@@ -60,7 +60,7 @@ final class SentinelApplications {
     jvm.add(1, "-Dio.netty.hostsFileRefreshInterval=1000000000");
     start(first, jvm);
     start(first, List.of(python.toString(), "writer.py"));
-    start(first, List.of("node", "writer.js"));
+    start(first, List.of(installed.resolve("node").toString(), "writer.js"));
     start(first, List.of(installed.resolve("writer").toString()));
   }
 
