@@ -68,6 +68,14 @@ public interface Maintenance {
   }
 
   /**
+   * The names of the settings in the configuration that have no effect, because the server has
+   * values of its own that a reload leaves alone. None by default.
+   */
+  default Set<String> overridden() {
+    return Set.of();
+  }
+
+  /**
    * A server setting that weakens what the cluster promises.
    *
    * @param text the setting, its effect and what to do, without naming the member

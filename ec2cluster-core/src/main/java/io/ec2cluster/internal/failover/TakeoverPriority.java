@@ -6,9 +6,11 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** When a candidate may take over from a primary whose lease is over. */
 public enum TakeoverPriority {
@@ -57,19 +59,21 @@ public enum TakeoverPriority {
   }
 
   /**
-   * Compares this node with the other candidates. Of those with equal data, the one with the
-   * smallest instance id goes first.
+   * Compares this node with the other candidates. Of those with equal data, one that is not
+   * outdated goes first, and then the one with the smallest instance id.
    *
    * @param own what this node's engine says about itself
    * @param oldPrimary the owner of the role record
    * @param answers of the other candidates and the old primary, by instance id
+   * @param outdated the candidates that lack the cluster's configuration
    */
   public static TakeoverPriority of(
       Heartbeat lease,
       String self,
       Standing own,
       String oldPrimary,
-      Map<String, Standing> answers) {
+      Map<String, Standing> answers,
+      Set<String> outdated) {
     Standing old = answers.get(oldPrimary);
     if (whyNot(lease, own).isPresent() || (old != null && old.isPrimary())) {
       return NEVER;
@@ -81,7 +85,9 @@ public enum TakeoverPriority {
             answer.position().ifPresent(position -> positions.put(id, position));
           }
         });
-    TakeoverPriority priority = byPosition(lease, self, own.position(), positions);
+    Comparator<String> ties =
+        Comparator.<String, Boolean>comparing(outdated::contains).thenComparing(id -> id);
+    TakeoverPriority priority = byPosition(lease, self, own.position(), positions, ties);
     // A running replica is promoted sooner than a stopped server starts.
     return priority == FIRST && own.isPrimary() && !positions.isEmpty() ? LATER : priority;
   }
@@ -92,10 +98,15 @@ public enum TakeoverPriority {
   }
 
   private static TakeoverPriority byPosition(
-      Heartbeat lease, String self, Optional<Position> own, Map<String, Position> others) {
+      Heartbeat lease,
+      String self,
+      Optional<Position> own,
+      Map<String, Position> others,
+      Comparator<String> ties) {
     boolean isLast =
         others.entrySet().stream()
-            .anyMatch(other -> isAhead(other.getValue(), other.getKey(), own, self));
+            .anyMatch(
+                other -> isAhead(other.getValue(), own, ties.compare(other.getKey(), self) < 0));
     if (lease.answers() == 0) {
       return isLast ? LATER : FIRST;
     }
@@ -106,9 +117,9 @@ public enum TakeoverPriority {
         : isLast ? LATER : FIRST;
   }
 
-  private static boolean isAhead(Position other, String id, Optional<Position> own, String self) {
+  private static boolean isAhead(Position other, Optional<Position> own, boolean winsTie) {
     int order = own.map(other::compareTo).orElse(1);
-    return order > 0 || (order == 0 && id.compareTo(self) < 0);
+    return order > 0 || (order == 0 && winsTie);
   }
 
   private static long countResponses(Heartbeat lease, String self, Map<String, Position> others) {

@@ -684,7 +684,8 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
                 ? Standings.of(Role.PRIMARY, position(), Optional.empty())
                 : standing(position()),
             record.owner().instanceId(),
-            answers));
+            answers,
+            Set.of()));
   }
 
   private Standing standing(Position position) {

@@ -7,6 +7,7 @@ import io.ec2cluster.spi.Standing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Whether i-2 may take over from i-0, and whether it goes before i-1 and i-3. */
@@ -60,6 +61,19 @@ class TakeoverPriorityTest {
   }
 
   @Test
+  void anOutdatedConfigurationLosesATieButNotAgainstLessData() {
+    assertThat(
+            TakeoverPriority.of(ASYNCHRONOUS, "i-2", OWN, "i-0", Map.of("i-1", OWN), Set.of("i-1")))
+        .isEqualTo(TakeoverPriority.FIRST);
+    Set<String> self = Set.of("i-2");
+    assertThat(TakeoverPriority.of(ASYNCHRONOUS, "i-2", OWN, "i-0", Map.of("i-3", OWN), self))
+        .isEqualTo(TakeoverPriority.LATER);
+    Map<String, Standing> less = Map.of("i-3", Standings.replicaAt(99));
+    assertThat(TakeoverPriority.of(ASYNCHRONOUS, "i-2", OWN, "i-0", less, self))
+        .isEqualTo(TakeoverPriority.FIRST);
+  }
+
+  @Test
   void moreDataGoesFirstAndThenTheSmallerId() {
     assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-3", Standings.replicaAt(101))))
         .isEqualTo(TakeoverPriority.LATER);
@@ -95,6 +109,6 @@ class TakeoverPriorityTest {
   }
 
   private static TakeoverPriority of(Heartbeat lease, Standing own, Map<String, Standing> answers) {
-    return TakeoverPriority.of(lease, "i-2", own, "i-0", answers);
+    return TakeoverPriority.of(lease, "i-2", own, "i-0", answers, Set.of());
   }
 }

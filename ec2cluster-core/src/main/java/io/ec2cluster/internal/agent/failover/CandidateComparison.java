@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TakeoverPriority;
+import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.role.RoleRecord;
@@ -21,6 +22,7 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,9 @@ final class CandidateComparison {
 
   /** The engine for all comparisons under this lease: it may remember what has cost a login. */
   private Optional<EngineNode> comparing = Optional.empty();
+
+  /** The candidates that lacked the cluster's configuration when this lease was first seen. */
+  private Set<String> outdated = Set.of();
 
   private volatile Optional<Heartbeat> lease = Optional.empty();
   private volatile Optional<PoolMembers> pool = Optional.empty();
@@ -126,6 +131,7 @@ final class CandidateComparison {
       lease = Optional.of(now);
       now.holder().ifPresent(silent -> threads.execute(this::preparePromotion));
       pool = readPool(context, node);
+      outdated = readOutdated(context, now, record.owner().instanceId());
       question = Optional.empty();
     }
     return compare(now, record, comparing.orElseThrow());
@@ -168,6 +174,21 @@ final class CandidateComparison {
     }
   }
 
+  /** It only breaks a tie, so candidates may come to different results. */
+  private Set<String> readOutdated(OperationContext context, Heartbeat now, String primary) {
+    if (context.settings().clusterConfig().isEmpty() || now.candidates().size() < 2) {
+      return Set.of();
+    }
+    List<String> members = new ArrayList<>(now.candidates());
+    members.add(primary);
+    try {
+      return MemberFacts.outdated(
+          calls.within(TIMEOUT, () -> MemberFacts.read(context, members)), primary);
+    } catch (Ec2ClusterException unknown) {
+      return Set.of();
+    }
+  }
+
   private TakeoverPriority compare(Heartbeat free, RoleRecord record, EngineNode node) {
     Standing own = node.standing();
     Optional<String> whyNot = TakeoverPriority.whyNot(free, own).or(() -> lack(record, own));
@@ -179,7 +200,7 @@ final class CandidateComparison {
     try {
       Member old = PoolMembers.of(record.owner());
       Map<String, Standing> answers = ask(node, othersThan(old.instanceId(), free), old);
-      return TakeoverPriority.of(free, self, own, old.instanceId(), answers);
+      return TakeoverPriority.of(free, self, own, old.instanceId(), answers, outdated);
     } catch (Ec2ClusterException unknown) {
       return TakeoverPriority.withoutAnswers(free);
     }

@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -41,6 +42,7 @@ import java.util.stream.Collectors;
  * @param settings a short hash of each value, since a value may hold a secret
  * @param pending what waits for a restart
  * @param unapplied the other settings in which the server differs from its configuration
+ * @param overridden the settings of its configuration that something else sets too
  * @param shared empty without {@code cluster-config}
  */
 public record MemberFacts(
@@ -49,6 +51,7 @@ public record MemberFacts(
     List<String> pending,
     boolean primaryFirst,
     List<String> unapplied,
+    List<String> overridden,
     Optional<Shared> shared) {
   private static final int HASH_LENGTH = 6;
   private static final int KEY_LENGTH = 16;
@@ -107,6 +110,10 @@ public record MemberFacts(
         node.maintenance().stream()
             .flatMap(engine -> Interruptible.ask(engine::unapplied).stream())
             .filter(name -> !pending.contains(name))
+            .sorted()
+            .toList(),
+        node.maintenance().stream()
+            .flatMap(engine -> engine.overridden().stream())
             .sorted()
             .toList(),
         NodeCopy.state(context).map(Shared::of));
@@ -173,6 +180,7 @@ public record MemberFacts(
         QueryString.words(fields, "pending"),
         Boolean.parseBoolean(fields.get("primary-first")),
         QueryString.words(fields, "unapplied"),
+        QueryString.words(fields, "overridden"),
         Optional.ofNullable(fields.get("config"))
             .map(
                 version ->
@@ -190,6 +198,9 @@ public record MemberFacts(
           own.failure().ifPresent(why -> fields.put("config-failure", why));
           own.initial().ifPresent(text -> fields.put("config-initial", text));
         });
+    if (!overridden.isEmpty()) {
+      fields.put("overridden", String.join(" ", overridden));
+    }
     fields.putAll(
         Map.of(
             "version",
@@ -272,6 +283,11 @@ public record MemberFacts(
                 "%s runs with other settings than its file has: %s. 'ec2cluster reload' there applies them"
                     .formatted(id, String.join(", ", facts.unapplied)));
           }
+          if (!facts.overridden.isEmpty()) {
+            lines.add(
+                "%s does not use the configured %s, because the server has a value of its own. 'ec2cluster reload' there says how to remove it"
+                    .formatted(id, String.join(", ", facts.overridden)));
+          }
         });
     difference(all, MemberFacts::version, true)
         .ifPresent(who -> lines.add("the versions differ: " + who));
@@ -305,6 +321,19 @@ public record MemberFacts(
           .forEach(lines::add);
     }
     return lines;
+  }
+
+  /** The members that cannot take the configuration, or have an earlier one than the primary. */
+  public static Set<String> outdated(Map<String, MemberFacts> all, String primary) {
+    long current =
+        Optional.ofNullable(all.get(primary)).flatMap(MemberFacts::configVersion).orElse(0L);
+    return Set.copyOf(
+        Maps.filterValues(
+                all,
+                facts ->
+                    facts.configFailure().isPresent()
+                        || facts.configVersion().orElse(current) < current)
+            .keySet());
   }
 
   private static Optional<String> differentVersions(Map<String, MemberFacts> all) {

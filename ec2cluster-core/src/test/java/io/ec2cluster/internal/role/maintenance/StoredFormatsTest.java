@@ -35,7 +35,13 @@ class StoredFormatsTest {
   void noticesNameWhoWaitsAndWhoDiffers() {
     MemberFacts old =
         new MemberFacts(
-            "15.8", Map.of("jit", "aa"), List.of("upgrade"), false, List.of(), Optional.empty());
+            "15.8",
+            Map.of("jit", "aa"),
+            List.of("upgrade"),
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty());
     MemberFacts fresh = MemberFacts.parse("version=15.9&settings=jit%3Daa%26work_mem%3Dbb");
     assertThat(MemberFacts.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
         .containsExactly(
@@ -80,11 +86,34 @@ class StoredFormatsTest {
   void aMemberThatRunsWithOtherSettingsThanItsFileIsNamed() {
     MemberFacts facts =
         new MemberFacts(
-            "15.8", Map.of(), List.of(), false, List.of("hba", "jit"), Optional.empty());
+            "15.8",
+            Map.of(),
+            List.of(),
+            false,
+            List.of("hba", "jit"),
+            List.of("work_mem"),
+            Optional.empty());
 
     assertThat(MemberFacts.notices(Map.of("i-1", MemberFacts.parse(facts.text()))))
-        .singleElement()
-        .asString()
-        .startsWith("i-1 runs with other settings than its file has: hba, jit.");
+        .satisfiesExactly(
+            line ->
+                assertThat(line)
+                    .startsWith("i-1 runs with other settings than its file has: hba, jit."),
+            line -> assertThat(line).startsWith("i-1 does not use the configured work_mem,"));
+  }
+
+  @Test
+  void aMemberIsOutdatedOnlyIfThatIsKnown() {
+    Map<String, MemberFacts> all =
+        Map.of(
+            "primary", MemberFacts.parse("config=2"),
+            "same", MemberFacts.parse("config=2"),
+            "on-trial", MemberFacts.parse("config=3"),
+            "new", MemberFacts.parse("config="),
+            "behind", MemberFacts.parse("config=1"),
+            "failing", MemberFacts.parse("config=2&config-failure=no+library"));
+
+    assertThat(MemberFacts.outdated(all, "primary")).containsExactlyInAnyOrder("behind", "failing");
+    assertThat(MemberFacts.outdated(all, "unknown")).containsExactly("failing");
   }
 }

@@ -298,6 +298,13 @@ public final class Reload implements Maintenance {
   }
 
   @Override
+  public Set<String> overridden() {
+    return server.settings().manage()
+        ? server.config().overridden(server.sizedSettings()).keySet()
+        : Set.of();
+  }
+
+  @Override
   public List<Caveat> caveatsOf(Member member) {
     return new Durability(server).of(member);
   }
