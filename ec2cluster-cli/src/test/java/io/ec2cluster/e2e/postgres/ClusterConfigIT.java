@@ -14,6 +14,7 @@ import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
 import io.ec2cluster.postgres.PostgresEngine;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -230,6 +231,11 @@ class ClusterConfigIT {
         Files.writeString(nodes.folder().resolve("comments.yaml"), "---\r\n # to do\r\n");
     assertThat(onLaptop("config", "apply", comments.toString()).expect(2).errors())
         .contains("only comments");
+    Path partial =
+        Files.writeString(
+            nodes.folder().resolve("partial.yaml"), "postgres: {settings: {work_mem: 5MB}}");
+    assertThat(nodes.run(first, "config", "apply", partial.toString()).expect(2).text("message"))
+        .contains("lacks failover, which version 0 has", "write 'failover: off'");
     assertThat(store).isEmptyDirectory();
 
     ToolRun unfinished = nodes.start(first, "config", "apply", good);
@@ -243,6 +249,52 @@ class ClusterConfigIT {
         .contains("found 1, whose rollout did not finish");
     onLaptop("config", "apply", "--version", "0", "--force").expect(0);
     assertThat(onLaptop("config", "get").output()).isEqualTo(text(SMALL));
+  }
+
+  @Test
+  @Tag("full")
+  void whatWasSetByHandIsNeitherOpenedNorHidden() throws Exception {
+    startCluster();
+    nodes.sql(
+        first,
+        "CREATE ROLE dba LOGIN SUPERUSER; CREATE ROLE heir LOGIN IN ROLE dba; CREATE ROLE plain LOGIN");
+    nodes.sql(third, "ALTER SYSTEM SET work_mem = '3MB'");
+    Path ssm = Files.createDirectories(nodes.folder().resolve("cloud/ssm"));
+    Files.writeString(ssm.resolve("known"), TestSecrets.MARK);
+    String users = "  users: {dba: P, heir: P, plain: P}".replace("P", "{password: 'ssm:/known'}");
+
+    assertThat(
+            onLaptop("config", "apply", file(SMALL + ", work_mem: 9MB", users))
+                .expect(0)
+                .toString())
+        .contains("'dba' keeps its password", "'heir' keeps its password");
+
+    assertThat(
+            nodes.sql(
+                first,
+                "SELECT rolname FROM pg_authid WHERE rolname IN ('dba', 'heir', 'plain') AND rolpassword > ''"))
+        .isEqualTo("plain");
+    assertThat(onLaptop("status").toString())
+        .containsOnlyOnce("does not use the configured")
+        .contains("i-13 does not use the configured work_mem");
+  }
+
+  @Test
+  @Tag("full")
+  void ofTwoEqualReplicasTheOneWithTheCurrentVersionTakesOver() throws Exception {
+    startCluster();
+    agent(second).process().destroy();
+    agent(second).await();
+    edit(second, "jit:", "work_mem: 1MB, jit:");
+    onLaptop("config", "apply", file(SMALL + ", work_mem: 9MB"), "--skip", "i-12").expect(0);
+    startAgent(second);
+    awaitMetric(second, "ec2cluster_config_outdated", 1);
+    awaitMetric(first, "ec2cluster_failover_candidates", 2);
+
+    nodes.die(first, agent(first));
+
+    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
+    assertThat(primary()).isEqualTo(third);
   }
 
   /** No listed setting is described as a file or a command, and each restart is announced. */

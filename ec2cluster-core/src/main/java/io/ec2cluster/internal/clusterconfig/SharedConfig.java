@@ -16,6 +16,7 @@ import io.ec2cluster.spi.RoleEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -115,6 +116,12 @@ public final class SharedConfig {
   /** The names of the settings in which two versions differ. */
   public List<String> changedNames(ConfigVersion before, ConfigVersion after) {
     return changes(before.text(), after.text()).stream().map(ConfigChange::name).toList();
+  }
+
+  /** Whether a text has a key, with or without a value. */
+  public static boolean has(String text, List<String> key) {
+    return ConfigChange.leaves(tree(text)).keySet().stream()
+        .anyMatch(path -> Collections.indexOfSubList(path, key) == 0);
   }
 
   private static ConfigNode.Mapping tree(String text) {

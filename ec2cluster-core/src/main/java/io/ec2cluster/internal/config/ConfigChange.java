@@ -41,7 +41,7 @@ public record ConfigChange(
   }
 
   /** The values by their paths. A key without a value has none. */
-  static Map<List<String>, List<String>> leaves(ConfigNode.Mapping tree) {
+  public static Map<List<String>, List<String>> leaves(ConfigNode.Mapping tree) {
     Map<List<String>, List<String>> leaves = new LinkedHashMap<>();
     addLeaves(List.of(), tree, leaves);
     return leaves;

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.role.config;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
@@ -43,6 +45,14 @@ final class ApplyPlan {
 
   private static final Optional<List<String>> AUTOMATIC = Optional.of(List.of("automatic"));
 
+  /** Without one of these a cluster loses service or safety. Each has the value that removes it. */
+  private static final ImmutableMap<List<String>, String> NEVER_DROPPED =
+      ImmutableMap.of(
+          List.of("failover"), "failover: off",
+          List.of("synchronous"), "synchronous: {replicas: 0}",
+          List.of("postgres", "hba"), "hba: []",
+          List.of("redis", "users"), "users: {}");
+
   private static final Pattern NO_CONTENT = Pattern.compile("(---|\\.\\.\\.)?\\s*(#.*)?");
 
   private final OperationContext context;
@@ -80,6 +90,7 @@ final class ApplyPlan {
                     ? ConfigQueries.initial(context, config)
                     : ConfigQueries.knownInitial(context, config));
     this.changes = config.changes(current.text(), text);
+    options.file().ifPresent(this::refusePartial);
     this.reservation = new Reservation(config.store(), context.time());
   }
 
@@ -89,9 +100,28 @@ final class ApplyPlan {
     if (text.lines().map(String::strip).allMatch(line -> NO_CONTENT.matcher(line).matches())) {
       throw new UsageException(
           file
-              + " is empty or has only comments, expected the whole configuration. To remove every key, write {} into it");
+              + " is empty or has only comments, expected the whole configuration. 'ec2cluster config get' prints the current one");
     }
     return text;
+  }
+
+  /** People write a file with only the setting that they want to change. */
+  private void refusePartial(Path file) {
+    Map<List<String>, String> dropped =
+        Maps.filterKeys(
+            NEVER_DROPPED,
+            key -> SharedConfig.has(current.text(), key) && !SharedConfig.has(text, key));
+    if (!dropped.isEmpty()) {
+      throw new UsageException(
+          "%s lacks %s, which version %d has: expected the whole configuration, so edit what 'ec2cluster config get' prints. If you mean to remove that, write '%s'. Nothing was changed"
+              .formatted(
+                  file,
+                  dropped.keySet().stream()
+                      .map(key -> String.join(".", key))
+                      .collect(Collectors.joining(" and ")),
+                  current.number(),
+                  String.join("' and '", dropped.values())));
+    }
   }
 
   /**

@@ -15,7 +15,15 @@ final class RoleAndDatabaseCatalog {
   private static final String QUESTION =
       """
       SET search_path = pg_catalog;
-      SELECT 'role', rolname, rolcanlogin, rolpassword FROM pg_authid
+      SELECT 'role', rolname, rolcanlogin, rolpassword,
+        EXISTS (
+          SELECT FROM pg_roles mighty
+          WHERE pg_has_role(r.oid, mighty.oid, 'MEMBER')
+            AND (mighty.rolsuper
+              OR mighty.rolcreaterole AND current_setting('server_version_num')::int < 160000
+              OR mighty.rolname IN ('pg_execute_server_program', 'pg_read_server_files',
+                'pg_write_server_files')))
+      FROM pg_authid r
       WHERE rolname = ANY (ARRAY[%s]::name[]);
       SELECT 'database', datname, pg_get_userbyid(datdba) FROM pg_database
       WHERE datname = ANY (ARRAY[%s]::name[]);
@@ -39,7 +47,8 @@ final class RoleAndDatabaseCatalog {
 
   /** That of a server that initdb has just made. */
   static RoleAndDatabaseCatalog ofNewServer(Server server) {
-    return new RoleAndDatabaseCatalog(List.of(List.of("role", server.layout().user(), "t", "")));
+    return new RoleAndDatabaseCatalog(
+        List.of(List.of("role", server.layout().user(), "t", "", "t")));
   }
 
   private static String question(PostgresSettings settings) {
@@ -66,6 +75,14 @@ final class RoleAndDatabaseCatalog {
   boolean hasPassword(String role, Secret password) {
     Optional<List<String>> row = row("role", role);
     return row.isPresent() && PasswordVerifier.matches(row.get().get(3), role, password);
+  }
+
+  /**
+   * Whether a role can run programs or use files as the server's user. Before Postgres 16,
+   * CREATEROLE lets it grant itself that (documentation of 15, "Role Attributes").
+   */
+  boolean reachesTheMachine(String role) {
+    return row("role", role).filter(row -> row.get(4).equals("t")).isPresent();
   }
 
   /** Empty if there is no such database. */

@@ -72,7 +72,16 @@ public final class UserPasswords {
       String name = user.getKey();
       Optional<Secret> password =
           catalog.hasRole(name) ? current(name, user.getValue(), step) : Optional.empty();
-      if (password.isPresent() && !catalog.hasPassword(name, password.get())) {
+      if (password.isEmpty() || catalog.hasPassword(name, password.get())) {
+        continue;
+      }
+      // Whoever may change the cluster's configuration must not get a shell.
+      if (server.context().settings().clusterConfig().isPresent()
+          && catalog.reachesTheMachine(name)) {
+        step.notDone(
+            "the user '%s' keeps its password, because it can run programs or use files on the nodes: set it with \\password in psql, or take those rights away and use admin: true"
+                .formatted(name));
+      } else {
         server
             .sql()
             .administer(
