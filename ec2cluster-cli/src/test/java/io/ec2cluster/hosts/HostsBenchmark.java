@@ -145,6 +145,27 @@ class HostsBenchmark {
     }
   }
 
+  /** The command ends when all three servers have the value, and the version is current. */
+  @Test
+  void configApplyWithoutRestarts() throws IOException, InterruptedException {
+    Stack stack = Stack.of(vpc, Engine.POSTGRES, Program.deb());
+    Cluster cluster =
+        new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
+    Host desk = cluster.nodesBut(cluster.awaitAll()).get(0);
+    desk.runAsOperator("ec2cluster config get >/root/first.yaml");
+    for (int round = 0; round < ROUNDS; round++) {
+      String size = (5 + round) + "MB";
+      desk.run("sed 's/settings: {/&work_mem: %s, /' /root/first.yaml >/root/next".formatted(size));
+      long begun = System.nanoTime();
+      desk.runAsOperator("ec2cluster config apply /root/next");
+      note("s for config apply", Duration.ofNanos(System.nanoTime() - begun));
+      for (Host node : cluster.nodes()) {
+        assertThat(node.run("cd /; runuser -u postgres -- psql -XAtc 'SHOW work_mem'"))
+            .isEqualTo(size);
+      }
+    }
+  }
+
   private void noteFirstOrders(Map<String, Shop> shops, String event, Host primary) {
     Instant ready =
         Instant.parse(
