@@ -110,6 +110,34 @@ class AgentViewTest {
   }
 
   @Test
+  void aConflictSaysWhichAddressOfANameLeadsWhere() throws IOException, InterruptedException {
+    Member local = new Member("i-4", "127.0.0.1", 5432);
+    agents.agree(primary(FIRST, 1), FIRST);
+    agents.answer(local, "primary.staging.example.com", primary(local, 1), List.of(local));
+    String name = agents.at(local).replace(local.host(), "localhost");
+
+    try (AgentView view = AgentView.of(agents.at(FIRST) + "," + name)) {
+      await(() -> view.problem().orElse("").contains("several clusters"));
+
+      assertThat(view.problem().orElseThrow())
+          .contains(
+              name + " (127.0.0.1) to maindb at primary.staging", agents.at(FIRST) + " to maindb");
+    }
+  }
+
+  @Test
+  void aNameWithoutAnAddressIsNotBlamedOnTheAgents() throws InterruptedException {
+    // Refused like an unknown name, but without a question to any name server.
+    try (AgentView view = AgentView.of("[fd00::5::1]")) {
+      await(() -> view.problem().orElse("").contains("does not resolve"));
+
+      assertThat(view.problem().orElseThrow())
+          .contains("Check the spelling")
+          .doesNotContain("port");
+    }
+  }
+
+  @Test
   void aPromotedNodeIsNoReplicaWhateverItsAgentSaidLast() throws IOException, InterruptedException {
     agents.agree(primary(FIRST, 1), FIRST, SECOND, THIRD);
     try (AgentView view = follow(FIRST)) {

@@ -25,8 +25,10 @@ class DriverTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "postgres://localhost/app?password=hush | another form",
-        "postgresql://localhost?password=hush | another form",
+        "postgres://localhost/app?password=hush | begins with 'jdbc:ec2cluster:postgres://': expected",
+        "postgresql:/localhost/app?password=hush | begins with 'jdbc:ec2cluster:postgresql:/'",
+        "postgresql://localhost/app/?password=hush | found a further /",
+        "postgresql://localhost?password=hush | found no /DATABASE",
         "postgresql://app:hush@localhost/app | user and password as parameters",
         "postgresql://localhost:80o8/app?password=hush | found 'localhost:80o8'",
         "postgresql://localhost/app?targetServerType=replica | found targetServerType=replica",

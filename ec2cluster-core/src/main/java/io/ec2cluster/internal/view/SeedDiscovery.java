@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds a tracker's members through the names that a user has given: at the start, and whenever no
@@ -22,10 +24,14 @@ import java.util.stream.Stream;
  * gives the address of a terminated instance to others. Thread-safe.
  */
 public final class SeedDiscovery {
+  private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** While members answer, they are likely to name the next primary themselves. */
   private static final int CALM_TICKS = 5;
+
+  private static final String NAME_REMEDY =
+      "Check the spelling, and that this machine can resolve the names of the cluster's DNS zone";
 
   private final List<AgentAddress> seeds;
   private final Optional<String> engine;
@@ -35,6 +41,7 @@ public final class SeedDiscovery {
   private volatile Optional<Topology> first = Optional.empty();
   private volatile int agentPort;
   private volatile List<String> failures;
+  private volatile List<AgentAddress> unresolved = List.of();
   private volatile Optional<String> conflict = Optional.empty();
 
   /**
@@ -82,9 +89,7 @@ public final class SeedDiscovery {
               .collect(Collectors.joining("; "));
       return conflict.or(
           () ->
-              Optional.of(
-                  "no agent of the cluster answers (%s). A port after a name has to be the agent's, not the server's. %s"
-                      .formatted(reasons, ProblemLog.REMEDY)));
+              Optional.of("no agent of the cluster answers (%s). %s".formatted(reasons, remedy())));
     }
     return tracker
         .outdated()
@@ -92,6 +97,15 @@ public final class SeedDiscovery {
             old ->
                 "%s calls itself the primary of epoch %d, which is over, so it is not believed. If the cluster was deleted and founded anew, restart this application"
                     .formatted(old.instanceId(), old.epoch()));
+  }
+
+  private String remedy() {
+    if (first.isPresent()) {
+      return ProblemLog.REMEDY;
+    }
+    return unresolved.equals(seeds)
+        ? NAME_REMEDY
+        : "A port after a name has to be the agent's, not the server's. " + ProblemLog.REMEDY;
   }
 
   private void run() throws InterruptedException {
@@ -102,6 +116,13 @@ public final class SeedDiscovery {
       }
       if (first.isPresent() && answered.getCount() > 0) {
         tracker.awaitAllAsked(SeedSurvey.GRACE);
+        // Otherwise a typo would show only on the day when the other names fail.
+        unresolved.forEach(
+            seed ->
+                LOG.warn(
+                    "{} does not resolve, so only the other hosts lead to the cluster. {}",
+                    seed.host(),
+                    NAME_REMEDY));
         answered.countDown();
       }
       log.note(problem());
@@ -117,6 +138,7 @@ public final class SeedDiscovery {
     }
     List<String> reasons = new ArrayList<>(result.failures());
     result.answers().forEach(one -> take(one.seed(), one.topology()).ifPresent(reasons::add));
+    unresolved = result.unresolved();
     failures = reasons;
   }
 
@@ -141,14 +163,14 @@ public final class SeedDiscovery {
       conflict =
           Optional.of(
               answers.stream()
-                  .map(answer -> answer.seed() + " to " + name(answer.topology()))
+                  .map(answer -> answer.source() + " to " + name(answer.topology()))
                   .distinct()
                   .sorted()
                   .collect(
                       Collectors.joining(
                           ", ",
                           "the addresses lead to several clusters: ",
-                          ". Expected those of one: remove the others")));
+                          ". Expected those of one: remove the others, or correct their DNS records")));
     }
   }
 

@@ -22,19 +22,30 @@ final class SeedSurvey {
   private final Optional<String> engine;
   private final List<Answer> answers = new ArrayList<>();
   private final Map<AgentAddress, String> failures = new LinkedHashMap<>();
+  private final List<AgentAddress> unresolved = new ArrayList<>();
   private int pending;
   private long end = System.nanoTime() + TIMEOUT.toNanos();
 
   /** What the agent at one address of a seed has said. */
-  record Answer(AgentAddress seed, Topology topology) {}
+  record Answer(AgentAddress seed, String address, Topology topology) {
+    /** With the address, because a name can have several. */
+    String source() {
+      return seed + (seed.host().equals(address) ? "" : " (" + address + ")");
+    }
+  }
 
   /**
    * What has come back.
    *
    * @param failures one for each seed of which no address has answered
+   * @param unresolved the seeds whose names have no address
    * @param complete whether every address of every seed has answered
    */
-  record Result(List<Answer> answers, List<String> failures, boolean complete) {}
+  record Result(
+      List<Answer> answers,
+      List<String> failures,
+      List<AgentAddress> unresolved,
+      boolean complete) {}
 
   private SeedSurvey(Optional<String> engine) {
     this.engine = engine;
@@ -65,23 +76,29 @@ final class SeedSurvey {
         start(() -> askAt(seed, new AgentAddress(host.getHostAddress(), seed.port())));
       }
     } catch (UnknownHostException unknown) {
-      onFailure(seed, "the name does not resolve");
+      onUnresolved(seed);
     }
   }
 
   private void askAt(AgentAddress seed, AgentAddress address) {
     try (AgentConnection agent = new AgentConnection(address, engine)) {
-      onAnswer(seed, agent.get(Topology.PATH, Duration.ZERO).as(Topology.class));
+      Topology topology = agent.get(Topology.PATH, Duration.ZERO).as(Topology.class);
+      onAnswer(new Answer(seed, address.host(), topology));
     } catch (IOException silent) {
       onFailure(seed, AgentConnection.reason(silent));
     }
   }
 
-  private synchronized void onAnswer(AgentAddress seed, Topology answer) {
+  private synchronized void onAnswer(Answer answer) {
     if (answers.isEmpty()) {
       end = System.nanoTime() + GRACE.toNanos();
     }
-    answers.add(new Answer(seed, answer));
+    answers.add(answer);
+  }
+
+  private synchronized void onUnresolved(AgentAddress seed) {
+    unresolved.add(seed);
+    onFailure(seed, "the name does not resolve");
   }
 
   private synchronized void onFailure(AgentAddress seed, String reason) {
@@ -103,6 +120,7 @@ final class SeedSurvey {
             .filter(seed -> answers.stream().noneMatch(answer -> answer.seed().equals(seed)))
             .map(seed -> seed + ": " + failures.getOrDefault(seed, "no answer in time"))
             .toList(),
+        seeds.stream().filter(unresolved::contains).toList(),
         pending == 0 && failures.isEmpty());
   }
 }

@@ -22,6 +22,7 @@ public final class ClusterUrl {
 
   private static final Pattern FORM =
       Pattern.compile(SCHEME + "postgresql://([^/?@=]+)/([^/?@]*)(?:\\?(.*))?");
+  private static final Pattern BEGINNING = Pattern.compile(SCHEME + "[\\w-]*:?/*");
   private static final String TARGET = "targetServerType";
   private static final String LOGIN_TIMEOUT = "loginTimeout";
   private static final String SOCKET_FACTORY = "socketFactory";
@@ -77,11 +78,26 @@ public final class ClusterUrl {
     Matcher form = FORM.matcher(url.strip());
     if (!form.matches()) {
       throw invalid(
-          "the URL has another form than jdbc:ec2cluster:postgresql://HOST[:AGENT-PORT],.../DATABASE?PARAMETERS."
-              + " Check the spelling and the slashes, and give user and password as parameters");
+          "found %s: expected jdbc:ec2cluster:postgresql://HOST[:AGENT-PORT],.../DATABASE?PARAMETERS"
+              .formatted(flawOf(url)));
     }
     String query = form.group(3) == null ? "" : form.group(3);
     return new ClusterUrl(form.group(1), form.group(2), query, new Properties(info));
+  }
+
+  private static String flawOf(String url) {
+    Matcher beginning = BEGINNING.matcher(url);
+    String found = beginning.lookingAt() ? beginning.group() : "";
+    if (!found.equals(SCHEME + "postgresql://")) {
+      return "a URL that begins with '" + found + "'";
+    }
+    String path = url.substring(found.length()).split("\\?", 2)[0];
+    if (path.contains("@")) {
+      return "an @ in the URL, which takes user and password as parameters";
+    }
+    return path.contains("/")
+        ? "a further / or a stray character in the URL"
+        : "no /DATABASE after the URL's hosts";
   }
 
   private static Target parseTarget(String value) throws SQLException {
