@@ -232,6 +232,21 @@ class DriverIT {
         .hasMessageContaining("a healthy replica");
   }
 
+  @Test
+  void aSilentReplicaWhoseAgentAnswersDoesNotKeepReadersFromTheOthers() throws Exception {
+    agents.agree(primary(successor, 2), successor, first);
+    relay.silence();
+    String patient = "&sslResponseTimeout=100000&connectTimeout=100";
+    String reader = patient + "&targetServerType=preferSecondary";
+
+    assertThat(ask(connect(reader + "&loginTimeout=6"), ADDRESS)).isEqualTo(server.address());
+    assertThat(ask(connect(reader + "&loginTimeout=2"), ADDRESS))
+        .as("a timeout too short to share is not spent on it")
+        .isEqualTo(server.address());
+    assertThatThrownBy(() -> connect(patient + "&targetServerType=secondary&loginTimeout=0.3"))
+        .hasMessageContainingAll("i-1 (", "may reach that port");
+  }
+
   private void awaitReadersAt(Member member) throws SQLException {
     String address;
     do {

@@ -28,6 +28,15 @@ final class ConnectionRequest {
 
   private static final int TICKS_BETWEEN_ROUNDS = 12;
 
+  /** A first login in a new JVM can take a second, so a short timeout is not divided further. */
+  private static final Duration SHORTEST_TURN = Duration.ofSeconds(2);
+
+  /** A server whose login fails sooner than this costs little, and keeps its place in the order. */
+  private static final Duration SLOW_FAILURE = Duration.ofMillis(500);
+
+  private static final String SILENT =
+      " does not answer: check that this machine may reach that port";
+
   /** A server that stops, has crashed, or starts (Postgres's manual, appendix A). */
   static final Set<String> SERVER_DOWN = Set.of("57P01", "57P02", Session.CANNOT_CONNECT_NOW);
 
@@ -64,14 +73,21 @@ final class ConnectionRequest {
   private Optional<Connection> tryEach(List<Server> servers)
       throws SQLException, InterruptedException {
     int refusals = 0;
+    int untried = servers.size();
     for (Server server : servers) {
+      Duration share = Duration.ofNanos(deadline - System.nanoTime()).dividedBy(untried--);
+      Duration turn = share.compareTo(SHORTEST_TURN) > 0 ? share : SHORTEST_TURN;
       try {
-        Optional<Connection> made = isLate() ? Optional.empty() : logIn(server);
+        Optional<Connection> made = isLate() ? Optional.empty() : logIn(server, turn);
         if (made.isPresent()) {
           return made;
         }
       } catch (SQLException failed) {
-        lastAttempt = server + ": " + failed.getMessage();
+        lastAttempt =
+            server
+                + (failed.getCause() instanceof SocketTimeoutException
+                    ? SILENT
+                    : ": " + failed.getMessage());
         lastFailure = failed;
         if (!isTemporary(failed) && ++refusals == servers.size()) {
           throw failed;
@@ -81,19 +97,24 @@ final class ConnectionRequest {
     return Optional.empty();
   }
 
-  /** Empty if the server is no longer suitable, or the time is over. */
-  private Optional<Connection> logIn(Server server) throws SQLException, InterruptedException {
+  /** Empty if the server is no longer suitable, or its turn or the time is over. */
+  private Optional<Connection> logIn(Server server, Duration turn)
+      throws SQLException, InterruptedException {
+    long began = System.nanoTime();
     Session session = cluster.open(server);
     boolean taken = false;
     try {
       Future<Connection> login = session.logIn(url);
-      while (!isLate() && session.aborted().isEmpty() && suitable().contains(server)) {
+      while (!isLate()
+          && !hasPassed(turn, began)
+          && session.aborted().isEmpty()
+          && suitable().contains(server)) {
         try {
           Connection made = login.get(TICK.toMillis(), TimeUnit.MILLISECONDS);
           taken = true;
           return Optional.of(ConnectionProxy.of(made, session));
         } catch (TimeoutException notYet) {
-          lastAttempt = lastFailure == null ? server + " does not answer" : lastAttempt;
+          lastAttempt = lastFailure == null ? server + SILENT : lastAttempt;
         }
       }
       return Optional.empty();
@@ -107,6 +128,9 @@ final class ConnectionRequest {
     } finally {
       if (!taken) {
         session.abort("the login was given up");
+        if (hasPassed(SLOW_FAILURE, began)) {
+          cluster.avoid(server);
+        }
       }
     }
   }
@@ -124,14 +148,17 @@ final class ConnectionRequest {
 
   /**
    * The preferred role first, and in it the server to which this process has fewest connections.
+   * Those that have just kept a login waiting in vain come last.
    */
   private List<Server> inOrder(List<Server> servers) {
     boolean primaryLast = url.target() == ClusterUrl.Target.PREFER_SECONDARY;
     List<Server> used = servers.size() > 1 ? cluster.serversInUse() : List.of();
+    Set<Server> avoided = cluster.avoided();
     List<Server> ordered = new ArrayList<>(servers);
     Collections.shuffle(ordered);
     ordered.sort(
-        Comparator.comparing((Server server) -> server.isPrimary() == primaryLast)
+        Comparator.<Server, Boolean>comparing(avoided::contains)
+            .thenComparing(server -> server.isPrimary() == primaryLast)
             .thenComparing(server -> Collections.frequency(used, server)));
     return ordered;
   }
@@ -146,6 +173,10 @@ final class ConnectionRequest {
       }
     }
     return SERVER_DOWN.contains(String.valueOf(failed.getSQLState()));
+  }
+
+  private static boolean hasPassed(Duration time, long since) {
+    return System.nanoTime() - since >= time.toNanos();
   }
 
   private boolean isLate() {

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.jdbc;
 import io.ec2cluster.AgentView;
 import io.ec2cluster.api.Primary;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,12 @@ import org.slf4j.LoggerFactory;
 /** The sessions to one cluster. It aborts those to a former primary or a dead server. */
 final class FollowedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedCluster.class);
+  private static final Duration AVOID_FOR = Duration.ofSeconds(30);
 
   private final AgentView view;
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
   private final Map<Server, ServerProbe> probes = new HashMap<>();
+  private final Map<Server, Long> avoidedSince = new ConcurrentHashMap<>();
 
   FollowedCluster(String agents) {
     this.view = AgentView.of(agents, "postgres");
@@ -40,6 +43,16 @@ final class FollowedCluster {
   List<Server> serversInUse() {
     sessions.removeIf(Session::hasEnded);
     return sessions.stream().map(Session::server).toList();
+  }
+
+  /** Has a server tried last for a while. Its agent cannot know that it is silent to us. */
+  void avoid(Server server) {
+    avoidedSince.put(server, System.nanoTime());
+  }
+
+  Set<Server> avoided() {
+    avoidedSince.values().removeIf(since -> System.nanoTime() - since > AVOID_FOR.toNanos());
+    return Set.copyOf(avoidedSince.keySet());
   }
 
   private void onPrimary(Primary primary) {
