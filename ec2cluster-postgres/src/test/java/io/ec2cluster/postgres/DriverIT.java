@@ -275,6 +275,7 @@ class DriverIT {
         .isEqualTo(2);
     try (Statement statement = connection.createStatement()) {
       assertThat(statement.getConnection()).isSameAs(connection);
+      assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
       assertThatThrownBy(() -> statement.execute("DO 'BEGIN RAISE connection_failure; END'"))
           .isInstanceOf(PSQLException.class);
     }

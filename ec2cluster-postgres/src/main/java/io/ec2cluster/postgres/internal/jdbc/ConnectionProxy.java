@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -98,7 +99,7 @@ final class ConnectionProxy {
         failed);
   }
 
-  /** The calls of the connection, or of one statement. */
+  /** The calls of the connection, of its metadata, or of one statement. */
   private final class Calls implements InvocationHandler {
     private final Object target;
     private final @Nullable String prepared;
@@ -141,10 +142,14 @@ final class ConnectionProxy {
       }
     }
 
-    /** Gives the application proxies in place of pgjdbc's connection and statements. */
+    /** Gives the application proxies in place of pgjdbc's connection, statements and metadata. */
     private @Nullable Object own(@Nullable Object result, Class<?> type, @Nullable String sql) {
       if (type == Connection.class) {
         return proxy;
+      }
+      if (result != null && type == DatabaseMetaData.class) {
+        return Proxy.newProxyInstance(
+            ConnectionProxy.class.getClassLoader(), new Class<?>[] {type}, new Calls(result, null));
       }
       return result != null && Statement.class.isAssignableFrom(type)
           ? wrap(new Calls(result, sql), type)
