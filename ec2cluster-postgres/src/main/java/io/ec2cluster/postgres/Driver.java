@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * asks the agents where the primary is, and leaves the rest to pgjdbc. Thread-safe.
  *
  * <p>When the primary changes, it aborts the connections to the old one. A call then fails with the
- * SQL state 08007 if it may have committed something, and with 08003 otherwise. Nothing is
- * repeated.
+ * SQL state 08007 if it may have committed something, with 08003 if its transaction is rolled back,
+ * and with 08006 if none was open. Nothing is repeated.
  */
 public final class Driver implements java.sql.Driver {
   /** Shared, because each pool makes a driver of its own. */
