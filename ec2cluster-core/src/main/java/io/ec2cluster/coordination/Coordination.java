@@ -2,6 +2,7 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.lease.LeaseRecord;
 import java.util.random.RandomGenerator;
 
 /** Shared records and leases of one back end, by which nodes coordinate. Thread-safe. */
@@ -18,7 +19,7 @@ public final class Coordination {
   public Coordination(RecordTable table, Time time, RandomGenerator random) {
     this.table = table;
     this.records = new RecordStore(table, time, random);
-    this.leases = new Leases(records, time, random);
+    this.leases = new Leases(table, time, random);
   }
 
   /** The records. */
@@ -33,13 +34,7 @@ public final class Coordination {
    *     requests a second for a whole account
    */
   public Leases leases() {
-    if (!table.bearsHeartBeats()) {
-      throw new UsageException(
-          "coordination: provider: found the "
-              + table.id()
-              + ", which supports no heartbeats, and this needs leases; expected dynamodb (cloud: aws) or"
-              + " local (cloud: local)");
-    }
+    LeaseRecord.requireHeartbeats(table.id(), table.bearsHeartBeats());
     return leases;
   }
 }

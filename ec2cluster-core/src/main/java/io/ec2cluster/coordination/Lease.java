@@ -2,7 +2,7 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.lease.LeaseText;
+import io.ec2cluster.internal.lease.LeaseClaim;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -11,27 +11,22 @@ import java.util.Optional;
  * passed since the last successful heartbeat. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
-  private final RecordStore store;
+  private final Leases leases;
   private final Time time;
-  private final LeaseText text;
+  private final LeaseClaim claim;
   private final RecordKey key;
-  private StoredRecord record;
+  private final long token;
+  private final Duration length;
   private boolean ended;
-  private volatile long prolonged;
-  private volatile boolean lost;
   private Optional<LeaseRenewer> renewer = Optional.empty();
 
-  Lease(RecordStore store, Time time, StoredRecord record, LeaseText text, long begin) {
-    this.store = store;
+  Lease(Leases leases, Time time, LeaseClaim claim, RecordKey key, long token, Duration length) {
+    this.leases = leases;
     this.time = time;
-    this.key = record.key();
-    this.record = record;
-    this.text = text;
-    this.prolonged = begin;
-  }
-
-  static LeaseText textOf(StoredRecord record) {
-    return LeaseText.of(record.key().text(), record.value());
+    this.claim = claim;
+    this.key = key;
+    this.token = token;
+    this.length = length;
   }
 
   /** The key of the lease's record. */
@@ -41,12 +36,12 @@ public final class Lease implements AutoCloseable {
 
   /** The fencing token: the number of this grant, greater than that of every earlier grant. */
   public long token() {
-    return text.token();
+    return token;
   }
 
   /** How long the lease lasts after a heartbeat. */
   public Duration length() {
-    return text.length();
+    return length;
   }
 
   /**
@@ -54,8 +49,7 @@ public final class Lease implements AutoCloseable {
    * the lease is lost or released.
    */
   public Duration left() {
-    Duration left = text.length().minusNanos(time.nanos() - prolonged);
-    return lost || left.isNegative() ? Duration.ZERO : left;
+    return claim.left();
   }
 
   /** Whether the lease is still held, so that no other node can have it. */
@@ -73,7 +67,7 @@ public final class Lease implements AutoCloseable {
       throw new LeaseLostException(
           ("the lease %s (grant %s) is not held any more: no heartbeat arrived within %s s, or "
                   + "another node has taken it. Run again")
-              .formatted(key, text.token(), text.length().toSeconds()));
+              .formatted(key, token, length.toSeconds()));
     }
   }
 
@@ -85,13 +79,8 @@ public final class Lease implements AutoCloseable {
    *     held for the time that {@link #left} gives, and a later heartbeat settles it
    */
   public synchronized void renew() throws InterruptedException {
+    leases.settle(claim::renew);
     requireHeld();
-    long begin = time.nanos();
-    if (!write(text)) {
-      lost = true;
-      requireHeld();
-    }
-    prolonged = begin;
   }
 
   /**
@@ -127,40 +116,15 @@ public final class Lease implements AutoCloseable {
   }
 
   private synchronized void giveBack() {
-    boolean held = isHeld();
-    lost = true;
-    if (!held) {
+    if (!isHeld()) {
       return;
     }
     try {
-      write(text.givenBack());
+      leases.settle(claim::release);
     } catch (EnvironmentException unknown) {
       LeaseRenewer.LOG.debug("lease {} was not given back and will run out", key, unknown);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /**
-   * Replaces this grant's record, whichever of its heartbeats it holds: an unanswered one may have
-   * arrived since.
-   *
-   * @return false if the record no longer belongs to this grant
-   */
-  private boolean write(LeaseText next) throws InterruptedException {
-    for (int tries = 0; tries < 3; tries++) {
-      Optional<StoredRecord> written = store.replace(record, next.text());
-      if (written.isPresent()) {
-        record = written.get();
-        return true;
-      }
-      Optional<StoredRecord> now = store.read(key);
-      if (now.isEmpty() || !textOf(now.get()).grant().equals(text.grant())) {
-        return false;
-      }
-      record = now.get();
-    }
-    throw new EnvironmentException(
-        "the heartbeats of lease " + key + " overtake each other; expected one writer for a grant");
   }
 }

@@ -1,12 +1,15 @@
 package io.ec2cluster.coordination;
 
 import com.google.common.collect.Comparators;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.lease.LeaseText;
+import io.ec2cluster.internal.lease.LeaseClaim;
+import io.ec2cluster.internal.lease.LeaseRecord;
+import io.ec2cluster.internal.lease.LeaseRecord.Write;
 import io.ec2cluster.internal.util.Backoff;
-import io.ec2cluster.internal.util.Nonces;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,12 +34,17 @@ public final class Leases {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
-  private final RecordStore store;
+  /** Few, because a table has already repeated a request until its own deadline. */
+  private static final int ATTEMPTS = 4;
+
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
+
+  private final RecordTable table;
   private final Time time;
   private final RandomGenerator random;
 
-  Leases(RecordStore store, Time time, RandomGenerator random) {
-    this.store = store;
+  Leases(RecordTable table, Time time, RandomGenerator random) {
+    this.table = table;
     this.time = time;
     this.random = random;
   }
@@ -51,8 +59,8 @@ public final class Leases {
    * @param timeout how long to wait; if it is less than {@code length}, the lease of a dead holder
    *     cannot expire in time
    * @return empty if another node held the lease all the time
-   * @throws io.ec2cluster.EnvironmentException if the record cannot be read or written; if it was
-   *     written after all, the lease expires by itself
+   * @throws EnvironmentException if the record cannot be read or written; if it was written after
+   *     all, the lease expires by itself
    */
   public Optional<Lease> acquire(RecordKey key, String holder, Duration length, Duration timeout)
       throws InterruptedException {
@@ -66,79 +74,50 @@ public final class Leases {
     if (length.compareTo(SHORTEST) < 0) {
       throw new IllegalArgumentException("a lease of " + length + ": expected a second or more");
     }
+    LeaseClaim claim = new LeaseClaim(record(key), time, random, holder, length, Duration.ZERO);
     long begin = time.nanos();
-    Optional<SeenRecord> seen = Optional.empty();
     for (int attempt = 1; ; attempt++) {
-      Optional<StoredRecord> found = store.read(key);
-      seen = found.map(new Observation(seen, time.nanos())::at);
-      if (found.isEmpty() || (seen.isPresent() && isOver(seen.get()))) {
-        Optional<Lease> lease = take(key, found, holder, length);
-        if (lease.isPresent()) {
-          return lease;
-        }
+      claim.look();
+      settle(() -> claim.take(1));
+      Optional<Long> token = claim.token();
+      if (token.isPresent()) {
+        return Optional.of(new Lease(this, time, claim, key, token.get(), length));
       }
-      Duration left = timeout.minus(since(begin));
+      Duration left = timeout.minusNanos(time.nanos() - begin);
       if (left.isNegative() || left.isZero()) {
         return Optional.empty();
       }
-      time.sleep(shortest(jittered(Backoff.delay(FIRST_PAUSE, longestPause, attempt)), left, seen));
+      Duration pause = jittered(Backoff.delay(FIRST_PAUSE, longestPause, attempt));
+      Duration runOut = claim.untilRunOut();
+      time.sleep(Comparators.min(pause, runOut.isZero() ? left : Comparators.min(left, runOut)));
     }
   }
 
-  private Optional<Lease> take(
-      RecordKey key, Optional<StoredRecord> found, String holder, Duration length)
-      throws InterruptedException {
-    long token = found.map(record -> Lease.textOf(record).token()).orElse(0L) + 1;
-    LeaseText text = new LeaseText(holder, Nonces.fresh(random), token, length);
-    long begin = time.nanos();
-    Optional<StoredRecord> written =
-        found.isPresent()
-            ? store.replace(found.get(), text.text())
-            : store.create(key, text.text());
-    // If the answer came after the lease had expired, the lease is not used.
-    return written.map(record -> new Lease(store, time, record, text, begin)).filter(Lease::isHeld);
-  }
-
-  /**
-   * Whether the lease was released, or was not renewed for a full lease period since this node
-   * first saw it.
-   */
-  private boolean isOver(SeenRecord seen) {
-    LeaseText text = Lease.textOf(seen.record());
-    return text.isFree() || since(seen.first()).compareTo(text.length()) >= 0;
-  }
-
-  /** The shortest of the pause, the time left to wait, and the time until the lease expires. */
-  private Duration shortest(Duration pause, Duration left, Optional<SeenRecord> sighting) {
-    Duration end =
-        sighting
-            .map(seen -> Lease.textOf(seen.record()).length().minus(since(seen.first())))
-            .filter(until -> !until.isNegative() && !until.isZero())
-            .orElse(left);
-    return Comparators.min(Comparators.min(pause, left), end);
+  /** Repeats a change while its outcome is unknown. */
+  void settle(Runnable change) throws InterruptedException {
+    Backoff backoff = Backoff.betweenRequests(time, random, SETTLE_TIME);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        change.run();
+        return;
+      } catch (EnvironmentException unknown) {
+        if (attempt == ATTEMPTS || !backoff.pause()) {
+          throw unknown;
+        }
+      }
+    }
   }
 
   private Duration jittered(Duration pause) {
     return pause.dividedBy(2).plusNanos(random.nextLong(pause.toNanos()));
   }
 
-  private Duration since(long nanos) {
-    return Duration.ofNanos(time.nanos() - nanos);
-  }
-
-  /**
-   * A write of the record, and when this node first saw it.
-   *
-   * @param first by the monotonic clock
-   */
-  private record SeenRecord(StoredRecord record, long first) {}
-
-  /** One reading of the record. It keeps the earlier sighting if the record has not changed. */
-  private record Observation(Optional<SeenRecord> before, long now) {
-    SeenRecord at(StoredRecord record) {
-      return before
-          .filter(seen -> seen.record().isSameWrite(record))
-          .orElseGet(() -> new SeenRecord(record, now));
-    }
+  private LeaseRecord record(RecordKey key) {
+    Function<Write, StoredRecord> stored =
+        write -> new StoredRecord(key, write.value(), write.version(), write.nonce());
+    return new LeaseRecord(
+        key.text(),
+        () -> table.read(key).map(now -> new Write(now.value(), now.version(), now.nonce())),
+        (seen, next) -> table.put(seen.map(stored), stored.apply(next)));
   }
 }

@@ -107,12 +107,38 @@ class LeasesTest {
   @Test
   void heartBeatCountsFromBeforeItWasSent() throws Exception {
     Lease lease = leases.acquire(KEY, "i-1", LENGTH, NO_WAIT).orElseThrow();
-    table.writing(Fault.LOST);
+    table.writing(Fault.ANSWER_LOST).beforeRead(() -> time.advance(Duration.ofSeconds(3)));
 
     lease.renew();
 
-    assertThat(time.elapsed()).as("it was sent twice").isPositive();
-    assertThat(lease.left()).isEqualTo(LENGTH.minus(time.elapsed()));
+    assertThat(lease.left()).isEqualTo(LENGTH.minusSeconds(3));
+  }
+
+  @Test
+  void lostWritesAreSentAgain() throws Exception {
+    table.writing(Fault.LOST);
+    Lease lease = leases.acquire(KEY, "i-1", LENGTH, NO_WAIT).orElseThrow();
+    time.advance(Duration.ofSeconds(10));
+
+    table.writing(Fault.LOST);
+    lease.renew();
+    assertThat(lease.left()).isEqualTo(LENGTH);
+    table.writing(Fault.LOST);
+    lease.close();
+
+    assertThat(others.acquire(KEY, "i-2", LENGTH, NO_WAIT).map(Lease::token)).contains(2L);
+  }
+
+  @Test
+  void deletedRecordIsPutBackWhileTheWaiterGoesOnWaiting() throws Exception {
+    Lease lease = leases.acquire(KEY, "i-1", LENGTH, NO_WAIT).orElseThrow();
+    time.after(
+        Duration.ofSeconds(1), () -> table.truth().delete(table.truth().read(KEY).orElseThrow()));
+    time.after(Duration.ofSeconds(20), () -> renewed(lease));
+
+    assertThat(others.acquire(KEY, "i-2", LENGTH, Duration.ofSeconds(40))).isEmpty();
+
+    assertThat(lease.isHeld()).isTrue();
   }
 
   @Test

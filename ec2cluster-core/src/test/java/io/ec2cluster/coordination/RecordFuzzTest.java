@@ -2,6 +2,7 @@ package io.ec2cluster.coordination;
 
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.internal.lease.LeaseText;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class RecordFuzzTest {
             "lease holder=i-1 grant=0123456789abcdef token=17 length=PT30S",
             "lease holder=i-0123456789abcdef0 grant=- token=1 length=PT1M30.5S"),
         Ec2ClusterException.class,
-        text -> Lease.textOf(new StoredRecord(KEY, printable(text), 1, "0123456789abcdef")));
+        text -> LeaseText.of(KEY.text(), printable(text)));
   }
 
   /** As every record's value is. */

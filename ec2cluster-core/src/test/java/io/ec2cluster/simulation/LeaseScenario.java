@@ -226,7 +226,8 @@ final class LeaseScenario {
       if (random.nextInt(3) > 0) {
         campaign.release();
       } else {
-        campaign.endTerm();
+        // Its term runs out, while the item is still its own.
+        sleep(LENGTH.minus(LENGTH.dividedBy(5)));
       }
       return true;
     }

@@ -5,16 +5,19 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
 import io.ec2cluster.api.Election.Leader;
 import io.ec2cluster.api.Election.Term;
-import io.ec2cluster.coordination.Coordination;
-import io.ec2cluster.coordination.Leases;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
+import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.lease.LeaseClaim;
+import io.ec2cluster.internal.lease.LeaseRecord;
+import io.ec2cluster.internal.lease.LeaseRecord.Write;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +36,7 @@ public final class ElectionCampaign {
 
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
-  private final ElectionLease lease;
+  private final LeaseClaim lease;
   private final RecordKey key;
   private final String holder;
   private final Duration length;
@@ -59,9 +62,11 @@ public final class ElectionCampaign {
     // A request that hangs must leave time for another before the term ends.
     Duration timeout = length.dividedBy(5);
     RecordTable table = context.cloud().records().answeringWithin(timeout);
-    // Refuses a table that bears no heartbeats.
-    Leases unused = new Coordination(table, context.time(), context.random()).leases();
-    this.lease = new ElectionLease(table, context.time(), context.random(), key, holder, length);
+    // A term ends a fifth of a lease early, so that its work has stopped before the next begins.
+    Duration margin = length.dividedBy(5);
+    this.lease =
+        new LeaseClaim(
+            record(table, key), context.time(), context.random(), holder, length, margin);
     this.time = context.time();
     this.key = key;
     this.holder = holder;
@@ -75,9 +80,19 @@ public final class ElectionCampaign {
                     set));
   }
 
+  private static LeaseRecord record(RecordTable table, RecordKey key) {
+    LeaseRecord.requireHeartbeats(table.id(), table.bearsHeartBeats());
+    Function<Write, StoredRecord> stored =
+        write -> new StoredRecord(key, write.value(), write.version(), write.nonce());
+    return new LeaseRecord(
+        key.text(),
+        () -> table.read(key).map(now -> new Write(now.value(), now.version(), now.nonce())),
+        (seen, next) -> table.put(seen.map(stored), stored.apply(next)));
+  }
+
   /** This contender's term, while its lease is safe. */
   public Optional<Term> term() {
-    return lease.term();
+    return lease.token().map(Term::new);
   }
 
   Leader asLeader(Term term) {
@@ -85,7 +100,7 @@ public final class ElectionCampaign {
   }
 
   Optional<Leader> readLeader() {
-    return lease.readLeader();
+    return lease.readHolder().map(text -> new Leader(text.holder(), new Term(text.token())));
   }
 
   /** Tries once to begin a term. The work of the last one must have ended. */
@@ -93,7 +108,12 @@ public final class ElectionCampaign {
     published = false;
     publishAttempts = 0;
     publishDue = time.nanos();
-    attempt(lease::tryAcquire);
+    attempt(
+        () -> {
+          lease.look();
+          // The clock is what still grows when the table and all contenders have forgotten.
+          lease.take(time.now().toEpochMilli());
+        });
   }
 
   /** Prolongs the term, if there is one. */
@@ -118,7 +138,7 @@ public final class ElectionCampaign {
       // This term is over, or the table has lost a token that was ahead of this clock.
       LOG.warn("election {}: term {} ends, because the name has token {}", key, token, found);
       lease.exceed(found);
-      lease.endTerm();
+      lease.abandon();
     }
   }
 
@@ -129,15 +149,11 @@ public final class ElectionCampaign {
         : Comparators.max(POLL_INTERVAL, length.dividedBy(5).minus(lease.sinceRenewal()));
   }
 
-  /** Ends the term, without letting another contender's begin yet. */
-  public void endTerm() {
-    lease.endTerm();
-  }
-
   /** Lets the next term begin at once. Returns false if it has to be tried again. */
   public boolean release() {
     try {
-      return lease.release();
+      lease.release();
+      return true;
     } catch (RuntimeException failed) {
       warn(failed);
       return false;

@@ -1,4 +1,4 @@
-/** The stored form of a lease, which timed locks and elections share. */
+/** The protocol and stored form of a lease, which timed locks and elections share. */
 @NullMarked
 package io.ec2cluster.internal.lease;
 

@@ -141,6 +141,57 @@ class ElectionCampaignTest {
   }
 
   @Test
+  void aContenderThatNoLongerPollsStopsNamingADeadLeader() {
+    World world = new World(1);
+    ElectionCampaign leader = world.join();
+    ElectionCampaign gone = world.join();
+    world.run(1);
+    world.connected.remove(gone);
+    world.run(5);
+    world.connected.remove(leader);
+    assertThat(gone.readLeader()).contains(leader.asLeader(leader.term().orElseThrow()));
+
+    world.time.advance(LENGTH);
+
+    assertThat(gone.readLeader()).isEmpty();
+  }
+
+  @Test
+  void aLeaderYieldsAtItsNextHeartbeatToOneThatFoundNoItem() {
+    World world = new World(1);
+    ElectionCampaign old = world.join();
+    world.run(5);
+    long token = old.term().orElseThrow().token();
+    world.deleteItem();
+    ElectionCampaign newcomer = world.join();
+    newcomer.contend();
+
+    old.renew();
+
+    assertThat(world.leaders()).containsExactly(newcomer);
+    assertThat(newcomer.term().orElseThrow().token()).isGreaterThan(token);
+  }
+
+  @Test
+  void aClaimThatIsAnsweredTooLateBeginsNoTerm() {
+    World world = new World(1);
+    ElectionCampaign slow = world.join();
+    world.connected.remove(slow);
+    world.failing =
+        () -> {
+          if (world.table.writes() == 1) {
+            world.time.advance(LENGTH);
+          }
+          return false;
+        };
+
+    slow.contend();
+
+    assertThat(world.table.read(KEY)).isPresent();
+    assertThat(slow.term()).isEmpty();
+  }
+
+  @Test
   void anUnreadableTableIsNotTakenForNoLeader() {
     World world = new World(1);
     world.failing = () -> true;

@@ -176,6 +176,35 @@ class ElectionParticipantTest {
   }
 
   @Test
+  void shortWaitsAddUpToADeadLeadersLease() throws InterruptedException {
+    AtomicBoolean dead = new AtomicBoolean();
+    cluster(() -> failIf(dead.get())).election("jobs").id("dead").start().awaitLeadership();
+    dead.set(true);
+    Election next = cluster().election("jobs").start();
+    assertThat(next.leader().map(Election.Leader::id)).contains("dead");
+
+    while (next.awaitLeadership(Duration.ofMillis(1)).isEmpty()) {
+      clock.advance(1);
+    }
+
+    assertThat(Duration.ofNanos(clock.nanos())).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
+    dead.set(false);
+  }
+
+  @Test
+  void aFollowerThatResignsAndLeavesHearsNothingAndFreesNothing() throws InterruptedException {
+    Election leader = cluster().election("jobs").id("same").start();
+    Election.Term term = leader.awaitLeadership();
+    Election follower = working(cluster(), "b").id("same").start();
+
+    follower.resign();
+    follower.close();
+
+    assertThat(events).isEmpty();
+    assertThat(follower.leader()).contains(new Election.Leader("same", term));
+  }
+
+  @Test
   void aWaitEndsWithTheLeadAnInterruptOrAClose() throws Exception {
     Election leader = cluster().election("jobs").start();
     leader.awaitLeadership();
