@@ -116,8 +116,9 @@ public interface Election extends AutoCloseable {
     Builder onGained(Consumer<Term> callback);
 
     /**
-     * Is called once after each {@code onGained}, when the term ends. If {@code onGained} goes on
-     * for half a second after its interrupt, this is also called at that time, beside it.
+     * Is called once after each {@code onGained} has returned, when the term ends. An {@code
+     * onGained} that has run for 4 s and ignores its interrupt for half a second may be waiting for
+     * this callback, which is then also called beside it.
      */
     Builder onLost(Runnable callback);
 

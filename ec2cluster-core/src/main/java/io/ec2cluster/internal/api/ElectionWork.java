@@ -19,10 +19,14 @@ final class ElectionWork {
   /** Half of the least time between the end of a term and that of its lease. */
   private static final Duration INTERRUPT_GRACE = Duration.ofMillis(500);
 
+  /** Until then {@code onGained} counts as starting the work. The shortest lease gives as much. */
+  private static final Duration START_TIME = Duration.ofSeconds(4);
+
   private final Consumer<Term> onGained;
   private final Runnable onLost;
   private final Time time;
   private final Runnable afterEnd;
+  private final long gainedAt;
   private final CountDownLatch returned = new CountDownLatch(1);
 
   /** Counts {@link #run} and {@link #stop}. Whichever finishes last ends the work. */
@@ -40,6 +44,7 @@ final class ElectionWork {
     this.onLost = onLost;
     this.time = time;
     this.afterEnd = afterEnd;
+    this.gainedAt = time.nanos();
   }
 
   /** Calls {@code onGained}, unless the work is stopped already. Must be called once. */
@@ -86,11 +91,21 @@ final class ElectionWork {
         running = true;
       }
     }
-    overtaken = running && !Uninterruptibles.awaitUninterruptibly(returned, INTERRUPT_GRACE);
+    overtaken = running && !awaitReturn();
     if (announced) {
       callOnLost();
     }
     finish();
+  }
+
+  /** Returns false if {@code onGained} seems to be a job that only {@code onLost} can stop. */
+  private boolean awaitReturn() {
+    while (!Uninterruptibles.awaitUninterruptibly(returned, INTERRUPT_GRACE)) {
+      if (time.nanos() - gainedAt >= START_TIME.toNanos()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void finish() {

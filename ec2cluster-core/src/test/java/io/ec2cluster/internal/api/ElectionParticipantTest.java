@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,7 +93,7 @@ class ElectionParticipantTest {
 
     assertThat(String.join(",", events))
         .as("seed %d", seed)
-        .matches("((a loses,)?a works,(a loses,)?a stops,(a loses,)+)?b works");
+        .matches("(a works,a stops,a loses,)?b works");
     next.close();
     events.clear();
   }
@@ -127,6 +128,7 @@ class ElectionParticipantTest {
     assertThat(events.take()).isEqualTo("a works");
     Election next = working(cluster(), "b").start();
 
+    clock.advance(4);
     new Thread(slow::resign).start();
     assertThat(events.take()).isEqualTo("a loses");
     for (int beat = 0; beat < 5; beat++) {
@@ -135,6 +137,30 @@ class ElectionParticipantTest {
       until(() -> table.writes() > writes + 2);
     }
     assertThat(next.isLeader()).isFalse();
+    done.countDown();
+
+    assertThat(List.of(events.take(), events.take(), events.take()))
+        .containsExactly("a returns", "a loses", "b works");
+  }
+
+  @Test
+  void onLostWaitsForASlowStartThatIgnoresInterrupts() throws InterruptedException {
+    CountDownLatch done = new CountDownLatch(1);
+    Election slow =
+        working(cluster(), "a")
+            .onGained(
+                term -> {
+                  events.add("a starts");
+                  Uninterruptibles.awaitUninterruptibly(done);
+                  events.add("a returns");
+                })
+            .start();
+    assertThat(events.take()).isEqualTo("a starts");
+    working(cluster(), "b").start();
+    clock.advance(3);
+
+    new Thread(slow::close).start();
+    assertThat(events.poll(1, TimeUnit.SECONDS)).isNull();
     done.countDown();
 
     assertThat(List.of(events.take(), events.take(), events.take()))
