@@ -20,6 +20,7 @@ import io.ec2cluster.internal.api.ElectionParticipant;
 import io.ec2cluster.internal.api.TypedNode;
 import io.ec2cluster.internal.api.WatchedCluster;
 import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.aws.client.AwsLibraries;
 import io.ec2cluster.internal.clusterconfig.SharedConfig;
 import io.ec2cluster.internal.doctor.CoreInspections;
 import io.ec2cluster.internal.doctor.FailoverInspections;
@@ -740,6 +741,7 @@ public final class Ec2Cluster implements AutoCloseable {
         metadata =
             MetadataFile.chosen(Optional.empty(), environment).map(file -> (MetadataSource) file);
       }
+      AwsLibraries.warnOfMisfit();
       return new Ec2Cluster(this);
     }
 

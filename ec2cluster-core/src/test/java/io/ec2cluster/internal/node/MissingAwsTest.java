@@ -8,11 +8,13 @@ import io.ec2cluster.ProgressListener;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.internal.aws.client.AwsLibraries;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.TestSettings;
 import java.io.File;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -52,8 +54,7 @@ class MissingAwsTest {
 
   @Test
   void anOlderSdkIsNamedByItsVersionAndNotAsMissing(@TempDir Path older) throws Exception {
-    Path folder = older.resolve("META-INF/maven/software.amazon.awssdk/sdk-core");
-    Files.writeString(Files.createDirectories(folder).resolve("pom.properties"), "version=2.20.1");
+    giveVersion(older, "sdk-core", "2.20.1");
 
     assertThat(message("awssdk/retries", EntersAws.class, older))
         .contains(
@@ -61,6 +62,34 @@ class MissingAwsTest {
             "expected version " + VersionInfo.SDK_VERSION,
             ":bom")
         .doesNotContain("is not on the class path");
+  }
+
+  @Test
+  void aCoreThatIsOlderThanAClientIsNamedBeforeAnythingFails(@TempDir Path older) throws Exception {
+    giveVersion(older, "sdk-core", "2.29.52");
+
+    assertThat(message("none of them", FindsMisfit.class, older))
+        .contains(
+            "your own clients",
+            "version 2.29.52 of sdk-core, which is older than version " + VersionInfo.SDK_VERSION,
+            ":bom");
+  }
+
+  @Test
+  void anSdkOfOneVersionIsNamedOnlyIfItIsTooOld(@TempDir Path older) throws Exception {
+    giveVersion(older, "sdk-core", "2.20.1");
+    assertThat(message("awssdk", FindsMisfit.class, older)).contains("2.20.1", "is too old");
+
+    giveVersion(older, "sdk-core", "2.1000.0");
+    assertThat(message("none of them", FindsMisfit.class, older)).isEqualTo("it fits");
+    assertThat(message("awssdk", FindsMisfit.class)).isEqualTo("it fits");
+    assertThat(AwsLibraries.findMisfit()).isEmpty();
+  }
+
+  private static void giveVersion(Path root, String artifact, String version) throws IOException {
+    Path folder = root.resolve("META-INF/maven/software.amazon.awssdk/" + artifact);
+    Files.writeString(
+        Files.createDirectories(folder).resolve("pom.properties"), "version=" + version);
   }
 
   @Test
@@ -110,6 +139,14 @@ class MissingAwsTest {
         new URLClassLoader(kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
       Object loaded = loader.loadClass(type.getName()).getDeclaredConstructor().newInstance();
       return String.valueOf(((Callable<?>) loaded).call());
+    }
+  }
+
+  /** Looks at the class path, as building a cluster does. */
+  public static final class FindsMisfit implements Callable<String> {
+    @Override
+    public String call() {
+      return AwsLibraries.findMisfit().orElse("it fits");
     }
   }
 

@@ -7,9 +7,11 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.util.VersionInfo;
 
 /**
@@ -19,6 +21,11 @@ import software.amazon.awssdk.core.util.VersionInfo;
 public final class AwsLibraries {
   private static final Pattern CLASS =
       Pattern.compile("software/amazon/awssdk/(?:services/(?<service>\\w+)/)?.*");
+
+  private static final Pattern MINOR = Pattern.compile("2\\.(\\d{1,6})\\.");
+
+  /** Every client of ours is made with it, and SDK 2.20 lacks it. */
+  private static final String NEEDED = "software/amazon/awssdk/awscore/retry/AwsRetryStrategy";
 
   /** Every client brings what all of them share; this one is always needed. */
   private static final String FIRST = "route53";
@@ -50,7 +57,51 @@ public final class AwsLibraries {
           "elasticloadbalancingv2",
           "rds");
 
+  private static final String REMEDY =
+      "expected version "
+          + EXPECTED
+          + " or one later version for all its libraries. Import software.amazon.awssdk:bom in"
+          + " <dependencyManagement>, and remove the versions and exclusions of single libraries";
+
   private AwsLibraries() {}
+
+  /**
+   * Warns of an SDK that may fail. The application's own clients can fail first, with errors that
+   * name neither versions nor ec2cluster. It is no error, because some mixtures work.
+   */
+  public static void warnOfMisfit() {
+    findMisfit().ifPresent(text -> LoggerFactory.getLogger(AwsLibraries.class).warn("{}", text));
+  }
+
+  /** Says what is wrong if the SDK's core is older than its clients, or too old for ours. */
+  public static Optional<String> findMisfit() {
+    return version("sdk-core")
+        .filter(core -> !core.equals(EXPECTED))
+        .flatMap(
+            core ->
+                firstNewerThan(core)
+                    .or(() -> isPresent(NEEDED) ? Optional.empty() : Optional.of("is too old"))
+                    .map(fault -> "version " + core + " of sdk-core, which " + fault))
+        .map(
+            found ->
+                ("the AWS SDK on the class path does not fit, so your own clients and ec2cluster's"
+                        + " can fail: found %s; %s")
+                    .formatted(found, REMEDY));
+  }
+
+  private static Optional<String> firstNewerThan(String core) {
+    return first(found -> minor(found) > minor(core)).map(newer -> "is older than " + newer);
+  }
+
+  /** Zero if the version has another form. */
+  private static int minor(String version) {
+    Matcher parts = MINOR.matcher(version);
+    return parts.lookingAt() ? Integer.parseInt(parts.group(1)) : 0;
+  }
+
+  private static boolean isPresent(String type) {
+    return AwsLibraries.class.getClassLoader().getResource(type + ".class") != null;
+  }
 
   /**
    * Runs what needs them.
@@ -79,14 +130,11 @@ public final class AwsLibraries {
     if (!cause.contains("awssdk")) {
       return Optional.empty();
     }
+    String other =
+        first(found -> !found.equals(EXPECTED)).orElse("a part missing or of another version");
     return Optional.of(
-        ("the AWS SDK on the class path does not fit: found %s, expected version %s or one later"
-                + " version for all its libraries. Import software.amazon.awssdk:bom in <dependencyManagement>,"
-                + " and remove the versions and exclusions of single libraries (%s)")
-            .formatted(
-                firstOfOtherVersion().orElse("a part missing or of another version"),
-                EXPECTED,
-                cause));
+        "the AWS SDK on the class path does not fit: found %s, %s (%s)"
+            .formatted(other, REMEDY, cause));
   }
 
   private static Optional<String> ownerOfMissingClass(LinkageError failure) {
@@ -98,21 +146,17 @@ public final class AwsLibraries {
       return Optional.of("url-connection-client");
     }
     // A merged jar may lack the files with the versions, so look for a class.
-    boolean anySdk =
-        AwsLibraries.class
-                .getClassLoader()
-                .getResource("software/amazon/awssdk/core/SdkClient.class")
-            != null;
+    boolean anySdk = isPresent("software/amazon/awssdk/core/SdkClient");
     return Optional.ofNullable(name.group("service"))
         .or(() -> anySdk ? Optional.empty() : Optional.of(FIRST));
   }
 
-  private static Optional<String> firstOfOtherVersion() {
+  private static Optional<String> first(Predicate<String> versions) {
     return COMPARED.stream()
         .flatMap(
             id ->
                 version(id)
-                    .filter(found -> !found.equals(EXPECTED))
+                    .filter(versions)
                     .map(found -> "version " + found + " of " + id)
                     .stream())
         .findFirst();
