@@ -128,13 +128,11 @@ class ElectionParticipantTest {
     assertThat(events.take()).isEqualTo("a works");
     Election next = working(cluster(), "b").start();
 
-    clock.advance(4);
+    advanceUntilRenewed(4);
     new Thread(slow::resign).start();
     assertThat(events.take()).isEqualTo("a loses");
     for (int beat = 0; beat < 5; beat++) {
-      clock.advance(5);
-      int writes = table.writes();
-      until(() -> table.writes() > writes + 2);
+      advanceUntilRenewed(5);
     }
     assertThat(next.isLeader()).isFalse();
     done.countDown();
@@ -281,6 +279,12 @@ class ElectionParticipantTest {
     cluster.close();
 
     assertThatThrownBy(late::start).hasMessageContaining("is closed");
+  }
+
+  private void advanceUntilRenewed(int seconds) throws InterruptedException {
+    clock.advance(seconds);
+    int writes = table.writes();
+    until(() -> table.writes() > writes + 2);
   }
 
   private static WeakReference<Election> leadAndClose(Ec2Cluster cluster)
