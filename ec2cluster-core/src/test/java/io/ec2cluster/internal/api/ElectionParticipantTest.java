@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,7 +93,7 @@ class ElectionParticipantTest {
 
     assertThat(String.join(",", events))
         .as("seed %d", seed)
-        .matches("((a loses,)?a works,(a loses,)?a stops,(a loses,)+)?b works");
+        .matches("(a works,a stops,a loses,)?b works");
     next.close();
     events.clear();
   }
@@ -127,14 +128,37 @@ class ElectionParticipantTest {
     assertThat(events.take()).isEqualTo("a works");
     Election next = working(cluster(), "b").start();
 
+    advanceUntilRenewed(4);
     new Thread(slow::resign).start();
     assertThat(events.take()).isEqualTo("a loses");
     for (int beat = 0; beat < 5; beat++) {
-      clock.advance(5);
-      int writes = table.writes();
-      until(() -> table.writes() > writes + 2);
+      advanceUntilRenewed(5);
     }
     assertThat(next.isLeader()).isFalse();
+    done.countDown();
+
+    assertThat(List.of(events.take(), events.take(), events.take()))
+        .containsExactly("a returns", "a loses", "b works");
+  }
+
+  @Test
+  void onLostWaitsForASlowStartThatIgnoresInterrupts() throws InterruptedException {
+    CountDownLatch done = new CountDownLatch(1);
+    Election slow =
+        working(cluster(), "a")
+            .onGained(
+                term -> {
+                  events.add("a starts");
+                  Uninterruptibles.awaitUninterruptibly(done);
+                  events.add("a returns");
+                })
+            .start();
+    assertThat(events.take()).isEqualTo("a starts");
+    working(cluster(), "b").start();
+    clock.advance(3);
+
+    new Thread(slow::close).start();
+    assertThat(events.poll(1, TimeUnit.SECONDS)).isNull();
     done.countDown();
 
     assertThat(List.of(events.take(), events.take(), events.take()))
@@ -173,6 +197,35 @@ class ElectionParticipantTest {
     working(cluster(), "b").start();
 
     assertThat(events.take()).isEqualTo("b works");
+  }
+
+  @Test
+  void shortWaitsAddUpToADeadLeadersLease() throws InterruptedException {
+    AtomicBoolean dead = new AtomicBoolean();
+    cluster(() -> failIf(dead.get())).election("jobs").id("dead").start().awaitLeadership();
+    dead.set(true);
+    Election next = cluster().election("jobs").start();
+    assertThat(next.leader().map(Election.Leader::id)).contains("dead");
+
+    while (next.awaitLeadership(Duration.ofMillis(1)).isEmpty()) {
+      clock.advance(1);
+    }
+
+    assertThat(Duration.ofNanos(clock.nanos())).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
+    dead.set(false);
+  }
+
+  @Test
+  void aFollowerThatResignsAndLeavesHearsNothingAndFreesNothing() throws InterruptedException {
+    Election leader = cluster().election("jobs").id("same").start();
+    Election.Term term = leader.awaitLeadership();
+    Election follower = working(cluster(), "b").id("same").start();
+
+    follower.resign();
+    follower.close();
+
+    assertThat(events).isEmpty();
+    assertThat(follower.leader()).contains(new Election.Leader("same", term));
   }
 
   @Test
@@ -226,6 +279,12 @@ class ElectionParticipantTest {
     cluster.close();
 
     assertThatThrownBy(late::start).hasMessageContaining("is closed");
+  }
+
+  private void advanceUntilRenewed(int seconds) throws InterruptedException {
+    clock.advance(seconds);
+    int writes = table.writes();
+    until(() -> table.writes() > writes + 2);
   }
 
   private static WeakReference<Election> leadAndClose(Ec2Cluster cluster)
