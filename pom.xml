@@ -109,6 +109,7 @@
     <test.jvm.flags>-Xmx1g -XX:+UseSerialGC</test.jvm.flags>
     <!-- For short runs; the long simulations take three times as long with it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <it.jvm.compiler>-XX:TieredStopAtLevel=1</it.jvm.compiler>
   </properties>
 
   <dependencyManagement>
@@ -461,7 +462,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
+            <argLine>@{argLine} ${test.jvm.flags} ${it.jvm.compiler}</argLine>
             <forkCount>${it.forks}</forkCount>
             <excludedGroups>${test.left-out}</excludedGroups>
             <!-- The same everywhere, and happens to have the longest classes early enough that the forks end together. -->
