@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.math.Quantiles;
+import io.ec2cluster.e2e.postgres.QueryTimes;
 import io.ec2cluster.hosts.AwsGateway.Heartbeat;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -142,6 +144,30 @@ class HostsBenchmark {
       second.cutPower();
       noteFirstOrders(shops, "death", cluster.awaitSuccessorOf(second));
       second.boot();
+    }
+  }
+
+  @Test
+  void driverQueryBesidePgjdbc() throws IOException, InterruptedException {
+    Stack stack =
+        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
+    Cluster cluster =
+        new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
+    Host home = vpc.launch("client");
+    String file = QueryTimes.class.getName().replace('.', '/') + ".class";
+    home.run("mkdir -p $(dirname /srv/%s)".formatted(file));
+    home.upload(Path.of("target", "test-classes", file), "/srv/" + file);
+    home.upload(Program.JAR, "/srv/ec2cluster.jar");
+    cluster.awaitAll();
+    String command =
+        "PGPASSWORD=%s java -cp /srv:/srv/ec2cluster.jar %s jdbc:ec2cluster:postgresql://%s/app app"
+            .formatted(
+                Stack.APPLICATION_PASSWORD, QueryTimes.class.getName(), cluster.primaryName());
+    for (int round = 0; round < ROUNDS; round++) {
+      String result = home.run(command);
+      System.out.println(result);
+      figures.put(
+          "a query, as a ratio", Double.valueOf(result.substring(result.lastIndexOf(' ') + 1)));
     }
   }
 

@@ -2,7 +2,6 @@ package io.ec2cluster.e2e.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.math.Quantiles;
 import io.ec2cluster.AgentView;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
@@ -10,10 +9,6 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,13 +18,10 @@ import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
-import org.postgresql.jdbc.PgConnection;
 
 /** What the driver and its listening cost: see docs/benchmarks.md. It runs only by its name. */
 class DriverBenchmark {
   private static final int LISTENERS = 1000;
-  private static final int PAIRS = 2000;
-  private static final int QUERIES = 50;
 
   private final int port = LoopbackPorts.free();
 
@@ -47,7 +39,8 @@ class DriverBenchmark {
       nodes.awaitSuccess(primary, "failover");
       String address = primary.address() + ":" + port;
 
-      compareQueries("jdbc:ec2cluster:postgresql://" + address + "/postgres");
+      QueryTimes.compare(
+          "jdbc:ec2cluster:postgresql://" + address + "/postgres", "writer", "writer");
 
       measure("no listeners", agent, primary);
       Queue<Long> heard = new ConcurrentLinkedQueue<>();
@@ -69,44 +62,6 @@ class DriverBenchmark {
     } finally {
       views.forEach(AgentView::close);
     }
-  }
-
-  /** Both use the same socket and server process, in turns. */
-  private static void compareQueries(String url) throws SQLException {
-    try (Connection ours = DriverManager.getConnection(url, "writer", "writer")) {
-      Connection plain = ours.unwrap(PgConnection.class);
-      List<Double> ratios = new ArrayList<>();
-      List<Double> micros = new ArrayList<>();
-      for (int pair = -PAIRS / 2; pair < PAIRS; pair++) {
-        boolean oursFirst = pair % 2 == 0;
-        double first = time(oursFirst ? ours : plain);
-        double second = time(oursFirst ? plain : ours);
-        if (pair >= 0) {
-          ratios.add(oursFirst ? first / second : second / first);
-          micros.add((oursFirst ? second : first) / QUERIES / 1000);
-        }
-      }
-      System.out.printf(
-          Locale.ROOT,
-          "a query: %.1f us with pgjdbc, median ratio %.3f%n",
-          Quantiles.median().compute(micros),
-          Quantiles.median().compute(ratios));
-    }
-  }
-
-  private static double time(Connection connection) throws SQLException {
-    long begun = System.nanoTime();
-    for (int i = 0; i < QUERIES; i++) {
-      try (PreparedStatement statement = connection.prepareStatement("SELECT ?")) {
-        statement.setInt(1, i);
-        try (ResultSet row = statement.executeQuery()) {
-          if (!row.next() || row.getInt(1) != i) {
-            throw new AssertionError("wrong answer to query " + i);
-          }
-        }
-      }
-    }
-    return (double) (System.nanoTime() - begun);
   }
 
   /**

@@ -1,15 +1,20 @@
 package io.ec2cluster.postgres.internal.jdbc;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.Statement;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
@@ -34,6 +39,11 @@ final class ConnectionProxy {
   /** What can end a transaction block. A match in a string or a CASE errs on the safe side. */
   private static final Pattern COMMITS = Pattern.compile("(?i)\\b(commit|end|prepare)\\b");
 
+  /**
+   * Of the proxy classes, by JDBC's interface. A look-up for each statement would cost too much.
+   */
+  private static final Map<Class<?>, Constructor<?>> CONSTRUCTORS = new ConcurrentHashMap<>();
+
   private final BaseConnection connection;
   private final Session session;
   private final Connection proxy;
@@ -53,10 +63,29 @@ final class ConnectionProxy {
   }
 
   private static Object wrap(Calls calls, Class<?> type) {
-    return Proxy.newProxyInstance(
-        ConnectionProxy.class.getClassLoader(),
-        new Class<?>[] {type, type == Connection.class ? BaseConnection.class : PGStatement.class},
-        calls);
+    try {
+      Constructor<?> known = CONSTRUCTORS.get(type);
+      if (known != null) {
+        return known.newInstance(calls);
+      }
+      Object first =
+          Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), interfaces(type), calls);
+      CONSTRUCTORS.put(type, first.getClass().getConstructor(InvocationHandler.class));
+      return first;
+    } catch (ReflectiveOperationException unexpected) {
+      // A proxy of public, exported interfaces has such a constructor (Javadoc of Proxy).
+      throw new IllegalStateException(unexpected);
+    }
+  }
+
+  /** Applications cast to pgjdbc's interfaces as well as unwrap them. */
+  private static Class<?>[] interfaces(Class<?> type) {
+    if (type == DatabaseMetaData.class) {
+      return new Class<?>[] {type};
+    }
+    return new Class<?>[] {
+      type, type == Connection.class ? BaseConnection.class : PGStatement.class
+    };
   }
 
   /**
@@ -147,14 +176,15 @@ final class ConnectionProxy {
       if (type == Connection.class) {
         return proxy;
       }
-      if (result != null && type == DatabaseMetaData.class) {
-        return Proxy.newProxyInstance(
-            ConnectionProxy.class.getClassLoader(), new Class<?>[] {type}, new Calls(result, null));
-      }
-      return result != null && Statement.class.isAssignableFrom(type)
-          ? wrap(new Calls(result, sql), type)
-          : result;
+      return result != null && isWrapped(type) ? wrap(new Calls(result, sql), type) : result;
     }
+  }
+
+  private static boolean isWrapped(Class<?> type) {
+    return type == PreparedStatement.class
+        || type == Statement.class
+        || type == CallableStatement.class
+        || type == DatabaseMetaData.class;
   }
 
   private static boolean beginsOrCommits(String method, @Nullable Object first) {
