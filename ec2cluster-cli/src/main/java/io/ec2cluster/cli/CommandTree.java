@@ -85,6 +85,7 @@ final class CommandTree {
     branches.add(DoctorCommand.branch(core));
     branches.add(AgentCommand.branch(core));
     branches.addAll(coordinationCommands());
+    branches.addAll(migrationCommands());
     DemoCommand.branch(core).ifPresent(branches::add);
     branches.add(new LazyCommand(COMPLETION, COMPLETION_SUMMARY, this::completionCommand));
     core.catalog().entries().forEach(entry -> branches.add(engine(entry.module())));
@@ -137,6 +138,26 @@ final class CommandTree {
                         .filter(operation -> operation.id().startsWith("coordination "))
                         .toList(),
                     operation -> new OperationCommand(core, Optional.of(module.id()), operation)))
+        .orElseGet(List::of);
+  }
+
+  /** The commands of the first engine that can migrate. They apply to the configured engine. */
+  private List<LazyCommand> migrationCommands() {
+    return core.catalog().entries().stream()
+        .map(EngineCatalog.Entry::module)
+        .filter(RoleEngine.class::isInstance)
+        .map(
+            module ->
+                module.operations().stream()
+                    .filter(one -> one.id().startsWith("migrate "))
+                    .toList())
+        .filter(operations -> !operations.isEmpty())
+        .findFirst()
+        .map(
+            operations ->
+                LazyCommand.of(
+                    operations,
+                    operation -> new OperationCommand(core, Optional.empty(), operation)))
         .orElseGet(List::of);
   }
 

@@ -90,6 +90,10 @@ final class ManualExamples {
               "coordination",
               of("ec2cluster coordination create", "Create the shared table; once per account."))
           .putAll(
+              "migrate",
+              of("ec2cluster migrate status", "Show the progress, and what would stop a switch."),
+              of("ec2cluster migrate switch", "Let this cluster take over from the source."))
+          .putAll(
               "demo",
               of("ec2cluster demo", "Watch three servers organise themselves on this machine."),
               of("ec2cluster demo --keep", "Leave them running, to try commands on them."))

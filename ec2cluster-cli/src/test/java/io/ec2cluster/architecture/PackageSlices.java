@@ -33,7 +33,9 @@ final class PackageSlices implements SliceAssignment {
     if (WITH_SETTINGS.contains(packageName)) {
       return SliceIdentifier.of(
           packageName,
-          type.matches("(Postgres|Redis)Settings.*|SlotsPruneOptions") ? "settings" : "entrance");
+          type.matches("(Postgres|Redis)Settings.*|SlotsPruneOptions|Migrate.*Options")
+              ? "settings"
+              : "entrance");
     }
     // The public half is what the internal half reads and makes: one piece of work.
     return SliceIdentifier.of(

@@ -73,7 +73,7 @@ public final class DocumentedProgram {
     Set<String> own =
         engine.operations().stream()
             .map(Operation::id)
-            .filter(id -> !id.equals("demo"))
+            .filter(id -> !id.equals("demo") && !id.startsWith("migrate "))
             .map(id -> CommandTree.PROGRAM + " " + engine.id() + " " + id)
             .collect(Collectors.toSet());
     return Stream.of(tree.whole().subcommands().get(engine.id()))

@@ -11,6 +11,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.postgres.internal.access.PostgresSharedKeys;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.migration.MigrationOperations;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
@@ -27,6 +28,7 @@ import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * PostgreSQL 11 and newer: one primary, streaming or archive replicas. Stateless and safe for use
@@ -73,14 +75,20 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public List<Operation<?>> operations() {
-    return List.of(
-        RoleDemo.operation(new PostgresDemo(machine, System.getenv())),
-        PasswordRotations.operation((context, none) -> refreshPasswords(context)),
-        new Change<>(
-            "slots prune",
-            "Drop the replication slots of members that are gone",
-            SlotsPruneOptions.class,
-            this::pruneSlots));
+    List<Operation<?>> own =
+        List.of(
+            RoleDemo.operation(new PostgresDemo(machine, System.getenv())),
+            PasswordRotations.operation((context, none) -> refreshPasswords(context)),
+            new Change<>(
+                "slots prune",
+                "Drop the replication slots of members that are gone",
+                SlotsPruneOptions.class,
+                this::pruneSlots));
+    return Stream.concat(own.stream(), MigrationOperations.all(this::server).stream()).toList();
+  }
+
+  private Server server(OperationContext context) {
+    return PostgresNode.server(context, context.settings(PostgresSettings.class), machine);
   }
 
   @Override
@@ -104,9 +112,7 @@ public final class PostgresEngine implements RoleEngine {
 
   private Plan pruneSlots(OperationContext context, SlotsPruneOptions options)
       throws InterruptedException {
-    PostgresSettings settings = context.settings(PostgresSettings.class);
-    Server server = PostgresNode.server(context, settings, machine);
-    return new SlotPruning(context, server, options.grace()).plan();
+    return new SlotPruning(context, server(context), options.grace()).plan();
   }
 
   @Override
@@ -121,12 +127,7 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public Optional<Backups> backups(OperationContext context) {
-    return Optional.of(
-        new PostgresBackups(
-            Suppliers.memoize(
-                () ->
-                    PostgresNode.server(
-                        context, context.settings(PostgresSettings.class), machine))));
+    return Optional.of(new PostgresBackups(Suppliers.memoize(() -> server(context))));
   }
 
   @Override

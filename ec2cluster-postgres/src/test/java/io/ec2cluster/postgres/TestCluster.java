@@ -170,18 +170,22 @@ public final class TestCluster implements AutoCloseable {
 
   private Report run(
       Node node, String operation, Record options, Commands commands, boolean dryRun) {
-    PostgresEngine engine = new PostgresEngine(PackagedServer.machine());
-    try (Ec2Cluster cluster =
-        Ec2Cluster.builder()
-            .catalog(EngineCatalog.of(engine))
-            .settings(clusterSettings(node))
-            .engineSettings(PostgresEngine.ID, node.settings())
-            .metadata(() -> metadata(node))
-            .commands(commands)
-            .program(List.of("ec2cluster"))
-            .build()) {
+    try (Ec2Cluster cluster = open(node, commands)) {
       return cluster.run(PostgresEngine.ID, operation, options, dryRun);
     }
+  }
+
+  /** The library as an application on a node has it. */
+  Ec2Cluster open(Node node, Commands commands) {
+    PostgresEngine engine = new PostgresEngine(PackagedServer.machine());
+    return Ec2Cluster.builder()
+        .catalog(EngineCatalog.of(engine))
+        .settings(clusterSettings(node))
+        .engineSettings(PostgresEngine.ID, node.settings())
+        .metadata(() -> metadata(node))
+        .commands(commands)
+        .program(List.of("ec2cluster"))
+        .build();
   }
 
   /** A node's engine, for tests of single steps. */
@@ -419,7 +423,11 @@ public final class TestCluster implements AutoCloseable {
     CommandResult result =
         program(
             List.of(
-                bin("pg_ctl").toString(),
+                node.settings()
+                    .binDirectory()
+                    .map(own -> own.resolve("pg_ctl"))
+                    .orElse(bin("pg_ctl"))
+                    .toString(),
                 "start",
                 "-w",
                 "-D",

@@ -7,6 +7,7 @@ import io.ec2cluster.documents.Document;
 import io.ec2cluster.e2e.elb.WebFleet;
 import io.ec2cluster.e2e.etcd.EtcdRunNodes;
 import io.ec2cluster.e2e.postgres.FromPatroniIT;
+import io.ec2cluster.e2e.postgres.MigrateIT;
 import io.ec2cluster.e2e.postgres.PostgresNodes;
 import io.ec2cluster.e2e.redis.RedisNodes;
 import io.ec2cluster.e2e.support.Eventually;
@@ -55,8 +56,8 @@ import software.amazon.awssdk.services.rds.RdsClient;
  * which name free ports and folders of the test. Role engines, etcd and HAProxy work over the local
  * back end; RDS is moto's, and so is the table of {@code coordination create}. {@code ExtendingIT}
  * runs the block of {@code docs/extending.md} as a whole, {@code FromPatroniIT} the lines of {@code
- * docs/from-patroni.md}. What is only named, in sentences and tables, is not run: {@code
- * ShownCommandsTest} reads it.
+ * docs/from-patroni.md}, and {@code MigrateIT} those of {@code docs/moving.md}. What is only named,
+ * in sentences and tables, is not run: {@code ShownCommandsTest} reads it.
  *
  * <p>To be run whole: alone, a method leaves the lines of the others over.
  */
@@ -120,7 +121,10 @@ class ShownCommandsIT {
 
     assertThat(shown.left())
         .as("shown, and run by no test")
-        .allMatch(line -> line.place().startsWith(FromPatroniIT.PAGE));
+        .allMatch(
+            line ->
+                line.place().startsWith(FromPatroniIT.PAGE)
+                    || line.place().startsWith(MigrateIT.PAGE));
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A real PgBouncer at a loopback address, which includes {@code primary.ini} of its folder. */
 final class LoopbackPooler implements AutoCloseable {
@@ -132,14 +133,19 @@ final class LoopbackPooler implements AutoCloseable {
   /** Ends pgbench, and asserts that no transaction has failed and the primary has them all. */
   void assertUnharmed(Process load, PostgresNodes.Node primary)
       throws IOException, InterruptedException {
+    assertUnharmed(load, query -> nodes.sql(primary, query));
+  }
+
+  /** The same for a table that is asked in another way. */
+  void assertUnharmed(Process load, UnaryOperator<String> sql)
+      throws IOException, InterruptedException {
     if (load.isAlive()) {
       Signals.send("ALRM", load.toHandle());
     }
     int exitCode = load.waitFor();
     String output = Files.readString(folder.resolve("writer-pgbench.log"));
     assertThat(exitCode).as(output).isZero();
-    String rows =
-        nodes.sql(primary, "SELECT count(*) FROM written WHERE writer = '" + address + "'");
+    String rows = sql.apply("SELECT count(*) FROM written WHERE writer = '" + address + "'");
     assertThat(output)
         .contains("actually processed: " + rows + "\n")
         .doesNotContain("processed: 0\n");

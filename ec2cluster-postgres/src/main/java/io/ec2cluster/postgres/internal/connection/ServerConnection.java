@@ -85,7 +85,7 @@ public final class ServerConnection implements AutoCloseable {
   }
 
   /** The driver's properties. The time-out bounds every wait, and the login as a whole. */
-  static Properties properties(
+  public static Properties properties(
       ReplicationConnection.Address address, Duration timeout, String database) {
     Properties properties = new Properties();
     String seconds = String.valueOf(Math.max(1, timeout.toSeconds()));
@@ -105,7 +105,8 @@ public final class ServerConnection implements AutoCloseable {
     return properties;
   }
 
-  static Connection connect(Properties properties) throws SQLException {
+  /** Connects once, with such properties. */
+  public static Connection connect(Properties properties) throws SQLException {
     Connection connection = new Driver().connect("jdbc:postgresql://", properties);
     if (connection == null) {
       throw new SQLException("the driver did not take its own URL");

@@ -35,7 +35,7 @@ public final class LocalSql {
   private static final int TRANSACTION_TIMEOUT = 17;
 
   /** Sets whichever of these the server has, and keeps functions of users out of the session. */
-  private static final String UNRECORDED =
+  public static final String UNRECORDED =
       """
       SET search_path = pg_catalog;
       SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES

@@ -1,0 +1,182 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.MigrateEndOptions;
+import io.ec2cluster.spi.Action;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** {@code migrate abort} and {@code migrate finish}. Neither deletes a database. */
+final class EndPlan {
+  private final Sides sides;
+  private final MigrateEndOptions options;
+  private final Migration before;
+  private final Teardown teardown;
+
+  EndPlan(Sides sides, MigrateEndOptions options) {
+    this.sides = sides;
+    this.options = options;
+    this.before = sides.migration();
+    this.teardown = new Teardown(sides);
+  }
+
+  Plan abort() throws InterruptedException {
+    if (before.isSwitched()) {
+      throw new RefusedException(
+          "this cluster has become the writer, so the migration cannot be aborted: run 'ec2cluster migrate finish'"
+              + (before.method() == Migration.Method.REVERSIBLE
+                  ? ", or first 'ec2cluster migrate switch --back'"
+                  : ""));
+    }
+    sides
+        .server()
+        .context()
+        .conclude(
+            () ->
+                Optional.of(
+                    "this cluster keeps its read-only copies of %s: drop them before another start"
+                        .formatted(Problems.listed(before.databases()))));
+    return plan();
+  }
+
+  Plan finish() throws InterruptedException {
+    if (!before.isSwitched()) {
+      throw new RefusedException(
+          "the source is still the writer: run 'ec2cluster migrate switch' first, or 'ec2cluster migrate abort'");
+    }
+    return plan();
+  }
+
+  private Plan plan() throws InterruptedException {
+    if (before.stage() == Migration.Stage.OPENING && !options.force()) {
+      throw new RefusedException(MigrationStatus.unfinished(before));
+    }
+    if (needsSource() && !options.force()) {
+      requireSource();
+    }
+    List<Step> steps = new ArrayList<>();
+    if (before.stage() == Migration.Stage.FENCING || before.stage() == Migration.Stage.OPENING) {
+      steps.add(
+          Step.named("lift the fence")
+              .description("Let clients write to " + sides.writer().name())
+              .action(this::openWriter));
+    }
+    steps.add(
+        Step.named("clean up this cluster")
+            .description("Drop the migration's subscriptions and publications here")
+            .action(step -> cleanTarget()));
+    if (needsSource()) {
+      steps.add(
+          Step.named("clean up the source")
+              .description(
+                  "Drop the migration's slots, subscriptions and publications on the source"
+                      + (before.isSwitched() ? ", and keep its databases closed" : ""))
+              .action(this::cleanSource));
+    }
+    steps.add(
+        Step.named("forget the migration")
+            .description("Drop its slots and role here, and its record")
+            .action(this::forget));
+    return sides.plan(steps);
+  }
+
+  /** A completed switch without a way back has already cleaned up the source. */
+  private boolean needsSource() {
+    return switch (before.method()) {
+      case REVERSIBLE -> true;
+      case ONLINE -> !(before.isSwitched() && before.stage() == Migration.Stage.STEADY);
+      case OFFLINE -> before.stage() == Migration.Stage.FENCING;
+    };
+  }
+
+  private void requireSource() throws InterruptedException {
+    try {
+      sides.source().system();
+    } catch (EnvironmentException failure) {
+      throw new EnvironmentException(
+          failure.getMessage()
+              + ". Nothing was changed. If the source is gone for good, add --force",
+          failure);
+    }
+  }
+
+  private void openWriter(StepContext step) throws InterruptedException {
+    sides.record(sides.migration());
+    Action opening =
+        opened -> {
+          sides.endOtherSessions(sides.writer());
+          for (Migration.Copy copy : before.copies()) {
+            new Fence(sides.writer(), copy.database()).ensureOpen(before.access(copy));
+          }
+        };
+    if (before.isSwitched()) {
+      opening.run(step);
+    } else {
+      onSource(
+          opening,
+          step,
+          copy -> new Fence(sides.source(), copy.database()).opening(before.access(copy)));
+    }
+  }
+
+  private void cleanTarget() throws InterruptedException {
+    if (needsSource() && before.method() != Migration.Method.OFFLINE) {
+      sides.record(sides.migration().at(Migration.Stage.ENDING));
+    }
+    for (Migration.Copy copy : before.copies()) {
+      teardown.removeFromTarget(copy);
+    }
+  }
+
+  private void cleanSource(StepContext step) throws InterruptedException {
+    onSource(
+        cleaning -> {
+          sides.endOtherSessions(sides.source());
+          for (Migration.Copy copy : before.copies()) {
+            teardown.removeFromSource(copy, cleaning);
+          }
+        },
+        step,
+        copy ->
+            "in %s, drop the slot or subscription %s, and run %s"
+                .formatted(
+                    identifier(copy.database()),
+                    sides.linkTo(sides.target(), copy).name(),
+                    sides.publication(sides.source(), copy).dropping()));
+  }
+
+  private void onSource(Action work, StepContext step, Function<Migration.Copy, String> byHand)
+      throws InterruptedException {
+    try {
+      work.run(step);
+    } catch (EnvironmentException | DeadlineException failure) {
+      if (!options.force()) {
+        throw failure;
+      }
+      step.notDone(
+          failure.getMessage()
+              + ". If the source returns, do this there: "
+              + before.copies().stream().map(byHand).collect(Collectors.joining("; ")));
+    }
+  }
+
+  private void forget(StepContext step) throws InterruptedException {
+    if (before.method() == Migration.Method.REVERSIBLE) {
+      for (Migration.Copy copy : before.copies()) {
+        sides.linkTo(sides.source(), copy).dropSlots(before.sourceSystem(), step);
+      }
+      new Roles(sides).dropForWayBack();
+    }
+    sides.deleteRecord();
+  }
+}

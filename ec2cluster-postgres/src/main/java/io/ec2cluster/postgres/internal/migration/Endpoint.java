@@ -1,0 +1,142 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.common.net.PercentEscaper;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.Conninfo;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A server's address and a login for it.
+ *
+ * @param host its name or address, an IPv6 address without brackets
+ * @param port its port
+ * @param user the role that logs in
+ * @param password the role's password, if it needs one
+ * @param tls the parameters {@code sslmode} and {@code sslrootcert}, as far as they are given
+ */
+record Endpoint(
+    String host, int port, String user, Optional<Secret> password, Map<String, String> tls) {
+  private static final int DEFAULT_PORT = 5432;
+  private static final int HIGHEST_PORT = 65535;
+  private static final String CONNECT_SECONDS = "10";
+  private static final PercentEscaper ESCAPER = new PercentEscaper("-._", false);
+  private static final Set<String> SSL_MODES =
+      Set.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
+
+  Endpoint {
+    tls = ImmutableSortedMap.copyOf(tls);
+  }
+
+  /** Reads a URL. No message repeats it, because a user may have put a password into it. */
+  static Endpoint parse(String url, Optional<Secret> password) {
+    if (!Conninfo.isUri(url)) {
+      throw wrong("no URL", "For another ec2cluster cluster, use its primary name as the host");
+    }
+    URI uri;
+    try {
+      uri = new URI(url);
+    } catch (URISyntaxException malformed) {
+      throw wrong("a malformed URL", "Write special characters as %XX");
+    }
+    if (uri.getHost() == null
+        || uri.getRawUserInfo() == null
+        || uri.getRawUserInfo().isEmpty()
+        || uri.getPort() > HIGHEST_PORT) {
+      throw wrong("no user, no single host, or a wrong port", "Correct the URL");
+    }
+    if (uri.getRawUserInfo().contains(":")) {
+      throw wrong(
+          "a password in the URL, where every user of this machine can read it",
+          "Use --password-file or --password");
+    }
+    if (!Set.of("", "/", "/" + ServerConnection.DATABASE).contains(uri.getPath())) {
+      throw wrong("a database in the URL", "Choose databases with --database");
+    }
+    return new Endpoint(
+        CharMatcher.anyOf("[]").trimFrom(uri.getHost()),
+        uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(),
+        uri.getUserInfo(),
+        password,
+        parameters(Strings.nullToEmpty(uri.getRawQuery())));
+  }
+
+  private static Map<String, String> parameters(String query) {
+    Map<String, String> parameters = new HashMap<>();
+    for (String pair : Splitter.on('&').omitEmptyStrings().split(query)) {
+      List<String> parts = Splitter.on('=').limit(2).splitToList(pair);
+      String value =
+          parts.size() < 2
+              ? ""
+              : URLDecoder.decode(parts.get(1).replace("+", "%2B"), StandardCharsets.UTF_8);
+      boolean known =
+          switch (parts.get(0)) {
+            case "sslmode" -> SSL_MODES.contains(value);
+            case "sslrootcert" -> value.startsWith("/");
+            default -> false;
+          };
+      if (!known) {
+        throw wrong(
+            "an unknown parameter or value",
+            "It takes only libpq's sslmode, and sslrootcert with an absolute path");
+      }
+      parameters.put(parts.get(0), value);
+    }
+    return parameters;
+  }
+
+  private static UsageException wrong(String found, String remedy) {
+    return new UsageException(
+        "--from: found %s, expected postgresql://USER@HOST:PORT. %s".formatted(found, remedy));
+  }
+
+  Endpoint withPassword(Secret other) {
+    return new Endpoint(host, port, user, Optional.of(other), tls);
+  }
+
+  /** The URL of a database, without the password. It is ASCII, so it suits any locale. */
+  String url(String database) {
+    String query =
+        Joiner.on('&').withKeyValueSeparator('=').join(Maps.transformValues(tls, ESCAPER::escape));
+    return "postgresql://%s@%s/%s%s"
+        .formatted(escaped(user), this, escaped(database), query.isEmpty() ? "" : "?" + query);
+  }
+
+  static String escaped(String part) {
+    return ESCAPER.escape(part);
+  }
+
+  /** The connection string of a subscription, with the password. */
+  Conninfo conninfo(String database) {
+    Conninfo plain =
+        new Conninfo(tls)
+            .with("host", host)
+            .with("port", String.valueOf(port))
+            .with("user", user)
+            .with("dbname", database)
+            .with("connect_timeout", CONNECT_SECONDS)
+            // Values travel as text. From version 15 on a subscriber asks for these forms itself.
+            .with("options", "-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3");
+    return password.map(secret -> plain.with("password", secret.reveal())).orElse(plain);
+  }
+
+  @Override
+  public String toString() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+}

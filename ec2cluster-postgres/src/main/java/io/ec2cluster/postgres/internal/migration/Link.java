@@ -1,0 +1,179 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.spi.StepContext;
+import java.util.List;
+
+/**
+ * The replication of one database in one direction: a slot on the publisher and a subscription of
+ * the same name. Each is made and dropped on its own server, so neither needs the other to answer.
+ */
+final class Link {
+  /** From this version on a server counts a subscription's errors (release notes). */
+  private static final int COUNTS_ERRORS = 15;
+
+  /**
+   * The state of the slot.
+   *
+   * @param lost whether it is missing, or the log that it needs has been removed
+   * @param active whether a subscriber reads it
+   * @param lag the bytes of log that the subscriber has not confirmed
+   */
+  record Slot(boolean lost, boolean active, long lag) {}
+
+  /**
+   * How far the first copy is. The marker is left out of both numbers.
+   *
+   * @param tables the tables of the subscription
+   * @param copied those that are copied
+   * @param complete whether all of them follow the publisher
+   */
+  record Progress(int tables, int copied, boolean complete) {}
+
+  private final Site publisher;
+  private final Site subscriber;
+  private final String publication;
+  private final String name;
+  private final String database;
+
+  Link(Site publisher, Site subscriber, String publication, Migration.Copy copy) {
+    this.publisher = publisher;
+    this.subscriber = subscriber;
+    this.publication = publication;
+    this.name = publication + "_" + copy.number();
+    this.database = copy.database();
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Waits for the publisher's open transactions, and holds up none. */
+  void createSlot() throws InterruptedException {
+    publisher.rows(
+        database,
+        "SELECT pg_create_logical_replication_slot('%s', 'pgoutput')".formatted(name),
+        Site.LONG);
+  }
+
+  /** Leaves the subscription disabled. It connects once, which proves the route and the login. */
+  void subscribe(Endpoint login, boolean copyData) throws InterruptedException {
+    subscriber.executeUnrecorded(
+        database,
+        "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (enabled = false, create_slot = false, copy_data = %s)"
+            .formatted(name, literal(login.conninfo(database).text()), publication, copyData));
+  }
+
+  void changeLogin(Endpoint login) throws InterruptedException {
+    subscriber.executeUnrecorded(
+        database,
+        "ALTER SUBSCRIPTION %s CONNECTION %s"
+            .formatted(name, literal(login.conninfo(database).text())));
+  }
+
+  void enable() throws InterruptedException {
+    subscriber.execute(database, "ALTER SUBSCRIPTION " + name + " ENABLE");
+  }
+
+  void disable() throws InterruptedException {
+    subscriber.execute(database, "ALTER SUBSCRIPTION " + name + " DISABLE");
+  }
+
+  boolean isSubscribed() throws InterruptedException {
+    return subscriber.holds("EXISTS (SELECT FROM pg_subscription WHERE subname = '" + name + "')");
+  }
+
+  /**
+   * Without its slot it is dropped even if the publisher is gone (documentation, "DROP
+   * SUBSCRIPTION").
+   */
+  void unsubscribe() throws InterruptedException {
+    if (isSubscribed()) {
+      disable();
+      subscriber.execute(database, "ALTER SUBSCRIPTION " + name + " SET (slot_name = NONE)");
+      subscriber.execute(database, "DROP SUBSCRIPTION " + name);
+    }
+  }
+
+  /**
+   * Also drops the slots of tables that were being copied. Their names end with the subscriber's
+   * system identifier (documentation, "Replication Slot Management").
+   */
+  void dropSlots(String subscriberSystem, StepContext step) throws InterruptedException {
+    String ours =
+        " FROM pg_replication_slots WHERE (slot_name = '%s' OR database = %s AND slot_name ~ %s)"
+            .formatted(
+                name,
+                literal(database),
+                literal("^pg_[0-9]+_sync_[0-9]+_" + subscriberSystem + "$"));
+    step.await(
+        "the end of the slot " + name + " on " + publisher.name(),
+        Site.SHORT,
+        () ->
+            Interruptible.ask(
+                () -> {
+                  publisher.rows(
+                      Site.MAINTENANCE,
+                      "SELECT pg_terminate_backend(active_pid)" + ours + " AND active");
+                  publisher.rows(
+                      Site.MAINTENANCE,
+                      "SELECT pg_drop_replication_slot(slot_name)" + ours + " AND NOT active");
+                  return !publisher.holds("EXISTS (SELECT" + ours + ")");
+                }));
+  }
+
+  /** Older versions lack the columns that tell of an invalid slot. */
+  Slot slot() throws InterruptedException {
+    return publisher
+        .rows(
+            Site.MAINTENANCE,
+            """
+            SELECT restart_lsn IS NULL OR to_jsonb(s) ->> 'wal_status' = 'lost'
+                OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL,
+              active, coalesce(greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0), 0)
+            FROM pg_replication_slots s WHERE slot_name = '%s'
+            """
+                .formatted(name))
+        .stream()
+        .map(
+            row ->
+                new Slot(
+                    row.get(0).equals("t"), row.get(1).equals("t"), Long.parseLong(row.get(2))))
+        .findFirst()
+        .orElseGet(() -> new Slot(true, false, 0));
+  }
+
+  /**
+   * 's' is a table that is copied, 'r' one that also follows (documentation,
+   * "pg_subscription_rel").
+   */
+  Progress progress() throws InterruptedException {
+    List<String> row =
+        subscriber
+            .rows(
+                database,
+                """
+                SELECT count(*) FILTER (WHERE NOT marker),
+                  count(*) FILTER (WHERE NOT marker AND srsubstate IN ('s', 'r')), bool_and(srsubstate = 'r')
+                FROM pg_subscription_rel JOIN pg_subscription s ON s.oid = srsubid,
+                  LATERAL (SELECT srrelid = to_regclass('%s.marker')) m (marker)
+                WHERE subname = '%s'
+                """
+                    .formatted(publication, name))
+            .get(0);
+    return new Progress(
+        Integer.parseInt(row.get(0)), Integer.parseInt(row.get(1)), row.get(2).equals("t"));
+  }
+
+  /** How often copying a table or applying a change has failed; 0 if the server does not count. */
+  int errors() throws InterruptedException {
+    return subscriber.version() < COUNTS_ERRORS
+        ? 0
+        : subscriber.number(
+            "coalesce(sum(sync_error_count + apply_error_count), 0) FROM pg_stat_subscription_stats WHERE subname = '"
+                + name
+                + "'");
+  }
+}

@@ -1,0 +1,99 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import io.ec2cluster.postgres.internal.server.LocalSql;
+import io.ec2cluster.postgres.internal.server.Server;
+import java.time.Duration;
+import java.util.List;
+
+/** This node's server, asked as its superuser. Each call has a session of its own. */
+final class LocalSite implements Site {
+  private final Server server;
+  private final String application;
+
+  LocalSite(Server server, String application) {
+    this.server = server;
+    this.application = application;
+  }
+
+  @Override
+  public String name() {
+    return "this cluster";
+  }
+
+  /**
+   * COPY escapes the tabs and line ends in values. The first column keeps a row from being empty.
+   */
+  @Override
+  public List<List<String>> rows(String database, String query, Duration timeout)
+      throws InterruptedException {
+    return run(
+            database,
+            "",
+            "COPY (SELECT 1, * FROM (" + query + ") answer) TO STDOUT (NULL '');",
+            timeout)
+        .stream()
+        .map(row -> row.stream().skip(1).map(LocalSite::unescaped).toList())
+        .toList();
+  }
+
+  /** The escapes that COPY writes (documentation, "COPY", "Text Format"). */
+  private static String unescaped(String field) {
+    StringBuilder text = new StringBuilder();
+    boolean escaped = false;
+    for (int index = 0; index < field.length(); index++) {
+      char next = field.charAt(index);
+      if (escaped) {
+        int control = "bfnrtv".indexOf(next);
+        text.append(control < 0 ? next : "\b\f\n\r\t\013".charAt(control));
+      } else if (next != '\\') {
+        text.append(next);
+      }
+      escaped = !escaped && next == '\\';
+    }
+    return text.toString();
+  }
+
+  @Override
+  public void execute(String database, String statements, Duration timeout)
+      throws InterruptedException {
+    run(database, "", transaction(statements), timeout);
+  }
+
+  @Override
+  public void executeUnrecorded(String database, String statements) throws InterruptedException {
+    run(database, LocalSql.UNRECORDED, transaction(statements), SHORT);
+  }
+
+  /** Drops a database, which no transaction can. */
+  void drop(String database) throws InterruptedException {
+    if (holds(
+        "(SELECT datistemplate FROM pg_database WHERE datname = " + literal(database) + ")")) {
+      execute(MAINTENANCE, "ALTER DATABASE " + identifier(database) + " IS_TEMPLATE false");
+    }
+    run(MAINTENANCE, "", "DROP DATABASE IF EXISTS " + identifier(database) + ";", LONG);
+  }
+
+  private static String transaction(String statements) {
+    return "BEGIN;\n" + statements + ";\nCOMMIT;";
+  }
+
+  /** As a replica's session it fires none of the ordinary event triggers that were copied. */
+  private List<List<String>> run(String database, String preamble, String script, Duration timeout)
+      throws InterruptedException {
+    return server
+        .sql(timeout)
+        .rows(
+            (database.equals(MAINTENANCE) ? "" : LocalSql.connect(database))
+                + "\\o /dev/null\n"
+                + SESSION
+                + "SET session_replication_role = replica;\n"
+                + ("SET application_name = " + literal(application) + ";\n")
+                + preamble
+                + "\\o\n"
+                + script
+                + "\n");
+  }
+}

@@ -1,0 +1,183 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.postgres.MigrateEndOptions;
+import io.ec2cluster.postgres.MigrateStartOptions;
+import io.ec2cluster.postgres.MigrateSwitchOptions;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.Operation;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Query;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The {@code migrate} commands. They run on the primary of the new cluster. */
+public final class MigrationOperations {
+  /** The changing commands end leftover sessions by their name, and must spare those of a query. */
+  private static final String OF_STATUS = Site.APPLICATION + " status";
+
+  private final Server server;
+  private final LocalSite target;
+  private final String application;
+  private final Optional<Migration> recorded;
+
+  /** Work with both servers, after which the source's sessions are closed. */
+  private interface Work<T> {
+    T with(Sides sides) throws InterruptedException;
+  }
+
+  private MigrationOperations(Server server, String application) throws InterruptedException {
+    if (!ServerState.isPrimary(server)) {
+      throw new RefusedException(
+          "no primary runs in %s: run migrate on the primary of the new cluster ('ec2cluster status' names it)"
+              .formatted(server.data().path()));
+    }
+    this.server = server;
+    this.application = application;
+    this.target = new LocalSite(server, application);
+    this.recorded = new MigrationTable(target).find();
+  }
+
+  /** All five, for the server that an operation's context leads to. */
+  public static List<Operation<?>> all(Function<OperationContext, Server> servers) {
+    return List.of(
+        new Change<>(
+                "migrate start",
+                "Copy the databases of another Postgres into this cluster, and keep following it",
+                MigrateStartOptions.class,
+                (context, options) -> changing(servers.apply(context)).start(options))
+            .onOtherNodes(),
+        new Query<>(
+            "migrate status",
+            "Show the progress of the migration; exit 10 if something would stop a switch, 11 if there is none",
+            NoSettings.class,
+            (context, none) -> new MigrationOperations(servers.apply(context), OF_STATUS).status()),
+        new Change<>(
+                "migrate switch",
+                "Stop the writes on the source, and let this cluster take them",
+                MigrateSwitchOptions.class,
+                (context, options) -> changing(servers.apply(context)).switchOver(options))
+            .onOtherNodes(),
+        new Change<>(
+                "migrate abort",
+                "End the migration before its switch; the source goes on",
+                MigrateEndOptions.class,
+                (context, options) ->
+                    changing(servers.apply(context))
+                        .end(options, sides -> new EndPlan(sides, options).abort()))
+            .onOtherNodes(),
+        new Change<>(
+                "migrate finish",
+                "End the migration after its switch, and give up the way back",
+                MigrateEndOptions.class,
+                (context, options) ->
+                    changing(servers.apply(context))
+                        .end(options, sides -> new EndPlan(sides, options).finish()))
+            .onOtherNodes());
+  }
+
+  private static MigrationOperations changing(Server server) throws InterruptedException {
+    return new MigrationOperations(server, Site.APPLICATION);
+  }
+
+  private Plan start(MigrateStartOptions options) throws InterruptedException {
+    Endpoint source = Endpoint.parse(options.from(), password(options));
+    Migration.Method method =
+        options.offline()
+            ? Migration.Method.OFFLINE
+            : options.reverse() ? Migration.Method.REVERSIBLE : Migration.Method.ONLINE;
+    if (recorded.isPresent()) {
+      requireResumable(recorded.get(), method);
+    }
+    Migration migration = recorded.isPresent() ? recorded.get() : begin(source, method);
+    return run(migration, source, sides -> new StartPlan(sides, options).plan());
+  }
+
+  private Optional<Secret> password(MigrateStartOptions options) {
+    return options
+        .passwordFile()
+        .map(file -> PasswordFile.read("--password-file", file))
+        .or(
+            () ->
+                options
+                    .password()
+                    .map(
+                        reference ->
+                            server
+                                .passwords()
+                                .current("--password", reference)
+                                .orElseGet(
+                                    () -> server.passwords().kept("--password", reference))));
+  }
+
+  private Migration begin(Endpoint source, Migration.Method method) throws InterruptedException {
+    try (RemoteSite unknown = new RemoteSite(source, Optional.empty(), application)) {
+      return Migration.begin(
+          HexFormat.of().toHexDigits(server.context().random().nextInt()),
+          method,
+          unknown.system());
+    }
+  }
+
+  private static void requireResumable(Migration migration, Migration.Method method) {
+    if (migration.stage() != Migration.Stage.STEADY) {
+      throw new RefusedException(MigrationStatus.unfinished(migration));
+    }
+    if (migration.isSwitched()) {
+      throw new RefusedException(
+          "this cluster has taken over from "
+              + migration.source()
+              + ": run 'ec2cluster migrate finish' before another start");
+    }
+    if (migration.method() != method) {
+      throw new RefusedException(
+          "the migration was started with another choice of --offline and --reverse: repeat that one, or run 'ec2cluster migrate abort' first");
+    }
+  }
+
+  private Query.Answer status() throws InterruptedException {
+    return recorded.isEmpty()
+        ? MigrationStatus.none()
+        : run(recorded.get(), recorded.get().source(), MigrationStatus::of);
+  }
+
+  private Plan switchOver(MigrateSwitchOptions options) throws InterruptedException {
+    Migration migration =
+        recorded.orElseThrow(
+            () ->
+                new RefusedException(
+                    "this cluster has no migration: run 'ec2cluster migrate start' first"));
+    return run(migration, migration.source(), sides -> new SwitchPlan(sides, options).plan());
+  }
+
+  private Plan end(MigrateEndOptions options, Work<Plan> planner) throws InterruptedException {
+    if (recorded.isEmpty()) {
+      return Plan.empty();
+    }
+    Endpoint known = recorded.get().source();
+    return run(
+        recorded.get(),
+        options
+            .passwordFile()
+            .map(file -> known.withPassword(PasswordFile.read("--password-file", file)))
+            .orElse(known),
+        planner);
+  }
+
+  /** A dry run has no finalizers, so planning closes its sessions, and the steps open new ones. */
+  private <T> T run(Migration migration, Endpoint endpoint, Work<T> work)
+      throws InterruptedException {
+    try (RemoteSite source =
+        new RemoteSite(endpoint, Optional.of(migration.sourceSystem()), application)) {
+      return work.with(new Sides(server, target, source, migration));
+    }
+  }
+}

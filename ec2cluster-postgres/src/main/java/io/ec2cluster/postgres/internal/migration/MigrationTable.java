@@ -1,0 +1,65 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the record of a migration in this cluster's database {@code postgres}. There it reaches the
+ * replicas in order with the data that it describes. Only superusers can read it.
+ */
+final class MigrationTable {
+  private static final String TABLE = Migration.PREFIX + ".record";
+
+  /** A revision can be inserted only once, so a late write of a command that has given up fails. */
+  private static final String WRITE =
+      """
+      CREATE SCHEMA IF NOT EXISTS %1$s;
+      CREATE TABLE IF NOT EXISTS %2$s (revision bigint PRIMARY KEY, fields jsonb);
+      REVOKE ALL ON SCHEMA %1$s FROM PUBLIC;
+      ALTER TABLE %2$s ENABLE ROW LEVEL SECURITY;
+      UPDATE %2$s SET fields = NULL WHERE fields IS NOT NULL;
+      INSERT INTO %2$s VALUES (%3$d, jsonb_object(%4$s, %5$s))
+      """;
+
+  private final Site target;
+
+  MigrationTable(Site target) {
+    this.target = target;
+  }
+
+  Optional<Migration> find() throws InterruptedException {
+    if (!target.holds("to_regclass('" + TABLE + "') IS NOT NULL")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Migration(
+            target
+                .rows(
+                    Site.MAINTENANCE,
+                    "SELECT key, value FROM " + TABLE + ", jsonb_each_text(fields)")
+                .stream()
+                .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)))));
+  }
+
+  /**
+   * Writes the next revision, unless somebody else has. Row security keeps pg_read_all_data out.
+   */
+  Migration write(Migration changed) throws InterruptedException {
+    Migration next = changed.revised();
+    target.executeUnrecorded(
+        Site.MAINTENANCE,
+        WRITE.formatted(
+            Migration.PREFIX,
+            TABLE,
+            next.revision(),
+            Site.array(next.fields().keySet()),
+            Site.array(next.fields().values())));
+    return next;
+  }
+
+  void delete() throws InterruptedException {
+    target.execute(
+        Site.MAINTENANCE,
+        "DROP TABLE IF EXISTS %s; DROP SCHEMA IF EXISTS %s".formatted(TABLE, Migration.PREFIX));
+  }
+}

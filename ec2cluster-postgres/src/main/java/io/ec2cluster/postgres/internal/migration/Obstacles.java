@@ -1,0 +1,148 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds what stands in the way of the next switch. */
+final class Obstacles {
+  private final Sides sides;
+  private final Problems problems = new Problems();
+
+  Obstacles(Sides sides) {
+    this.sides = sides;
+  }
+
+  /**
+   * All of them.
+   *
+   * @param comparesAgain whether a comparison follows, which overrules the last one
+   */
+  Problems all(boolean comparesAgain) throws InterruptedException {
+    problems.inquire(this::checkDatabases);
+    for (Migration.Copy copy : sides.migration().copies()) {
+      problems.inquire(
+          () -> {
+            checkCopy(copy);
+            checkClients(copy);
+          });
+      if (!comparesAgain) {
+        sides
+            .migration()
+            .difference(copy)
+            .ifPresent(tables -> problems.add(differs(copy, tables), remedy()));
+      }
+    }
+    return problems;
+  }
+
+  /** Those that may have come up until the fence stood. */
+  Problems behindFence() throws InterruptedException {
+    checkDatabases();
+    for (Migration.Copy copy : sides.migration().copies()) {
+      checkCopy(copy);
+    }
+    return problems;
+  }
+
+  static String differs(Migration.Copy copy, String tables) {
+    return Problems.in(copy.database()) + "the servers have different rows in " + tables;
+  }
+
+  String remedy() {
+    return sides.migration().isSwitched()
+        ? "There is no way back any more: run 'ec2cluster migrate finish'"
+        : "Repeat 'ec2cluster migrate start' with --copy-again";
+  }
+
+  private void checkDatabases() throws InterruptedException {
+    if (sides.migration().coversAll() && !sides.migration().isSwitched()) {
+      problems.add(
+          "the source has databases that are not copied",
+          ServerRules.databases(sides.source()).stream()
+              .filter(name -> sides.migration().findCopy(name).isEmpty())
+              .toList(),
+          "Repeat 'ec2cluster migrate start'");
+    }
+  }
+
+  private void checkCopy(Migration.Copy copy) throws InterruptedException {
+    String in = Problems.in(copy.database());
+    if (sides.migration().baseline(copy).isEmpty()) {
+      problems.add(
+          in + "its copy is not set up yet", "Wait for 'ec2cluster migrate start', or repeat it");
+      return;
+    }
+    DatabaseRules rules = new DatabaseRules(sides, copy.database(), problems);
+    rules.checkOthers();
+    if (sides.migration().method() == Migration.Method.OFFLINE) {
+      rules.checkRights();
+      return;
+    }
+    rules.checkContents();
+    List<String> damage = damage(copy);
+    damage.forEach(what -> problems.add(in + what, remedy()));
+    if (damage.isEmpty()) {
+      checkFlow(copy);
+    }
+  }
+
+  private void checkFlow(Migration.Copy copy) throws InterruptedException {
+    String in = Problems.in(copy.database());
+    Link link = sides.linkTo(sides.follower(), copy);
+    if (!link.slot().active()) {
+      problems.add(
+          in + sides.follower().name() + " does not follow at the moment",
+          "Its server's log says why"
+              + (sides.migration().isSwitched()
+                  ? ""
+                  : ". Repeat 'ec2cluster migrate start' if that was interrupted or has failed"));
+    } else if (!link.progress().complete()) {
+      problems.add(in + "tables are still being copied", "Wait for them");
+    }
+  }
+
+  /** What only a new copy repairs. The copy must be set up, and not offline. */
+  List<String> damage(Migration.Copy copy) throws InterruptedException {
+    Migration.Baseline baseline = sides.migration().baseline(copy).orElseThrow();
+    if (!sides.target().has(copy.database())) {
+      return List.of("it is missing in this cluster");
+    }
+    List<String> damage = new ArrayList<>();
+    damage.addAll(
+        Fingerprint.of(sides.source(), copy.database())
+            .changesSince(baseline.source(), sides.source()));
+    damage.addAll(
+        Fingerprint.of(sides.target(), copy.database())
+            .changesSince(baseline.target(), sides.target()));
+    Link link = sides.linkTo(sides.follower(), copy);
+    if (link.slot().lost()) {
+      damage.add("%s has lost the slot %s".formatted(sides.writer().name(), link.name()));
+    }
+    if (!link.isSubscribed()) {
+      damage.add("%s has lost the subscription %s".formatted(sides.follower().name(), link.name()));
+    }
+    List<String> unpublished = sides.publication(sides.writer(), copy).missingTables();
+    if (!unpublished.isEmpty()) {
+      damage.add("new tables are not replicated: " + Problems.listed(unpublished));
+    }
+    return damage;
+  }
+
+  private void checkClients(Migration.Copy copy) throws InterruptedException {
+    Fence fence = new Fence(sides.writer(), copy.database());
+    String in = Problems.in(copy.database());
+    if (sides.migration().method() == Migration.Method.REVERSIBLE
+        || !sides.writer().isSuperuser()) {
+      problems.add(
+          in + "superusers are connected, whom the switch cannot keep out",
+          fence.superusers(),
+          "End their sessions, and give applications another role");
+    }
+    if (!sides.migration().isSwitched()) {
+      problems.add(
+          in + "clients use roles that have no password in this cluster",
+          fence.users().stream().filter(new Roles(sides).withoutPassword()::contains).toList(),
+          "The source does not show its passwords: set them here with \\password in psql");
+    }
+  }
+}

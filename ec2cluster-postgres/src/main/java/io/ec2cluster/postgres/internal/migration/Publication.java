@@ -1,0 +1,95 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A database's publication, and the marker: a published row that is changed to learn when a
+ * subscriber has everything before it. Both are copied with the schema, and so serve the way back.
+ */
+final class Publication {
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final Duration SLOW_POLL = Duration.ofMillis(500);
+  private static final Duration IMPATIENCE = Duration.ofSeconds(3);
+
+  private final Site site;
+  private final String name;
+  private final String database;
+
+  Publication(Site site, String name, String database) {
+    this.site = site;
+    this.name = name;
+    this.database = database;
+  }
+
+  /**
+   * Names the tables, because FOR ALL TABLES needs a superuser, and would make updates fail in a
+   * later table without a key. Its locks, SHARE UPDATE EXCLUSIVE, hold up no write (source, {@code
+   * OpenTableList}).
+   */
+  void create(List<Table> tables) throws InterruptedException {
+    site.execute(
+        database,
+        """
+        SET LOCAL lock_timeout = '30s';
+        CREATE SCHEMA %1$s;
+        CREATE TABLE %1$s.marker (id int PRIMARY KEY, token bigint);
+        INSERT INTO %1$s.marker VALUES (1, 0);
+        CREATE PUBLICATION %1$s FOR TABLE %1$s.marker%2$s
+        """
+            .formatted(
+                name,
+                tables.stream()
+                    .map(table -> ", ONLY " + table.name())
+                    .collect(Collectors.joining())));
+  }
+
+  void drop() throws InterruptedException {
+    site.execute(database, dropping());
+  }
+
+  String dropping() {
+    return "DROP PUBLICATION IF EXISTS %1$s; DROP TABLE IF EXISTS %1$s.marker; DROP SCHEMA IF EXISTS %1$s"
+        .formatted(name);
+  }
+
+  List<String> missingTables() throws InterruptedException {
+    return site.column(
+        database,
+        Table.WITH
+            + "SELECT name FROM tab WHERE oid NOT IN (SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = %s)"
+                .formatted(literal(name)));
+  }
+
+  /**
+   * Returns when the subscriber has all that was committed before this call. It applies
+   * transactions in the order of their commits (documentation, "Logical Replication").
+   */
+  void awaitArrival(Site subscriber, TimeLimit limit, StepContext step)
+      throws InterruptedException {
+    String token = String.valueOf(step.time().now().toEpochMilli() ^ step.time().nanos());
+    site.execute(database, "UPDATE %s.marker SET token = %s".formatted(name, token));
+    String what =
+        "%s has not caught up with %s in the database '%s'"
+            .formatted(subscriber.name(), site.name(), database);
+    long begun = step.time().nanos();
+    while (!subscriber.column(database, "SELECT token FROM " + name + ".marker").contains(token)) {
+      if (limit.isOver()) {
+        throw new DeadlineException(
+            limit.words(what)
+                + ": see its lag in 'ec2cluster migrate status' and the errors in its log, then repeat the command");
+      }
+      boolean slow = step.time().nanos() - begun > IMPATIENCE.toNanos();
+      if (slow) {
+        step.progress(limit.words(what));
+      }
+      step.time().sleep(slow ? SLOW_POLL : POLL);
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import com.google.common.collect.Sets;
+import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
+import io.ec2cluster.postgres.internal.format.SecondRole;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.StepContext;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Copies the source's roles. One that this cluster already has is left as it is, and no copy gets a
+ * right that leads to the node's operating system. pg_dumpall can do neither: it would, for
+ * example, give this cluster's superuser the attributes of an RDS master user of the same name.
+ */
+final class Roles {
+  /**
+   * Before, CREATEROLE leads to pg_execute_server_program (documentation of 15, "Role Attributes").
+   */
+  private static final int SAFE_CREATEROLE = 16;
+
+  private static final int PASSWORD_BYTES = 24;
+
+  /** Settings whose value is a list of quoted names (source, {@code GUC_LIST_QUOTE}). */
+  private static final Set<String> LISTS =
+      Set.of(
+          "search_path",
+          "temp_tablespaces",
+          "session_preload_libraries",
+          "local_preload_libraries");
+
+  private static final String ATTRIBUTES =
+      """
+      SELECT rolname, concat_ws(' ',
+        CASE WHEN rolcanlogin THEN 'LOGIN' ELSE 'NOLOGIN' END,
+        CASE WHEN rolinherit THEN 'INHERIT' ELSE 'NOINHERIT' END,
+        CASE WHEN rolcreatedb THEN 'CREATEDB' ELSE 'NOCREATEDB' END,
+        CASE WHEN rolcreaterole AND %s THEN 'CREATEROLE' ELSE 'NOCREATEROLE' END,
+        CASE WHEN rolbypassrls THEN 'BYPASSRLS' ELSE 'NOBYPASSRLS' END,
+        'CONNECTION LIMIT', rolconnlimit, 'VALID UNTIL', quote_literal(coalesce(rolvaliduntil, 'infinity')),
+        %s)
+      FROM %s
+      """;
+
+  private static final String SETTINGS =
+      """
+      SELECT rolname, split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1)
+      FROM pg_roles, unnest(rolconfig) setting
+      """;
+
+  /** The options INHERIT and SET exist from version 16 on. */
+  private static final String MEMBERSHIPS =
+      """
+      SELECT pg_get_userbyid(member), pg_get_userbyid(roleid),
+        CASE WHEN bool_or(to_jsonb(m) ->> 'set_option' IS NOT NULL)
+          THEN format('WITH ADMIN %s, INHERIT %s, SET %s', bool_or(admin_option)::text,
+            bool_or((to_jsonb(m) ->> 'inherit_option')::boolean)::text,
+            bool_or((to_jsonb(m) ->> 'set_option')::boolean)::text)
+          WHEN bool_or(admin_option) THEN 'WITH ADMIN OPTION' END
+      FROM pg_auth_members m GROUP BY member, roleid
+      """;
+
+  private static final String MIGHTY =
+      """
+      SELECT rolname FROM pg_roles r WHERE EXISTS (SELECT FROM pg_roles mighty
+        WHERE pg_has_role(r.oid, mighty.oid, 'MEMBER') AND (mighty.rolsuper OR mighty.rolreplication
+          OR mighty.rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')))
+      """;
+
+  private static final String NAMES =
+      "SELECT rolname FROM pg_roles WHERE NOT starts_with(rolname, 'pg_')";
+
+  private final Sides sides;
+  private final Site source;
+  private final Site target;
+
+  Roles(Sides sides) {
+    this.sides = sides;
+    this.source = sides.source();
+    this.target = sides.target();
+  }
+
+  /** Creates the missing roles, and brings those of earlier runs up to date, in one transaction. */
+  void copy(StepContext step) throws InterruptedException {
+    Set<String> ofSource = new TreeSet<>(source.column(Site.MAINTENANCE, NAMES));
+    ofSource.remove(SecondRole.of(sides.server().settings().replicationUser()));
+    Set<String> missing =
+        Sets.difference(ofSource, Set.copyOf(target.column(Site.MAINTENANCE, NAMES)));
+    sides.record(sides.migration().withRoles(missing));
+    Set<String> copies = new HashSet<>(sides.migration().roles());
+    copies.retainAll(target.column(Site.MAINTENANCE, NAMES));
+    copies.removeAll(sides.server().settings().users().keySet());
+    copies.addAll(missing);
+    List<String> statements = new ArrayList<>();
+    missing.forEach(role -> statements.add("CREATE ROLE " + identifier(role)));
+    Sets.difference(copies, ofSource)
+        .forEach(gone -> statements.add("ALTER ROLE " + identifier(gone) + " NOLOGIN"));
+    statements.addAll(attributes(copies));
+    statements.addAll(memberships(copies, ofSource, step));
+    statements.addAll(settings(copies));
+    target.executeUnrecorded(Site.MAINTENANCE, String.join(";\n", statements));
+    List<String> reduced =
+        source.column(Site.MAINTENANCE, NAMES + " AND (rolsuper OR rolreplication)").stream()
+            .filter(missing::contains)
+            .toList();
+    if (!reduced.isEmpty()) {
+      step.note("copied without SUPERUSER and REPLICATION: " + Problems.listed(reduced));
+    }
+  }
+
+  private boolean showsPasswords() throws InterruptedException {
+    return source.holds("has_table_privilege('pg_authid', 'SELECT')");
+  }
+
+  private List<String> attributes(Set<String> copies) throws InterruptedException {
+    boolean passwords = showsPasswords();
+    String query =
+        ATTRIBUTES.formatted(
+            sides.server().layout().version() >= SAFE_CREATEROLE,
+            passwords ? "'PASSWORD ' || quote_literal(rolpassword)" : "NULL",
+            passwords ? "pg_authid" : "pg_roles");
+    return source.rows(Site.MAINTENANCE, query).stream()
+        .filter(row -> copies.contains(row.get(0)))
+        .map(row -> "ALTER ROLE " + identifier(row.get(0)) + " " + row.get(1))
+        .toList();
+  }
+
+  /** A copy gets exactly the source's memberships, and a role of this cluster only gains some. */
+  private List<String> memberships(Set<String> copies, Set<String> ofSource, StepContext step)
+      throws InterruptedException {
+    List<String> statements = new ArrayList<>();
+    for (List<String> row : target.rows(Site.MAINTENANCE, MEMBERSHIPS)) {
+      if (copies.contains(row.get(0))) {
+        statements.add(
+            "REVOKE %s FROM %s CASCADE".formatted(identifier(row.get(1)), identifier(row.get(0))));
+      }
+    }
+    Set<String> mighty = Set.copyOf(target.column(Site.MAINTENANCE, MIGHTY));
+    for (List<String> row : source.rows(Site.MAINTENANCE, MEMBERSHIPS)) {
+      if (!ofSource.contains(row.get(0)) || mighty.contains(row.get(0))) {
+        continue;
+      }
+      if (mighty.contains(row.get(1))) {
+        step.note(
+            "'%s' is not made a member of '%s', which has more rights here: grant it what it needs"
+                .formatted(row.get(0), row.get(1)));
+      } else if (ofSource.contains(row.get(1)) || row.get(1).startsWith("pg_")) {
+        statements.add(
+            "GRANT %s TO %s %s"
+                .formatted(identifier(row.get(1)), identifier(row.get(0)), row.get(2)));
+      }
+    }
+    return statements;
+  }
+
+  /** A list passes through the session, so that its text is never read as SQL. */
+  private List<String> settings(Set<String> copies) throws InterruptedException {
+    List<String> statements = new ArrayList<>();
+    copies.forEach(role -> statements.add("ALTER ROLE " + identifier(role) + " RESET ALL"));
+    for (List<String> row : source.rows(Site.MAINTENANCE, SETTINGS)) {
+      if (!copies.contains(row.get(0))
+          && !sides.server().settings().users().containsKey(row.get(0))) {
+        continue;
+      }
+      String set = "ALTER ROLE %s SET %s".formatted(identifier(row.get(0)), identifier(row.get(1)));
+      statements.add(
+          LISTS.contains(row.get(1))
+              ? "SELECT pg_catalog.set_config(%s, %s, true); %s FROM CURRENT"
+                  .formatted(literal(row.get(1)), literal(row.get(2)), set)
+              : set + " = " + literal(row.get(2)));
+    }
+    return statements;
+  }
+
+  /** The role as which the source follows this cluster. Its password is new at each start. */
+  void createForWayBack() throws InterruptedException {
+    Server server = sides.server();
+    byte[] bytes = new byte[PASSWORD_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    Secret password = Secret.of(HexFormat.of().formatHex(bytes));
+    target.executeUnrecorded(
+        Site.MAINTENANCE,
+        "%s ROLE %s LOGIN REPLICATION PASSWORD %s"
+            .formatted(
+                hasWayBack() ? "ALTER" : "CREATE",
+                Migration.PREFIX,
+                literal(PasswordVerifier.of(password))));
+    sides.record(
+        sides
+            .migration()
+            .withTarget(
+                new Endpoint(
+                    server.serverSettings().ownHost(),
+                    server.layout().port(),
+                    Migration.PREFIX,
+                    Optional.of(password),
+                    Map.of())));
+  }
+
+  void dropForWayBack() throws InterruptedException {
+    if (hasWayBack()) {
+      // DROP OWNED also revokes its right to connect to each database (documentation).
+      target.execute(
+          Site.MAINTENANCE, "DROP OWNED BY %1$s; DROP ROLE %1$s".formatted(Migration.PREFIX));
+    }
+  }
+
+  private boolean hasWayBack() throws InterruptedException {
+    return target.holds("to_regrole('" + Migration.PREFIX + "') IS NOT NULL");
+  }
+
+  /** The roles that can log in on the source, and whose password this cluster could not get. */
+  List<String> withoutPassword() throws InterruptedException {
+    if (showsPasswords()) {
+      return List.of();
+    }
+    List<String> logins =
+        source.column(Site.MAINTENANCE, NAMES + " AND rolcanlogin AND NOT rolsuper ORDER BY 1");
+    Set<String> served =
+        Set.copyOf(
+            target.column(
+                Site.MAINTENANCE, "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"));
+    return logins.stream().filter(role -> !served.contains(role)).toList();
+  }
+}

@@ -1,0 +1,106 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * One of the two servers of a migration. A statement that fails or gets no answer throws an {@link
+ * EnvironmentException}.
+ */
+interface Site {
+  /** The database through which a server as a whole is asked. It is never moved. */
+  String MAINTENANCE = ServerConnection.DATABASE;
+
+  /** The application name of the sessions that change something. */
+  String APPLICATION = "ec2cluster migrate";
+
+  Duration SHORT = Duration.ofMinutes(1);
+
+  /** For statements whose time depends on the amount of data. */
+  Duration LONG = Duration.ofDays(7);
+
+  /**
+   * Makes a session independent of the defaults of its role and database. Both servers then write
+   * equal values as equal text, and a policy causes an error instead of hiding rows.
+   */
+  String SESSION =
+      """
+      SET search_path = pg_catalog;
+      SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
+        ('statement_timeout', '0'), ('lock_timeout', '0'), ('transaction_timeout', '0'),
+        ('idle_in_transaction_session_timeout', '0'), ('idle_session_timeout', '0'),
+        ('default_transaction_read_only', 'off'), ('default_transaction_isolation', 'read committed'),
+        ('synchronous_commit', 'local'), ('row_security', 'off'), ('DateStyle', 'ISO, MDY'),
+        ('IntervalStyle', 'postgres'), ('TimeZone', 'UTC'), ('extra_float_digits', '3'),
+        ('bytea_output', 'hex'), ('lc_monetary', 'C'), ('quote_all_identifiers', 'off'), ('jit', 'off')
+      ) AS fixed (name, value) USING (name);
+      """;
+
+  /** What messages call it. */
+  String name();
+
+  /** The rows of one query, which ends without a semicolon. NULL is the empty text. */
+  List<List<String>> rows(String database, String query, Duration timeout)
+      throws InterruptedException;
+
+  default List<List<String>> rows(String database, String query) throws InterruptedException {
+    return rows(database, query, SHORT);
+  }
+
+  /** Runs statements as one transaction. */
+  void execute(String database, String statements, Duration timeout) throws InterruptedException;
+
+  default void execute(String database, String statements) throws InterruptedException {
+    execute(database, statements, SHORT);
+  }
+
+  /** Runs statements that hold a password, and keeps them out of the log. Needs a superuser. */
+  void executeUnrecorded(String database, String statements) throws InterruptedException;
+
+  default List<String> column(String database, String query) throws InterruptedException {
+    return rows(database, query).stream().map(row -> row.get(0)).toList();
+  }
+
+  default String value(String database, String query) throws InterruptedException {
+    return column(database, query).get(0);
+  }
+
+  /** Whether a condition about the server as a whole is true. */
+  default boolean holds(String condition) throws InterruptedException {
+    return value(MAINTENANCE, "SELECT coalesce(" + condition + ", false)").equals("t");
+  }
+
+  default int number(String expression) throws InterruptedException {
+    return Integer.parseInt(value(MAINTENANCE, "SELECT " + expression));
+  }
+
+  default int version() throws InterruptedException {
+    return number("current_setting('server_version_num')::int / 10000");
+  }
+
+  default boolean isSuperuser() throws InterruptedException {
+    return holds("current_setting('is_superuser')::boolean");
+  }
+
+  default boolean has(String database) throws InterruptedException {
+    return holds("EXISTS (SELECT FROM pg_database WHERE datname = " + literal(database) + ")");
+  }
+
+  /** The identity of its data, which all members of a cluster share. */
+  default String system() throws InterruptedException {
+    return value(MAINTENANCE, "SELECT system_identifier FROM pg_control_system()");
+  }
+
+  /** Texts as an SQL array. */
+  static String array(Collection<String> texts) {
+    return texts.stream()
+        .map(SqlQuoting::literal)
+        .collect(Collectors.joining(", ", "ARRAY[", "]::text[]"));
+  }
+}

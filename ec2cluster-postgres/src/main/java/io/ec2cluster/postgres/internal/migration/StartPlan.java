@@ -1,0 +1,283 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+
+import com.google.common.base.CharMatcher;
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.MigrateStartOptions;
+import io.ec2cluster.postgres.internal.server.ServerLog;
+import io.ec2cluster.spi.Check;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * {@code migrate start}: checks, copies roles and schemas, and lets this cluster follow the source.
+ */
+final class StartPlan {
+  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration SLOW_POLL = Duration.ofSeconds(2);
+  private static final Duration IMPATIENCE = Duration.ofSeconds(10);
+
+  /** Each failed attempt at a table leaves its rows behind as garbage, until the disk is full. */
+  private static final int MOST_ERRORS = 3;
+
+  private final Sides sides;
+  private final MigrateStartOptions options;
+  private final Problems problems = new Problems();
+
+  StartPlan(Sides sides, MigrateStartOptions options) {
+    this.sides = sides;
+    this.options = options;
+  }
+
+  Plan plan() throws InterruptedException {
+    ServerRules servers = new ServerRules(sides, problems);
+    servers.checkKind();
+    refuseIfAny();
+    boolean all =
+        options.database().isEmpty()
+            && (sides.migration().revision() == 0 || sides.migration().coversAll());
+    Set<String> databases =
+        new TreeSet<>(all ? ServerRules.databases(sides.source()) : options.database());
+    databases.addAll(sides.migration().databases());
+    checkServers(servers, databases.size(), all);
+    Set<String> toCopy = new HashSet<>();
+    for (String database : databases) {
+      problems.inquire(() -> checkDatabase(database, toCopy));
+    }
+    refuseIfAny();
+    return sides.plan(steps(databases, toCopy, all));
+  }
+
+  private void refuseIfAny() {
+    problems.refuseIfAny("the migration cannot start, and nothing was changed");
+  }
+
+  private void checkServers(ServerRules servers, int databases, boolean all)
+      throws InterruptedException {
+    if (databases == 0) {
+      problems.add("the source has no database to move", "Check the address in --from");
+    }
+    servers.checkFence();
+    if (all) {
+      servers.checkMaintenanceDatabase();
+    }
+    if (!options.offline()) {
+      servers.checkReplication(databases);
+    }
+    if (options.reverse()) {
+      servers.checkWayBack(databases);
+    }
+  }
+
+  private void checkDatabase(String database, Set<String> toCopy) throws InterruptedException {
+    if (!isMovable(database)) {
+      return;
+    }
+    DatabaseRules rules = new DatabaseRules(sides, database, problems);
+    rules.checkRights();
+    rules.checkSchemaFits();
+    rules.checkOthers();
+    rules.checkOtherMigrations(sides.migration().name());
+    Optional<Migration.Copy> copy = sides.migration().findCopy(database);
+    if (copy.isEmpty()) {
+      rules.checkTargetIsFree();
+    }
+    if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
+      toCopy.add(database);
+    }
+    if (!options.offline()) {
+      rules.checkContents();
+      rules.checkTimeouts();
+      rules.checkTables(Table.all(sides.source(), database));
+    }
+  }
+
+  private boolean isMovable(String database) throws InterruptedException {
+    String in = Problems.in(database);
+    if (Set.of(Site.MAINTENANCE, "template0", "template1").contains(database)
+        || CharMatcher.javaIsoControl().matchesAnyOf(database)) {
+      problems.add(in + "a database of this name cannot be moved", "Rename it on the source");
+    } else if (!sides.source().has(database)) {
+      problems.add(
+          in + "the source has none of this name",
+          "Correct --database. If it was dropped, run 'ec2cluster migrate abort' and start again");
+    } else if (new Fence(sides.source(), database).isClosed()) {
+      problems.add(
+          in + "the source allows no connections to it, as after an earlier move",
+          "Allow them, or name the other databases with --database");
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+  private boolean needsNewCopy(Migration.Copy copy) throws InterruptedException {
+    if (options.offline()) {
+      return options.copyAgain();
+    }
+    List<String> damage = new ArrayList<>(new Obstacles(sides).damage(copy));
+    sides
+        .migration()
+        .difference(copy)
+        .ifPresent(tables -> damage.add("the servers have different rows in " + tables));
+    if (!options.copyAgain()) {
+      damage.forEach(
+          what ->
+              problems.add(
+                  Problems.in(copy.database()) + what,
+                  "Add --copy-again, which drops this cluster's copy and makes a new one"));
+    }
+    return !damage.isEmpty();
+  }
+
+  private List<Step> steps(Set<String> databases, Set<String> toCopy, boolean all) {
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        Step.named("record the migration")
+            .description(
+                "Record in this cluster that it takes %s from %s"
+                    .formatted(Problems.listed(databases), sides.source().endpoint()))
+            .action(
+                step -> {
+                  sides.endOtherSessions(sides.source());
+                  sides.record(
+                      sides.migration().coveringAll(all).withSource(sides.source().endpoint()));
+                }));
+    steps.add(
+        Step.named("copy the roles")
+            .description("Create the source's roles that this cluster lacks")
+            .action(this::copyRoles));
+    for (String database : databases) {
+      steps.add(
+          Step.named("set up the copy of " + database)
+              .description(
+                  "Replace this cluster's database '%s' by one with the source's schema%s"
+                      .formatted(
+                          database,
+                          options.offline()
+                              ? ""
+                              : ", publish its tables on the source, and subscribe to them"))
+              .check(step -> toCopy.contains(database) ? Check.State.NEEDED : Check.State.DONE)
+              .action(step -> setUp(database, step)));
+      if (!options.offline()) {
+        steps.add(
+            Step.named("copy the rows of " + database)
+                .description(
+                    "Wait until every table of '%s' follows the source, then analyse it"
+                        .formatted(database))
+                .action(
+                    step -> copyRows(sides.migration().findCopy(database).orElseThrow(), step)));
+      }
+    }
+    sides
+        .server()
+        .context()
+        .conclude(() -> Optional.of("test this cluster, then run 'ec2cluster migrate switch'"));
+    return steps;
+  }
+
+  private void copyRoles(StepContext step) throws InterruptedException {
+    Roles roles = new Roles(sides);
+    roles.copy(step);
+    if (options.reverse()) {
+      roles.createForWayBack();
+    }
+    List<String> lacking = roles.withoutPassword();
+    if (!lacking.isEmpty()) {
+      step.note(
+          "the source does not show its passwords, so set them here for the roles that need one: "
+              + Problems.listed(lacking));
+    }
+  }
+
+  private void setUp(String database, StepContext step) throws InterruptedException {
+    if (sides.migration().findCopy(database).isEmpty()) {
+      // The copies before this one may have taken hours.
+      new DatabaseRules(sides, database, problems).checkTargetIsFree();
+      problems.refuseIfAny("the database cannot be copied");
+    }
+    sides.record(sides.migration().withCopyOf(database));
+    Migration.Copy copy = sides.migration().findCopy(database).orElseThrow();
+    Teardown teardown = new Teardown(sides);
+    teardown.unlink(copy, step);
+    teardown.dropCopy(copy);
+    if (!options.offline()) {
+      publish(copy);
+    }
+    // Taken before the dump and the slot, so that no later change goes unnoticed.
+    Fingerprint ofSource = Fingerprint.of(sides.source(), database);
+    step.progress("copying the schema");
+    new Dump(sides.server(), sides.source().endpoint()).copySchema(database);
+    new Fence(sides.target(), database).makeReadOnly();
+    if (options.reverse()) {
+      sides
+          .target()
+          .execute(
+              Site.MAINTENANCE,
+              "GRANT CONNECT ON DATABASE %s TO %s"
+                  .formatted(identifier(database), Migration.PREFIX));
+    }
+    Fingerprint ofTarget = Fingerprint.of(sides.target(), database);
+    if (!options.offline()) {
+      Link link = sides.linkTo(sides.target(), copy);
+      link.subscribe(sides.source().endpoint(), true);
+      step.progress("creating the slot, which waits for the source's open transactions");
+      link.createSlot();
+    }
+    sides.record(sides.migration().withBaseline(copy, new Migration.Baseline(ofSource, ofTarget)));
+  }
+
+  /** Checks again, because publishing a new table without a key would break its updates. */
+  private void publish(Migration.Copy copy) throws InterruptedException {
+    Publication publication = sides.publication(sides.source(), copy);
+    publication.drop();
+    List<Table> tables = Table.all(sides.source(), copy.database());
+    new DatabaseRules(sides, copy.database(), problems).checkTables(tables);
+    problems.refuseIfAny("the database has changed and cannot be copied");
+    publication.create(tables);
+  }
+
+  private void copyRows(Migration.Copy copy, StepContext step) throws InterruptedException {
+    Link link = sides.linkTo(sides.target(), copy);
+    link.changeLogin(sides.source().endpoint());
+    int errorsBefore = link.errors();
+    link.enable();
+    TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
+    for (Link.Progress progress = link.progress();
+        !progress.complete();
+        progress = link.progress()) {
+      String words =
+          limit.words("%d of %d tables are copied".formatted(progress.copied(), progress.tables()));
+      if (link.errors() - errorsBefore >= MOST_ERRORS) {
+        String log = new ServerLog(sides.server().layout()).logTail();
+        link.disable();
+        throw new EnvironmentException(
+            "copying '%s' fails again and again, so it was stopped. Remove the cause and repeat the command, or run 'ec2cluster migrate abort': the source keeps its log meanwhile%s"
+                .formatted(copy.database(), log));
+      }
+      if (limit.isOver()) {
+        throw new DeadlineException(
+            words + ". The copy goes on: repeat the command to wait for it");
+      }
+      step.progress(words);
+      step.time().sleep(limit.waited().compareTo(IMPATIENCE) < 0 ? POLL : SLOW_POLL);
+    }
+    sides.publication(sides.source(), copy).awaitArrival(sides.target(), limit, step);
+    UnreplicatedState state =
+        new UnreplicatedState(sides.source(), sides.target(), copy.database());
+    state.copySequences();
+    state.analyse();
+    state.refreshViews(step);
+  }
+}

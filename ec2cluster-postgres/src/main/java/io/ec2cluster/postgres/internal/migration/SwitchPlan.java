@@ -1,0 +1,325 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.MigrateSwitchOptions;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * {@code migrate switch}: makes the follower the writer. One write of the record decides that.
+ * Before it, every failure reopens the old writer; after it, nothing does.
+ */
+final class SwitchPlan {
+  private static final Duration ONLINE_DEADLINE = Duration.ofSeconds(30);
+  private static final Duration OFFLINE_DEADLINE = Duration.ofHours(1);
+
+  private final Sides sides;
+  private final MigrateSwitchOptions options;
+  private final boolean offline;
+  private final Duration deadline;
+  private final Site from;
+  private final Site to;
+  private final Clients clients;
+
+  /** The record with what the fence has to restore, once this command may have raised one. */
+  private volatile Optional<Migration> fenced = Optional.empty();
+
+  private volatile boolean deciding;
+
+  SwitchPlan(Sides sides, MigrateSwitchOptions options) {
+    this.sides = sides;
+    this.options = options;
+    this.offline = sides.migration().method() == Migration.Method.OFFLINE;
+    this.deadline = options.deadline().orElse(offline ? OFFLINE_DEADLINE : ONLINE_DEADLINE);
+    this.from = options.back() ? sides.target() : sides.source();
+    this.to = options.back() ? sides.source() : sides.target();
+    this.clients = new Clients(sides, options.clientCommand());
+  }
+
+  Plan plan() throws InterruptedException {
+    Migration migration = sides.migration();
+    requirePossible(migration);
+    List<Step> steps = new ArrayList<>();
+    if (migration.stage() == Migration.Stage.FENCING) {
+      steps.add(new Fallback(sides, clients).afterInterruptedSwitch());
+    }
+    if (!isDecided()) {
+      if (migration.stage() == Migration.Stage.STEADY) {
+        refuseObstacles();
+      }
+      steps.addAll(preparation());
+      steps.addAll(decision());
+    }
+    if (!isDecided() || migration.stage() == Migration.Stage.OPENING) {
+      steps.add(
+          Step.named("let the clients in")
+              .description("Let clients write to " + to.name())
+              .action(step -> open()));
+    }
+    if (!isDecided()
+        || Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
+      steps.add(
+          Step.named(isReversible() ? "turn the replication around" : "remove the replication")
+              .description(
+                  isReversible()
+                      ? "Let %s follow %s".formatted(from.name(), to.name())
+                      : "Drop slots, subscriptions and publications")
+              .action(this::tidy));
+    }
+    sides
+        .server()
+        .context()
+        .conclude(() -> Optional.of(to.name() + " takes the writes: point the clients there"));
+    return steps.isEmpty() ? Plan.empty() : sides.plan(steps);
+  }
+
+  private void requirePossible(Migration migration) {
+    if (migration.stage() == Migration.Stage.ENDING) {
+      throw new RefusedException(MigrationStatus.unfinished(migration));
+    }
+    if (options.back() && !isReversible()) {
+      throw new RefusedException(
+          "there is no way back, because the migration was started without --reverse");
+    }
+    if (!isDecided()
+        && Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
+      throw new RefusedException(MigrationStatus.unfinished(migration));
+    }
+  }
+
+  private boolean isDecided() {
+    return sides.migration().isSwitched() != options.back();
+  }
+
+  private boolean isReversible() {
+    return sides.migration().method() == Migration.Method.REVERSIBLE;
+  }
+
+  private boolean compares() {
+    return !offline && !options.skipComparison();
+  }
+
+  private void refuseObstacles() throws InterruptedException {
+    refuse(new Obstacles(sides).all(compares()));
+  }
+
+  private void refuse(Problems problems) {
+    problems.refuseIfAny("no switch is possible, and " + from.name() + " stays the writer");
+  }
+
+  private List<Step> preparation() {
+    List<Step> steps = new ArrayList<>();
+    if (sides.migration().stage() == Migration.Stage.FENCING) {
+      steps.add(
+          Step.named("check the copy")
+              .description("Refuse if the copy is not sound")
+              .action(step -> refuseObstacles()));
+    }
+    if (isReversible()) {
+      steps.add(
+          Step.named("prepare the way back")
+              .description(
+                  "Subscribe %s to %s, without enabling that yet".formatted(from.name(), to.name()))
+              .action(this::prepareWayBack));
+    }
+    if (compares()) {
+      steps.add(
+          Step.named("compare the tables")
+              .description("Compare the rows of every table, while writes go on")
+              .action(this::compare));
+    }
+    steps.add(
+        Step.named("catch up")
+            .description("Bring %s up to date, and check again".formatted(to.name()))
+            .action(this::catchUp));
+    return steps;
+  }
+
+  private void prepareWayBack(StepContext step) throws InterruptedException {
+    for (Migration.Copy copy : copies()) {
+      sides.unlink(from, copy, step);
+      try {
+        sides
+            .linkTo(from, copy)
+            .subscribe(
+                options.back() ? sides.source().endpoint() : sides.migration().target(), false);
+      } catch (EnvironmentException failure) {
+        throw options.back()
+            ? failure
+            : new EnvironmentException(
+                "%s. The source has to reach %s, and postgres.hba needs a line that lets the role %s in from there"
+                    .formatted(failure.getMessage(), sides.migration().target(), Migration.PREFIX),
+                failure);
+      }
+    }
+  }
+
+  private void compare(StepContext step) throws InterruptedException {
+    Problems problems = new Problems();
+    for (Migration.Copy copy : copies()) {
+      List<String> tables =
+          new Comparison(from, to, copy.database(), waiting -> awaitArrival(copy, waiting))
+              .differingTables(step);
+      sides.record(sides.migration().withDifference(copy, Problems.listed(tables)));
+      if (!tables.isEmpty()) {
+        problems.add(
+            Obstacles.differs(copy, Problems.listed(tables)), new Obstacles(sides).remedy());
+      }
+    }
+    refuse(problems);
+  }
+
+  private void catchUp(StepContext step) throws InterruptedException {
+    if (!options.back()) {
+      new Roles(sides).copy(step);
+    }
+    if (!offline) {
+      for (Migration.Copy copy : copies()) {
+        awaitArrival(copy, step);
+        new UnreplicatedState(from, to, copy.database()).refreshViews(step);
+      }
+      for (Migration.Copy copy : copies()) {
+        awaitArrival(copy, step);
+      }
+    }
+    refuseObstacles();
+  }
+
+  private void awaitArrival(Migration.Copy copy, StepContext step) throws InterruptedException {
+    sides
+        .publication(from, copy)
+        .awaitArrival(to, TimeLimit.of(step.time(), deadline, "--deadline"), step);
+  }
+
+  private List<Step> decision() {
+    return List.of(
+        Step.named("stop the writes")
+            .description(
+                "Fence %s, and %s, within %s"
+                    .formatted(
+                        from.name(),
+                        offline
+                            ? "dump and restore its databases"
+                            : "bring over its last rows and its sequences",
+                        TimeLimit.rounded(deadline)))
+            .deadline(deadline)
+            .undo(this::fallBack)
+            .action(this::stopWrites),
+        Step.named("record the switch")
+            .description("Record that %s is the writer".formatted(to.name()))
+            .action(
+                step -> {
+                  deciding = true;
+                  sides.record(
+                      sides.migration().switched(!options.back()).at(Migration.Stage.OPENING));
+                }));
+  }
+
+  private void stopWrites(StepContext step) throws InterruptedException {
+    Migration fencing = sides.migration().at(Migration.Stage.FENCING);
+    for (Migration.Copy copy : copies()) {
+      fencing = fencing.withAccess(copy, new Fence(from, copy.database()).access());
+    }
+    fenced = Optional.of(fencing);
+    sides.record(fencing);
+    clients.pause();
+    if (offline) {
+      new OfflineMove(sides, options.jobs()).run(step);
+    } else {
+      drain(step);
+    }
+    refuse(new Obstacles(sides).behindFence());
+  }
+
+  private void drain(StepContext step) throws InterruptedException {
+    for (Migration.Copy copy : copies()) {
+      Fence fence = new Fence(from, copy.database());
+      if (isReversible()) {
+        fence.limit();
+      } else {
+        fence.close();
+      }
+    }
+    for (Migration.Copy copy : copies()) {
+      new Fence(from, copy.database()).endSessions(step.time());
+    }
+    // A prepared transaction that is committed after the marker would be lost, and no longer seen.
+    Problems others = new Problems();
+    for (Migration.Copy copy : copies()) {
+      new DatabaseRules(sides, copy.database(), others).checkOthers();
+    }
+    refuse(others);
+    for (Migration.Copy copy : copies()) {
+      awaitArrival(copy, step);
+      new UnreplicatedState(from, to, copy.database()).copySequences();
+      if (isReversible()) {
+        // After the last replicated row and before the first client's, so that it holds only
+        // theirs.
+        sides.linkTo(from, copy).createSlot();
+      }
+    }
+  }
+
+  private void fallBack(StepContext step) throws InterruptedException {
+    if (fenced.isEmpty()) {
+      return;
+    }
+    if (deciding && !isDecided()) {
+      sides.reread();
+      // Makes a write that is still on its way fail.
+      sides.record(sides.migration());
+    }
+    if (isDecided()) {
+      step.notDone(
+          "the switch is decided, so "
+              + from.name()
+              + " stays fenced: repeat the command to complete it");
+    } else {
+      new Fallback(sides, clients).run(fenced.get(), step);
+    }
+  }
+
+  private void open() throws InterruptedException {
+    for (Migration.Copy copy : copies()) {
+      new Fence(to, copy.database()).ensureOpen(sides.migration().access(copy));
+    }
+    clients.resume();
+    sides.record(sides.migration().at(Migration.Stage.TIDYING));
+  }
+
+  private void tidy(StepContext step) throws InterruptedException {
+    for (Migration.Copy copy : copies()) {
+      if (isReversible()) {
+        turnAround(copy, step);
+      } else if (offline) {
+        new UnreplicatedState(from, to, copy.database()).analyse();
+      } else {
+        new Teardown(sides).remove(copy, step);
+      }
+    }
+    sides.record(sides.migration().at(Migration.Stage.STEADY));
+  }
+
+  /** The old direction goes first, or each change would travel in a circle. */
+  private void turnAround(Migration.Copy copy, StepContext step) throws InterruptedException {
+    sides.unlink(to, copy, step);
+    Link link = sides.linkTo(from, copy);
+    link.enable();
+    if (options.back()) {
+      new Fence(from, copy.database()).open(sides.migration().access(copy).forReaders());
+    }
+    sides.publication(to, copy).awaitArrival(from, TimeLimit.of(step.time(), Site.SHORT, ""), step);
+  }
+
+  private List<Migration.Copy> copies() {
+    return sides.migration().copies();
+  }
+}

@@ -1,0 +1,79 @@
+package io.ec2cluster.postgres.internal.migration;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import com.google.common.collect.Lists;
+import io.ec2cluster.spi.StepContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Brings over what logical replication leaves out (documentation, "Restrictions"). */
+final class UnreplicatedState {
+  private static final int SEQUENCES_PER_QUERY = 200;
+
+  /** A view uses more relations, directly or not, than any view that it uses. */
+  private static final String POPULATED_VIEWS =
+      """
+      WITH RECURSIVE uses (view, used) AS (
+        SELECT DISTINCT ev_class, refobjid FROM pg_rewrite r JOIN pg_depend ON objid = r.oid
+        WHERE classid = 'pg_rewrite'::regclass AND refclassid = 'pg_class'::regclass AND refobjid <> ev_class),
+      reaches (view, used) AS (
+        TABLE uses UNION SELECT reaches.view, uses.used FROM reaches JOIN uses ON uses.view = reaches.used)
+      SELECT c.oid::regclass FROM pg_class c LEFT JOIN reaches ON view = c.oid
+      WHERE relkind = 'm' AND relispopulated GROUP BY c.oid ORDER BY count(used)
+      """;
+
+  private final Site writer;
+  private final Site follower;
+  private final String database;
+
+  UnreplicatedState(Site writer, Site follower, String database) {
+    this.writer = writer;
+    this.follower = follower;
+    this.database = database;
+  }
+
+  /** Reads each sequence itself: pg_sequences hides a value that was set and not used yet. */
+  void copySequences() throws InterruptedException {
+    List<String> names =
+        writer.column(
+            database,
+            Table.WITH
+                + "SELECT name FROM rel WHERE relkind = 'S' AND (NOT of_extension OR has_table_privilege(oid, 'SELECT'))");
+    List<String> statements = new ArrayList<>();
+    for (List<String> some : Lists.partition(names, SEQUENCES_PER_QUERY)) {
+      String query =
+          some.stream()
+              .map(
+                  name -> "SELECT %s, last_value, is_called FROM %s".formatted(literal(name), name))
+              .collect(Collectors.joining(" UNION ALL "));
+      statements.add(
+          writer.rows(database, query).stream()
+              .map(
+                  row ->
+                      "setval(%s, %s, %s)"
+                          .formatted(literal(row.get(0)), literal(row.get(1)), literal(row.get(2))))
+              .collect(Collectors.joining(", ", "SELECT ", "")));
+    }
+    if (!statements.isEmpty()) {
+      follower.execute(database, String.join(";\n", statements));
+    }
+  }
+
+  void analyse() throws InterruptedException {
+    follower.execute(database, "SET LOCAL search_path TO DEFAULT; ANALYZE", Site.LONG);
+  }
+
+  /** Their queries may call functions that rely on the database's own settings. */
+  void refreshViews(StepContext step) throws InterruptedException {
+    for (String view : writer.column(database, POPULATED_VIEWS)) {
+      step.progress(database + ": refreshing " + view);
+      follower.execute(
+          database,
+          "SELECT set_config(name, reset_val, true) FROM pg_settings WHERE name IN ('search_path', 'TimeZone', 'row_security', 'lc_monetary'); REFRESH MATERIALIZED VIEW "
+              + view,
+          Site.LONG);
+    }
+  }
+}
