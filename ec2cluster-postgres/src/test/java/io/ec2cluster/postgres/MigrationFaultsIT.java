@@ -202,6 +202,44 @@ class MigrationFaultsIT {
     assertThat(servers.sql(target, SHOP, COUNT)).isEqualTo("1001");
   }
 
+  @Test
+  void slotWhoseLogWasRemovedCountsAsLost() {
+    servers.start(0);
+    servers.changeCopy(
+        "ALTER SUBSCRIPTION "
+            + servers.sql(source, SHOP, "SELECT slot_name FROM pg_replication_slots")
+            + " DISABLE");
+    servers.oldCluster.awaitSql(source, "SELECT active FROM pg_replication_slots", "f");
+    servers.sql(source, SHOP, "ALTER SYSTEM SET max_slot_wal_keep_size = 0");
+    servers.sql(source, SHOP, "ALTER SYSTEM SET wal_keep_size = 0");
+    servers.sql(source, SHOP, "SELECT pg_reload_conf()");
+    for (int round = 0; round < 3; round++) {
+      servers.sql(
+          source, SHOP, "INSERT INTO orders DEFAULT VALUES; SELECT pg_switch_wal(); CHECKPOINT");
+    }
+
+    assertThat(servers.switchOver(3, "--skip-comparison").message()).contains("has lost the slot");
+
+    servers.start(0, "--copy-again");
+    assertThat(servers.sql(target, SHOP, COUNT)).isEqualTo("1003");
+  }
+
+  /** The database's settings are copied, so they hold on both sides. */
+  @Test
+  void timeoutsForApplicationsDoNotBreakTheSwitch() {
+    servers.asApp(source, "CREATE MATERIALIZED VIEW slow AS SELECT pg_sleep(0.3)::text");
+    servers.sql(
+        source,
+        "postgres",
+        "ALTER DATABASE shop SET statement_timeout = 100; ALTER ROLE master SET statement_timeout = 0");
+    servers.start(0);
+
+    servers.switchOver(0);
+
+    servers.sql(target, "postgres", "ALTER DATABASE shop RESET statement_timeout");
+    assertThat(servers.sql(target, SHOP, "SELECT count(*) FROM slow")).isEqualTo("1");
+  }
+
   /** The writer changes row 1 all the time. */
   @ParameterizedTest
   @ValueSource(
