@@ -29,6 +29,7 @@ class ReplacedInstancesIT {
       try (Application application = new Application(cluster, home, Stack.APPLICATION_PASSWORD)) {
         change(cluster, application);
         List<Row> written = application.rows();
+        assertThat(configurationSeenFrom(home, stack)).contains("work_mem: 7MB", "pg_trgm");
 
         for (Host old : cluster.nodes()) {
           cluster = replace(stack, cluster, old);
@@ -50,6 +51,15 @@ class ReplacedInstancesIT {
         application.assertNeverTwoWriters();
       }
     }
+  }
+
+  /** As the manual says for a machine outside the cluster. */
+  private static String configurationSeenFrom(Host laptop, Stack stack)
+      throws InterruptedException {
+    laptop.upload(Program.deb(), "/srv/ec2cluster.deb");
+    laptop.run("apt-get -qq install /srv/ec2cluster.deb");
+    laptop.write("/root/maindb.yaml", stack.output("OperatorConfiguration"));
+    return laptop.runAsOperator("cd /root; ec2cluster --config maindb.yaml config get");
   }
 
   private static void change(Cluster cluster, Application application) {

@@ -115,6 +115,8 @@ class ShownCommandsIT {
         .forEach(block -> shown.takeBlock("docs/extending.md", block));
     // EtcdTemplateIT runs the block of this line as a whole.
     shown.take(ETCD, "ec2cluster etcd restore --snapshot kept.snapshot");
+    // ReplacedInstancesIT runs this one on a host outside the cluster.
+    shown.take("docs/aws.md", "ec2cluster --config maindb.yaml config get");
     // EarlierStackIT runs these on a host whose group has left a volume behind.
     shown.take("docs/aws.md", "ec2cluster volumes prune --dry-run");
     shown.take("docs/aws.md", "ec2cluster volumes prune");
