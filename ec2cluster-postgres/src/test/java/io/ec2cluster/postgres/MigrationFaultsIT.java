@@ -182,6 +182,95 @@ class MigrationFaultsIT {
   }
 
   @Test
+  void chosenDatabaseThatAnInterruptedStartHasNotReachedIsNotForgotten() {
+    servers.sql(source, "postgres", "CREATE DATABASE warehouse OWNER app");
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.input().orElse("").contains("; ANALYZE")
+                    ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.start(5, SHOP, "warehouse");
+    servers.wrapCommands(real -> real);
+
+    assertThat(servers.switchOver(3).message()).contains("not copied: warehouse");
+
+    servers.start(0);
+    assertThat(servers.status().obstacles()).isEmpty();
+    assertThat(servers.sql(target, "warehouse", "SELECT 1")).isEqualTo("1");
+  }
+
+  @Test
+  void laterTableInTheDatabasePostgresIsLeftBehindOnlyOnRequest() {
+    servers.start(0);
+    servers.sql(source, "postgres", "CREATE TABLE misplaced AS SELECT 1 AS n");
+
+    assertThat(servers.switchOver(3).message()).contains("public.misplaced");
+
+    servers.start(0, SHOP);
+    assertThat(servers.status().obstacles()).isEmpty();
+  }
+
+  @Test
+  void indexThatIsReplacedUnderItsNameIsAChangeOfTheSchema() {
+    String index = "CREATE UNIQUE INDEX once ON orders (lower(note)) WHERE id > ";
+    servers.asApp(source, index + 5000);
+    servers.start(0);
+    servers.asApp(source, "REINDEX TABLE CONCURRENTLY orders");
+    assertThat(servers.status().obstacles()).isEmpty();
+
+    servers.asApp(source, "DROP INDEX once; " + index + 1000);
+
+    assertThat(servers.switchOver(3).message()).contains("has changed (indexes)");
+  }
+
+  /** As when somebody gives up without an abort, and moves the database by hand. */
+  @Test
+  void databaseThatHasTakenThePlaceOfAFailedCopyIsNotDropped() {
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.arguments().get(0).endsWith("pg_restore")
+                    ? new CommandResult(1, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.start(5);
+    servers.wrapCommands(real -> real);
+    createPreciousShop();
+
+    assertThat(servers.start(3).message()).contains("has rows in: public.precious");
+    servers.start(3, "--copy-again");
+
+    assertThat(servers.sql(target, SHOP, "TABLE precious")).isEqualTo("7");
+  }
+
+  @Test
+  void databaseThatHasTakenThePlaceOfAnOfflineTrialIsNotDropped() {
+    servers.start(0, "--offline");
+    servers.sql(target, "postgres", "DROP DATABASE shop");
+    createPreciousShop();
+
+    assertThat(servers.switchOver(3).message()).contains("has rows in: public.precious");
+
+    assertThat(servers.sql(target, SHOP, "TABLE precious")).isEqualTo("7");
+    servers.sql(target, "postgres", "DROP DATABASE shop");
+    servers.switchOver(0);
+  }
+
+  private void createPreciousShop() {
+    servers.sql(target, "postgres", "CREATE DATABASE shop");
+    servers.sql(target, SHOP, "CREATE TABLE precious AS SELECT 7 AS n");
+  }
+
+  @Test
+  void sourceThatWouldTakeTheCopyForASynchronousReplicaIsRefused() {
+    servers.sql(source, "postgres", "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)'");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    servers.oldCluster.awaitSql(source, "SHOW synchronous_standby_names", "ANY 1 (*)");
+
+    assertThat(servers.start(3).message()).contains("* in synchronous_standby_names");
+  }
+
+  @Test
   void lostSlotIsNoticedAndOneThatWasMadeAgainLeavesNoSilentGap() {
     servers.start(0);
     String slot = servers.sql(source, SHOP, "SELECT slot_name FROM pg_replication_slots");
@@ -364,6 +453,32 @@ class MigrationFaultsIT {
         .hasMessageContaining("not currently accepting");
     servers.end("finish", 0);
     servers.assertNothingIsLeft();
+  }
+
+  @Test
+  void sourceThatWasReopenedAfterTheDecisionIsNotGivenUpInSilence() {
+    servers.start(0, "--offline");
+    servers.wrapCommands(
+        real ->
+            command -> {
+              CommandResult result = real.run(command);
+              return command.input().orElse("").contains("E'OPENING'")
+                  ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                  : result;
+            });
+    servers.switchOver(5);
+    servers.wrapCommands(real -> real);
+    servers.sql(
+        source,
+        "postgres",
+        "ALTER DATABASE shop ALLOW_CONNECTIONS true; ALTER DATABASE shop RESET default_transaction_read_only");
+    servers.asApp(source, "INSERT INTO orders (note) VALUES ('after the decision')");
+
+    assertThat(servers.switchOver(3).message()).contains("takes writes again");
+
+    assertThat(servers.sql(target, SHOP, "SHOW transaction_read_only")).isEqualTo("on");
+    servers.sql(source, "postgres", "ALTER DATABASE shop SET default_transaction_read_only = on");
+    servers.switchOver(0);
   }
 
   @ParameterizedTest

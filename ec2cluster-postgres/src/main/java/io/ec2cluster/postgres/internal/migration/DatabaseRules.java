@@ -154,6 +154,20 @@ final class DatabaseRules {
     }
   }
 
+  /**
+   * A copy is read-only before it gets its first row. So a writable database with rows has taken
+   * its place, or has been put to use.
+   */
+  void checkTargetIsACopy() throws InterruptedException {
+    if (target.has(database) && !new Fence(target, database).isReadOnly()) {
+      add(
+          "this cluster's database would be dropped, but it is no read-only copy and has rows in",
+          target.column(
+              database, Table.WITH + "SELECT name FROM tab WHERE pg_relation_size(oid) > 0"),
+          "Drop it yourself, or keep it with 'ec2cluster migrate abort'");
+    }
+  }
+
   /** Other writers and readers of the log, which no fence stops or takes along. */
   void checkOthers() throws InterruptedException {
     rule(

@@ -70,6 +70,11 @@ final class Fence {
     alter("SET " + READ_ONLY + " = on", "ALLOW_CONNECTIONS false");
   }
 
+  /** Every fence leaves it so, and so does the setting up of a copy. */
+  boolean isReadOnly() throws InterruptedException {
+    return access().readOnly().equals(Optional.of("on"));
+  }
+
   boolean isClosed() throws InterruptedException {
     return site.holds(
         "(SELECT NOT datallowconn FROM pg_database WHERE datname = " + literal(database) + ")");

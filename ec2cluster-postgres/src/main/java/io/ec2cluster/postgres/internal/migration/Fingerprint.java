@@ -43,7 +43,9 @@ record Fingerprint(Map<String, String> parts) {
         UNION ALL SELECT 'columns', ROW(attrelid, attnum, a.xmin)::text FROM pg_attribute a
           WHERE attnum > 0 AND attrelid IN (SELECT oid FROM rel WHERE relkind NOT IN ('i', 'I'))
         UNION ALL SELECT 'columns', c::text FROM pg_attrdef c WHERE adrelid IN (SELECT oid FROM rel)
-        UNION ALL SELECT 'indexes', ROW(relname, indrelid, indkey, indisunique, indisreplident)::text
+        UNION ALL SELECT 'indexes', ROW(relname, indrelid, indkey, indisunique, indisreplident,
+          relam, indnkeyatts, indclass, indcollation, indoption, to_jsonb(pg_index) -> 'indnullsnotdistinct',
+          regexp_replace(concat(indexprs, indpred), ':location -?[0-9]+', '', 'g'))::text
           FROM pg_index JOIN rel ON rel.oid = indexrelid
         UNION ALL SELECT 'constraints', ROW(oid, conname, convalidated, condeferrable, condeferred)::text
           FROM pg_constraint WHERE connamespace IN (SELECT id FROM space)

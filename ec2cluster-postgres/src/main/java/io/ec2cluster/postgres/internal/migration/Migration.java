@@ -151,6 +151,18 @@ public final class Migration {
     return with("all", String.valueOf(all));
   }
 
+  /** The databases that were named, including those that a start has not reached yet. */
+  Set<String> chosen() {
+    return keysAfter("chosen.");
+  }
+
+  Migration choosing(Collection<String> databases) {
+    Map<String, String> changed = new HashMap<>(fields);
+    changed.keySet().removeIf(key -> key.startsWith("chosen."));
+    databases.forEach(database -> changed.put("chosen." + database, ""));
+    return new Migration(changed);
+  }
+
   String sourceSystem() {
     return get("source.system");
   }
@@ -183,9 +195,13 @@ public final class Migration {
 
   /** The roles that the migration has created in this cluster. */
   Set<String> roles() {
+    return keysAfter("role.");
+  }
+
+  private Set<String> keysAfter(String prefix) {
     return fields.keySet().stream()
-        .filter(key -> key.startsWith("role."))
-        .map(key -> key.substring("role.".length()))
+        .filter(key -> key.startsWith(prefix))
+        .map(key -> key.substring(prefix.length()))
         .collect(Collectors.toSet());
   }
 

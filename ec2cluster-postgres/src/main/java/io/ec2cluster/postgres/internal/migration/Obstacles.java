@@ -2,6 +2,8 @@ package io.ec2cluster.postgres.internal.migration;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Finds what stands in the way of the next switch. */
 final class Obstacles {
@@ -55,14 +57,20 @@ final class Obstacles {
   }
 
   private void checkDatabases() throws InterruptedException {
-    if (sides.migration().coversAll() && !sides.migration().isSwitched()) {
-      problems.add(
-          "the source has databases that are not copied",
-          ServerRules.databases(sides.source()).stream()
-              .filter(name -> sides.migration().findCopy(name).isEmpty())
-              .toList(),
-          "Repeat 'ec2cluster migrate start'");
+    Migration migration = sides.migration();
+    if (migration.isSwitched()) {
+      return;
     }
+    Set<String> lacking = new TreeSet<>(migration.chosen());
+    if (migration.coversAll()) {
+      lacking.addAll(ServerRules.databases(sides.source()));
+      new ServerRules(sides, problems).checkMaintenanceDatabase();
+    }
+    migration.databases().forEach(lacking::remove);
+    problems.add(
+        "the source has databases that are not copied",
+        lacking,
+        "Repeat 'ec2cluster migrate start'");
   }
 
   private void checkCopy(Migration.Copy copy) throws InterruptedException {
@@ -76,6 +84,7 @@ final class Obstacles {
     rules.checkOthers();
     if (sides.migration().method() == Migration.Method.OFFLINE) {
       rules.checkRights();
+      rules.checkTargetIsACopy();
       return;
     }
     rules.checkContents();

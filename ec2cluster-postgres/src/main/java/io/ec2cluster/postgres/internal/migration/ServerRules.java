@@ -73,7 +73,7 @@ final class ServerRules {
     problems.add(
         "the source's database 'postgres' cannot be moved, and has tables",
         Table.all(source, Site.MAINTENANCE).stream().map(Table::name).toList(),
-        "Rename it and create an empty one, or leave it behind by naming the others with --database");
+        "Rename it and create an empty one, or leave it behind by naming the others with 'ec2cluster migrate start --database'");
   }
 
   void checkReplication(int databases) throws InterruptedException {
@@ -106,6 +106,12 @@ final class ServerRules {
       problems.add(
           site.name() + " does not have wal_level = logical",
           "Set it there and restart; on RDS the parameter is rds.logical_replication");
+    }
+    if (site.holds("strpos(current_setting('synchronous_standby_names'), '*') > 0")) {
+      problems.add(
+          site.name()
+              + " has * in synchronous_standby_names, so a subscription could hold up its commits, or confirm them in place of a replica",
+          "List the replicas by name there");
     }
     checkAtLeast(site, "max_replication_slots", needed + site.number(OTHER_SLOTS));
     checkAtLeast(site, "max_wal_senders", needed + site.number(OTHER_SENDERS));

@@ -50,6 +50,9 @@ final class StartPlan {
     Set<String> databases =
         new TreeSet<>(all ? ServerRules.databases(sides.source()) : options.database());
     databases.addAll(sides.migration().databases());
+    if (options.database().isEmpty()) {
+      databases.addAll(sides.migration().chosen());
+    }
     checkServers(servers, databases.size(), all);
     Set<String> toCopy = new HashSet<>();
     for (String database : databases) {
@@ -90,16 +93,23 @@ final class StartPlan {
     rules.checkOthers();
     rules.checkOtherMigrations(sides.migration().name());
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
-    if (copy.isEmpty()) {
-      rules.checkTargetIsFree();
-    }
     if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
       toCopy.add(database);
+      checkReplaceable(database);
     }
     if (!options.offline()) {
       rules.checkContents();
       rules.checkTimeouts();
       rules.checkTables(Table.all(sides.source(), database));
+    }
+  }
+
+  private void checkReplaceable(String database) throws InterruptedException {
+    DatabaseRules rules = new DatabaseRules(sides, database, problems);
+    if (sides.migration().findCopy(database).isEmpty()) {
+      rules.checkTargetIsFree();
+    } else {
+      rules.checkTargetIsACopy();
     }
   }
 
@@ -152,7 +162,11 @@ final class StartPlan {
                 step -> {
                   sides.endOtherSessions(sides.source());
                   sides.record(
-                      sides.migration().coveringAll(all).withSource(sides.source().endpoint()));
+                      sides
+                          .migration()
+                          .coveringAll(all)
+                          .choosing(all ? Set.of() : databases)
+                          .withSource(sides.source().endpoint()));
                 }));
     steps.add(
         Step.named("copy the roles")
@@ -202,11 +216,9 @@ final class StartPlan {
   }
 
   private void setUp(String database, StepContext step) throws InterruptedException {
-    if (sides.migration().findCopy(database).isEmpty()) {
-      // The copies before this one may have taken hours.
-      new DatabaseRules(sides, database, problems).checkTargetIsFree();
-      problems.refuseIfAny("the database cannot be copied");
-    }
+    // The copies before this one may have taken hours.
+    checkReplaceable(database);
+    problems.refuseIfAny("the database cannot be copied");
     sides.record(sides.migration().withCopyOf(database));
     Migration.Copy copy = sides.migration().findCopy(database).orElseThrow();
     Teardown teardown = new Teardown(sides);

@@ -1,5 +1,8 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
@@ -47,6 +50,9 @@ final class SwitchPlan {
   Plan plan() throws InterruptedException {
     Migration migration = sides.migration();
     requirePossible(migration);
+    if (Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
+      refuseLiftedFence();
+    }
     List<Step> steps = new ArrayList<>();
     if (migration.stage() == Migration.Stage.FENCING) {
       steps.add(new Fallback(sides, clients).afterInterruptedSwitch());
@@ -93,6 +99,24 @@ final class SwitchPlan {
         && Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
       throw new RefusedException(MigrationStatus.unfinished(migration));
     }
+  }
+
+  /** An operator or a change of primary may have reopened the old writer since the decision. */
+  private void refuseLiftedFence() throws InterruptedException {
+    Problems problems = new Problems();
+    try {
+      for (Migration.Copy copy : copies()) {
+        if (from.has(copy.database()) && !new Fence(from, copy.database()).isReadOnly()) {
+          problems.add(
+              Problems.in(copy.database()) + from.name() + " takes writes again",
+              "Stop its clients, bring over what they have written, run ALTER DATABASE %s SET default_transaction_read_only = on there, and repeat the command"
+                  .formatted(identifier(copy.database())));
+        }
+      }
+    } catch (EnvironmentException | DeadlineException silent) {
+      // The decision stands, and the clients must not depend on a server that may be gone for good.
+    }
+    problems.refuseIfAny("the switch is recorded, but " + to.name() + " may lack later rows");
   }
 
   private boolean isDecided() {
