@@ -216,7 +216,10 @@ class PrimaryTrackerTest {
 
     agents.put("i-2", topology("i-2", Optional.empty(), false, true, List.of()));
     agents.put("i-1", topology("i-1", Optional.of(FOUNDER), true, true, List.of()));
-    awaitReplicas(watch, new Replica("i-1", FIRST.host(), 0), new Replica("i-2", SECOND.host(), 0));
+    awaitReplicas(watch, new Replica("i-1", FIRST.host(), 0));
+    while (watch.isVouchedFor()) {
+      Thread.sleep(5);
+    }
 
     assertThat(watch.primary()).contains(SUCCESSOR);
   }
