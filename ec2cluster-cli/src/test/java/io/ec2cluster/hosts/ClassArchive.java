@@ -2,6 +2,7 @@ package io.ec2cluster.hosts;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The archive of classes, made once for all hosts. The package makes it at the lowest priority, so
@@ -9,30 +10,55 @@ import java.nio.file.Path;
  */
 final class ClassArchive {
   private static final Path CACHE = Path.of("target", "class-archives");
-  private static final String FOLDER = "/usr/share/ec2cluster/";
+
+  /** An archive fits one Java, and one jar with its time. */
+  private static final String KEY =
+      """
+      cd /usr/share/ec2cluster
+      key=$(cat ec2cluster.jar /usr/lib/jvm/default-java/release | md5sum | cut -c -32)
+      """;
+
+  /** If this host has the archive for its jar. It ends the run that the package has begun. */
+  private static final String UNPACK =
+      KEY
+          + """
+          [ -e "/srv/$key.tar" ] || exit 0
+          touch -d @1 ec2cluster.jar
+          pgrep -f 'cli[.]Rehearsal' | xargs -r kill || true
+          tar -xf "/srv/$key.tar" -C /srv; rm "/srv/$key.tar"; mv /srv/ec2cluster-*.jsa .
+          """;
+
+  /** The archive that this process has used last. */
+  private static volatile Optional<Path> last = Optional.empty();
 
   private ClassArchive() {}
 
-  /** For a host that has ec2cluster. An archive fits one Java, and one jar with its time. */
+  /** Lets a host have it as soon as apt has installed ec2cluster, if an earlier host had one. */
+  static void offer(Host host) {
+    last.ifPresent(
+        cached -> {
+          host.upload(cached, "/srv/" + cached.getFileName());
+          host.write(
+              "/srv/unpack-archive",
+              "[ -e /usr/share/ec2cluster/ec2cluster.jar ] || exit 0\n" + UNPACK);
+          host.write(
+              "/etc/apt/apt.conf.d/99archive",
+              "DPkg::Post-Invoke { \"sh /srv/unpack-archive\"; };\n");
+        });
+  }
+
+  /** For a host that has ec2cluster. */
   static void install(Host host) {
-    String key =
-        host.run(
-            """
-      cd %s
-      touch -d @1 ec2cluster.jar
-      cat ec2cluster.jar /usr/lib/jvm/default-java/release | md5sum | cut -c -32
-      """
-                .formatted(FOLDER));
-    Path cached = CACHE.resolve(key + ".tar");
-    if (Files.exists(cached)) {
-      host.upload(cached, "/srv/archive.tar");
+    Path cached = CACHE.resolve(host.run(KEY + "echo $key") + ".tar");
+    if (!Files.exists(cached)) {
       host.run(
-          "cd /srv; tar -xf archive.tar; mv ec2cluster-*.jsa %s; rm archive.tar".formatted(FOLDER));
-    } else {
-      host.run(
-          "EC2CLUSTER_ARCHIVE=make ec2cluster; cd %s; tar -cf /srv/archive.tar *-1-*.jsa"
-              .formatted(FOLDER));
+          KEY
+              + "touch -d @1 ec2cluster.jar; EC2CLUSTER_ARCHIVE=make ec2cluster; tar -cf /srv/archive.tar *-1-*.jsa");
       host.download("/srv/archive.tar", cached);
+    } else if (!host.attempt("ls /usr/share/ec2cluster/*-1-*.jsa").succeeded()) {
+      host.upload(cached, "/srv/" + cached.getFileName());
+      host.run(UNPACK);
     }
+    last = Optional.of(cached);
   }
 }

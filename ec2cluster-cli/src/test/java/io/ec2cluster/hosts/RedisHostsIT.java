@@ -61,6 +61,7 @@ class RedisHostsIT {
           node.write(Manual.CONFIGURATION, CONFIGURATION);
           node.writeSecret("/etc/ec2cluster/redis.password", "secret");
         });
+    nodes.forEach(ClassArchive::install);
     Await.until(() -> nodes.get(0).run("ec2cluster coordination create"));
     Await.each(nodes, node -> node.run("systemctl enable --now ec2cluster-init ec2cluster-agent"));
     return new Cluster(vpc, Engine.REDIS, "maindb", nodes);

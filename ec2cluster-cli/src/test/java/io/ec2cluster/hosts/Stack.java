@@ -103,6 +103,7 @@ final class Stack {
    */
   List<Host> launch(String dataFolder) throws InterruptedException {
     List<Host> launched = boot(dataFolder);
+    launched.forEach(ClassArchive::offer);
     Await.each(launched, host -> host.run("bash /root/user-data"));
     launched.forEach(ClassArchive::install);
     return launched;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups that restore after what ordinary life does to a cluster and to its repository. */
 @Tag("ci")
+@Tag("full")
 @Timeout(600)
 class PostgresRecoveryIT {
   private final BackedUpNodes backed = new BackedUpNodes("");
@@ -45,7 +46,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aCopyBesideProductionReachesNobodyAndChangesNothing() throws IOException {
     backed.found(first);
     nodes.sql(first, "CREATE DATABASE \"it's \\ \"\"odd\"\" host=x\"");
@@ -78,7 +78,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void backupsThatBeginAfterAChangeOfThePrimaryRestore() throws IOException {
     configure(first, "backup: {", "#backup: {");
     configure(second, "backup: {", "#backup: {");
@@ -95,7 +94,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aDamagedBackupIsPassedOverAndNotBuiltOn() throws IOException {
     backed.found(first);
     backed.write(first, 2);
@@ -113,7 +111,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void damagedPagesAreReported() throws IOException {
     configure(first, "--no-sync", "--no-sync, --data-checksums");
     backed.found(first);
@@ -133,7 +130,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void theLogMayNeedMoreThanTheDefaultLimits() throws IOException {
     configure(first, "--no-sync", "--no-sync, --wal-segsize=64");
     backed.found(first);
@@ -154,7 +150,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aDatabaseComesBackFromBeforeItsDrop() throws IOException {
     backed.found(first);
     nodes.sql(first, "CREATE DATABASE shop");
@@ -191,7 +186,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aHoleIsListedAndItsLossMustBeAccepted() throws IOException {
     backed.found(first);
     backed.write(first, 2);
@@ -217,7 +211,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aFormerPrimarySendsWhatItCouldNotArchive() throws IOException {
     backed.found(first);
     nodes.init(second).expect(0);
@@ -239,7 +232,6 @@ class PostgresRecoveryIT {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @CsvSource({"global/pg_control, '1,2'", "global, '1,2'", "PG_VERSION, '1,2'", "pg_wal, 1"})
   void ruinedDataIsReplacedAndGivesItsLastLog(String part, String rows) throws IOException {
     backed.found(first);
@@ -259,7 +251,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aRehearsalUnderTheSameNameIsRefusedUntilItClaimsTheRepository() throws IOException {
     backed.found(first);
     try (BackedUpNodes other = new BackedUpNodes("")) {
@@ -282,7 +273,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aKeptBackupOutlivesTheOthersUntilItIsReleased() throws IOException {
     configure(first, "backup: {", "backup: {every: 1s, keep: 1s, ");
     backed.found(first);
@@ -306,7 +296,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void theAgentOfAReplicaProvesTheBackups() throws IOException {
     configure(first, "backup: {", "backup: {verify-every: 5s, ");
     configure(second, "backup: {", "backup: {verify-every: 5s, ");
@@ -320,7 +309,6 @@ class PostgresRecoveryIT {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @CsvSource({"zst, false", "none, true"})
   void aDamagedLogFileCostsOnlyWhatComesAfterIt(String compression, boolean oneByte)
       throws IOException {
@@ -359,7 +347,6 @@ class PostgresRecoveryIT {
   }
 
   @Test
-  @Tag("full")
   void aRepositoryThatIsReadOnlyRestoresAndTheLogKeepsItsVolume() throws IOException {
     Path volume = backed.copy().folder();
     configure(first, "--no-sync", "--no-sync, --waldir=" + volume.resolve("wal"));

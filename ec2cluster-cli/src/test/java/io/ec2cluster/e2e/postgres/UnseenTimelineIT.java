@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A promoted node dies before any other node, or an archive, has seen its timeline. */
 @Tag("ci")
+@Tag("full")
 @Timeout(600)
 class UnseenTimelineIT {
   private static final String TIMELINE =
@@ -50,7 +51,6 @@ class UnseenTimelineIT {
   }
 
   @Test
-  @Tag("full")
   void everyKindOfReplicaFollowsAcrossTheSkippedTimeline() throws IOException {
     Node running = nodes.node(14);
     Node fresh = nodes.node(15);
@@ -73,7 +73,6 @@ class UnseenTimelineIT {
   }
 
   @Test
-  @Tag("full")
   void anEarlierBackupIsRestoredAcrossTheSkippedTimeline() throws IOException {
     Path repository = useBackups();
     start(second, third);
@@ -91,7 +90,6 @@ class UnseenTimelineIT {
   }
 
   @Test
-  @Tag("full")
   void aRestoreSkipsTheTimelineToo() throws IOException {
     useBackups();
     start(second);

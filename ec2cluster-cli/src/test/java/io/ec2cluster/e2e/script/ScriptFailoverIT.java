@@ -228,6 +228,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @Tag("full")
   void anAgentPromotesWithTheSettingsOfTodayAndIgnoresWrongOnes() throws IOException {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -329,6 +330,7 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
+  @Tag("full")
   void aMachineThatIsNoMemberGetsTheMembersVerdictAndFollowsATakeover() throws Exception {
     startCluster("automatic");
     nodes.with(13);
