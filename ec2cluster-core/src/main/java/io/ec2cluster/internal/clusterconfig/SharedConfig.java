@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A machine's own file together with the cluster's configuration. Thread-safe. */
@@ -118,10 +120,10 @@ public final class SharedConfig {
     return changes(before.text(), after.text()).stream().map(ConfigChange::name).toList();
   }
 
-  /** Whether a text has a key, with or without a value. */
-  public static boolean has(String text, List<String> key) {
-    return ConfigChange.leaves(tree(text)).keySet().stream()
-        .anyMatch(path -> Collections.indexOfSubList(path, key) == 0);
+  /** Tells whether a text has a key, with or without a value. */
+  public static Predicate<List<String>> keysOf(String text) {
+    Set<List<String>> paths = ConfigChange.leaves(tree(text)).keySet();
+    return key -> paths.stream().anyMatch(path -> Collections.indexOfSubList(path, key) == 0);
   }
 
   private static ConfigNode.Mapping tree(String text) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -107,10 +108,9 @@ final class ApplyPlan {
 
   /** People write a file with only the setting that they want to change. */
   private void refusePartial(Path file) {
-    Map<List<String>, String> dropped =
-        Maps.filterKeys(
-            NEVER_DROPPED,
-            key -> SharedConfig.has(current.text(), key) && !SharedConfig.has(text, key));
+    Predicate<List<String>> isDropped =
+        SharedConfig.keysOf(current.text()).and(SharedConfig.keysOf(text).negate());
+    Map<List<String>, String> dropped = Maps.filterKeys(NEVER_DROPPED, isDropped::test);
     if (!dropped.isEmpty()) {
       throw new UsageException(
           "%s lacks %s, which version %d has: expected the whole configuration, so edit what 'ec2cluster config get' prints. If you mean to remove that, write '%s'. Nothing was changed"
