@@ -126,10 +126,7 @@ class HostsBenchmark {
    */
   @Test
   void driverBesidePgjdbcsListOfHosts() throws IOException, InterruptedException {
-    Stack stack =
-        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
-    Cluster cluster =
-        new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
+    Cluster cluster = launchWithOpenAgents();
     Host home = vpc.launch("shop");
     Shop.install(home);
     String list =
@@ -149,10 +146,7 @@ class HostsBenchmark {
 
   @Test
   void driverQueryBesidePgjdbc() throws IOException, InterruptedException {
-    Stack stack =
-        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
-    Cluster cluster =
-        new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
+    Cluster cluster = launchWithOpenAgents();
     Host home = vpc.launch("client");
     String file = QueryTimes.class.getName().replace('.', '/') + ".class";
     home.run("mkdir -p $(dirname /srv/%s)".formatted(file));
@@ -190,6 +184,12 @@ class HostsBenchmark {
             .isEqualTo(size);
       }
     }
+  }
+
+  private Cluster launchWithOpenAgents() throws IOException, InterruptedException {
+    Stack stack =
+        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
+    return new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
   }
 
   private void noteFirstOrders(Map<String, Shop> shops, String event, Host primary) {
