@@ -44,7 +44,7 @@ final class MigrationServers implements AutoCloseable {
 
   final TestCluster oldCluster = new TestCluster();
   final TestCluster newCluster = new TestCluster();
-  final Node source = oldCluster.node(11, settings -> settings(settings, "source-bin"));
+  final Node source = oldCluster.node(11, this::sourceSettings);
   final Node target = newCluster.node(21, this::targetSettings);
 
   private final Path passwordFile = newCluster.secret("source.password", PASSWORD);
@@ -66,6 +66,10 @@ final class MigrationServers implements AutoCloseable {
     asApp(
         source,
         "CREATE TABLE orders (id bigserial PRIMARY KEY, note text); INSERT INTO orders (note) SELECT 'old' FROM generate_series(1, 1000)");
+  }
+
+  PostgresSettingsBuilder sourceSettings(PostgresSettingsBuilder settings) {
+    return settings(settings, "source-bin");
   }
 
   PostgresSettingsBuilder targetSettings(PostgresSettingsBuilder settings) {

@@ -21,6 +21,7 @@ final class Obstacles {
    */
   Problems all(boolean comparesAgain) throws InterruptedException {
     problems.inquire(this::checkDatabases);
+    problems.inquire(this::checkStandbys);
     for (Migration.Copy copy : sides.migration().copies()) {
       problems.inquire(
           () -> {
@@ -71,6 +72,12 @@ final class Obstacles {
         "the source has databases that are not copied",
         lacking,
         "Repeat 'ec2cluster migrate start'");
+  }
+
+  private void checkStandbys() throws InterruptedException {
+    new Standbys(sides.target()).checkPresent(problems);
+    new Standbys(sides.source()).checkPresent(problems);
+    new Standbys(sides.source()).checkVisible(problems);
   }
 
   private void checkCopy(Migration.Copy copy) throws InterruptedException {

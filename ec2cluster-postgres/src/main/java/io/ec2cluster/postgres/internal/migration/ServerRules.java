@@ -67,6 +67,7 @@ final class ServerRules {
           "the source's user cannot end other sessions",
           "Run GRANT pg_signal_backend TO " + user());
     }
+    new Standbys(source).checkVisible(problems);
   }
 
   void checkMaintenanceDatabase() throws InterruptedException {

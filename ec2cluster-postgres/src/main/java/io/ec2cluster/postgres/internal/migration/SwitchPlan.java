@@ -68,7 +68,7 @@ final class SwitchPlan {
       steps.add(
           Step.named("let the clients in")
               .description("Let clients write to " + to.name())
-              .action(step -> open()));
+              .action(this::open));
     }
     if (!isDecided()
         || Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
@@ -215,6 +215,13 @@ final class SwitchPlan {
       }
     }
     refuseObstacles();
+    awaitStandbys(step);
+  }
+
+  private void awaitStandbys(StepContext step) throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(step.time(), deadline, "--deadline");
+    new Standbys(from).awaitCommitted(limit, step);
+    new Standbys(to).awaitApplied(limit, step);
   }
 
   private void awaitArrival(Migration.Copy copy, StepContext step) throws InterruptedException {
@@ -261,6 +268,7 @@ final class SwitchPlan {
       drain(step);
     }
     refuse(new Obstacles(sides).behindFence());
+    awaitStandbys(step);
   }
 
   private void drain(StepContext step) throws InterruptedException {
@@ -311,7 +319,8 @@ final class SwitchPlan {
     }
   }
 
-  private void open() throws InterruptedException {
+  private void open(StepContext step) throws InterruptedException {
+    new Standbys(sides.target()).offerDecision(step);
     for (Migration.Copy copy : copies()) {
       new Fence(to, copy.database()).ensureOpen(sides.migration().access(copy));
     }

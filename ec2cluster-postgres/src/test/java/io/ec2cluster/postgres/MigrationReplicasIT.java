@@ -1,0 +1,163 @@
+package io.ec2cluster.postgres;
+
+import static io.ec2cluster.postgres.MigrationServers.SHOP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.Report;
+import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.spi.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Migrations between servers that have physical replicas. */
+@Tag("ci")
+@Tag("full")
+class MigrationReplicasIT {
+  private static final Duration SHORT = Duration.ofSeconds(8);
+
+  private final MigrationServers servers = new MigrationServers();
+  private final Node source = servers.source;
+  private final Node target = servers.target;
+  private final Node ofSource = servers.oldCluster.node(12, servers::sourceSettings);
+  private final Node ofTarget = servers.newCluster.node(22, servers::targetSettings);
+  private Optional<Long> frozen = Optional.empty();
+
+  @BeforeEach
+  void startServers() {
+    servers.create();
+  }
+
+  @AfterEach
+  void stopServers() {
+    thaw();
+    servers.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, shop", "false, shop", "false, --offline"})
+  void switchIsCalledOffIfAReplicaFallsSilentBehindTheFence(boolean old, String flag) {
+    Node replica = old ? ofSource : ofTarget;
+    servers.sql(source, "postgres", "GRANT pg_monitor TO master");
+    (old ? servers.oldCluster : servers.newCluster).init(replica).orThrow();
+    servers.start(0, flag);
+    freezeAt(command -> command.arguments().contains("pause"), replica);
+
+    Report late = switchWithin(SHORT, 4);
+
+    assertThat(late.notes()).anyMatch(note -> note.contains("not caught up: " + replica.id()));
+    servers.asApp(source, "DELETE FROM orders WHERE id = 1");
+    thaw();
+    assertThat(servers.switchOver(0).notes()).noneMatch(note -> note.contains("caught up"));
+  }
+
+  @Test
+  void replicaThatIsBehindStopsNoWrite() {
+    servers.newCluster.init(ofTarget).orThrow();
+    servers.start(0);
+    servers.setPasswordOfApp();
+    freeze(ofTarget);
+    try (MigrationServers.Writer writer = servers.writer()) {
+      assertThat(switchWithin(Duration.ofSeconds(3), 4).message())
+          .contains("replicas of this cluster have not caught up");
+
+      assertThat(writer.failures()).isZero();
+    }
+  }
+
+  @Test
+  void replicaThatMissesTheDecisionKeepsNoClientOut() {
+    servers.newCluster.init(ofTarget).orThrow();
+    servers.start(0);
+    freezeAt(command -> command.input().orElse("").contains("E'OPENING'"), ofTarget);
+
+    assertThat(servers.switchOver(0).notes())
+        .anyMatch(note -> note.contains(ofTarget.id()) && note.contains("The switch stands"));
+
+    servers.sql(target, SHOP, "DELETE FROM orders");
+  }
+
+  @Test
+  void replicasThatAreHiddenOrAwayAreObstacles() {
+    servers.oldCluster.init(ofSource).orThrow();
+    servers.newCluster.init(ofTarget).orThrow();
+    assertThat(servers.start(3).message()).contains(ofSource.id(), "pg_monitor");
+    servers.sql(source, "postgres", "GRANT pg_monitor TO master");
+    servers.start(0);
+    assertThat(servers.status().obstacles()).isEmpty();
+
+    servers.oldCluster.stop(ofSource, "fast");
+    servers.newCluster.stop(ofTarget, "fast");
+
+    assertThat(servers.switchOver(3).message())
+        .contains("the source has slots of replicas", "this cluster has slots of replicas");
+  }
+
+  /** It reports a flush only at the end of a segment. */
+  @Test
+  void programThatStoresTheLogIsNoReplica(@TempDir Path folder) throws IOException {
+    servers.sql(source, "postgres", "GRANT pg_monitor TO master");
+    servers.oldCluster.append(source, "pg_hba.conf", "host replication master 127.0.0.0/8 trust\n");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    servers.start(0);
+    Process archiver =
+        new ProcessBuilder(
+                TestCluster.bin("pg_receivewal").toString(),
+                "--directory=" + folder,
+                "--status-interval=1",
+                "--dbname=" + servers.url() + "?application_name=archiver")
+            .start();
+    try {
+      servers.oldCluster.awaitSql(
+          source,
+          "SELECT count(write_lsn) FROM pg_stat_replication WHERE application_name = 'archiver'",
+          "1");
+
+      switchWithin(Duration.ofSeconds(30), 0);
+    } finally {
+      archiver.destroyForcibly().onExit().join();
+    }
+  }
+
+  private Report switchWithin(Duration deadline, int exitCode) {
+    return servers.run(
+        target,
+        "switch",
+        MigrationServers.switchOptions(
+            deadline, Optional.of(Path.of("/bin/true")), "--skip-comparison"),
+        exitCode);
+  }
+
+  private void freezeAt(Predicate<Command> moment, Node replica) {
+    servers.wrapCommands(
+        real ->
+            command -> {
+              if (frozen.isEmpty() && moment.test(command)) {
+                freeze(replica);
+              }
+              return real.run(command);
+            });
+  }
+
+  private void freeze(Node replica) {
+    long receiver =
+        Long.parseLong(servers.sql(replica, "postgres", "SELECT pid FROM pg_stat_wal_receiver"));
+    frozen = Optional.of(receiver);
+    servers.newCluster.signal(receiver, "STOP");
+  }
+
+  private void thaw() {
+    servers.wrapCommands(real -> real);
+    frozen.ifPresent(receiver -> servers.newCluster.signal(receiver, "CONT"));
+    frozen = Optional.empty();
+  }
+}
