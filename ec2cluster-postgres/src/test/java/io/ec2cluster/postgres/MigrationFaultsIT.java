@@ -482,6 +482,31 @@ class MigrationFaultsIT {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void sourceThatTakesWritesAgainStopsTheFinishUntilItIsForcedOrGone(boolean forced) {
+    servers.start(0);
+    servers.switchOver(0);
+    assertThat(servers.status().obstacles()).isEmpty();
+    servers.sql(
+        source,
+        "postgres",
+        "ALTER DATABASE shop ALLOW_CONNECTIONS true; ALTER DATABASE shop RESET default_transaction_read_only");
+
+    assertThat(servers.status().obstacles()).anyMatch(one -> one.contains("takes writes again"));
+    assertThat(servers.end("finish", 3).message()).contains("takes writes again", "--force");
+
+    if (!forced) {
+      servers.oldCluster.stop(source, "immediate");
+      assertThat(servers.status().obstacles()).isEmpty();
+    }
+    assertThat(
+            servers
+                .run(target, "finish", new MigrateEndOptions(Optional.empty(), forced), 0)
+                .notes())
+        .anyMatch(note -> note.contains(forced ? "takes writes again" : "could not check"));
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       value = {

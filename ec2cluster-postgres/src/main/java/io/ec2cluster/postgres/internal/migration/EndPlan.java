@@ -22,6 +22,7 @@ final class EndPlan {
   private final MigrateEndOptions options;
   private final Migration before;
   private final Teardown teardown;
+  private final List<String> warnings = new ArrayList<>();
 
   EndPlan(Sides sides, MigrateEndOptions options) {
     this.sides = sides;
@@ -54,6 +55,13 @@ final class EndPlan {
       throw new RefusedException(
           "the source is still the writer: run 'ec2cluster migrate switch' first, or 'ec2cluster migrate abort'");
     }
+    Problems problems = new Problems();
+    new FormerWriter(sides).check(problems).ifPresent(warnings::add);
+    if (!options.force()) {
+      problems.refuseIfAny(
+          "this cluster may lack rows that were written after the switch (--force finishes without them)");
+    }
+    warnings.addAll(problems.all());
     return plan();
   }
 
@@ -74,7 +82,7 @@ final class EndPlan {
     steps.add(
         Step.named("clean up this cluster")
             .description("Drop the migration's subscriptions and publications here")
-            .action(step -> cleanTarget()));
+            .action(this::cleanTarget));
     if (needsSource()) {
       steps.add(
           Step.named("clean up the source")
@@ -129,7 +137,8 @@ final class EndPlan {
     }
   }
 
-  private void cleanTarget() throws InterruptedException {
+  private void cleanTarget(StepContext step) throws InterruptedException {
+    warnings.forEach(step::note);
     if (needsSource() && before.method() != Migration.Method.OFFLINE) {
       sides.record(sides.migration().at(Migration.Stage.ENDING));
     }

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param source the source's address
  * @param method how the data moves
  * @param databases the progress of each database
- * @param obstacles what would stop the next switch, each with its remedy
+ * @param obstacles what would stop the next switch or the finish, each with its remedy
+ * @param warnings what stops nothing, and may still need attention
  * @param rolesWithoutPassword the roles whose password the source did not show
  */
 public record MigrationStatus(
@@ -22,6 +23,7 @@ public record MigrationStatus(
     Optional<Migration.Method> method,
     List<Database> databases,
     List<String> obstacles,
+    List<String> warnings,
     List<String> rolesWithoutPassword) {
   private static final int HAS_OBSTACLES = 10;
   private static final int NO_MIGRATION = 11;
@@ -55,7 +57,7 @@ public record MigrationStatus(
   static Query.Answer none() {
     return new Query.Answer(
         new MigrationStatus(
-            State.NONE, Optional.empty(), Optional.empty(), List.of(), List.of(), List.of()),
+            State.NONE, Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), List.of()),
         "this cluster has no migration\n",
         NO_MIGRATION);
   }
@@ -80,13 +82,20 @@ public record MigrationStatus(
     if (canSwitch && !migration.isSwitched()) {
       problems.inquire(() -> roles.addAll(new Roles(sides).withoutPassword()));
     }
+    List<String> warnings = new ArrayList<>();
+    if (migration.isSwitched()) {
+      new FormerWriter(sides).check(problems).ifPresent(warnings::add);
+    }
+    List<String> obstacles = new ArrayList<>(steady ? List.of() : List.of(unfinished(migration)));
+    obstacles.addAll(problems.all());
     MigrationStatus status =
         new MigrationStatus(
             state(migration),
             Optional.of(migration.source().toString()),
             Optional.of(migration.method()),
             databases,
-            steady ? problems.all() : List.of(unfinished(migration)),
+            obstacles,
+            warnings,
             roles);
     return new Query.Answer(
         status, status.text(canSwitch), status.obstacles().isEmpty() ? 0 : HAS_OBSTACLES);
@@ -147,6 +156,7 @@ public record MigrationStatus(
           .append(Problems.listed(rolesWithoutPassword))
           .append('\n');
     }
+    warnings.forEach(warning -> text.append("warning: ").append(warning).append('\n'));
     obstacles.forEach(obstacle -> text.append("obstacle: ").append(obstacle).append('\n'));
     if (obstacles.isEmpty()) {
       text.append(

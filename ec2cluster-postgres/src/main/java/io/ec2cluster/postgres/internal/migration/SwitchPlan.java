@@ -1,8 +1,5 @@
 package io.ec2cluster.postgres.internal.migration;
 
-import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
-
-import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
@@ -101,21 +98,9 @@ final class SwitchPlan {
     }
   }
 
-  /** An operator or a change of primary may have reopened the old writer since the decision. */
   private void refuseLiftedFence() throws InterruptedException {
     Problems problems = new Problems();
-    try {
-      for (Migration.Copy copy : copies()) {
-        if (from.has(copy.database()) && !new Fence(from, copy.database()).isReadOnly()) {
-          problems.add(
-              Problems.in(copy.database()) + from.name() + " takes writes again",
-              "Stop its clients, bring over what they have written, run ALTER DATABASE %s SET default_transaction_read_only = on there, and repeat the command"
-                  .formatted(identifier(copy.database())));
-        }
-      }
-    } catch (EnvironmentException | DeadlineException silent) {
-      // The decision stands, and the clients must not depend on a server that may be gone for good.
-    }
+    new FormerWriter(sides).check(problems);
     problems.refuseIfAny("the switch is recorded, but " + to.name() + " may lack later rows");
   }
 
