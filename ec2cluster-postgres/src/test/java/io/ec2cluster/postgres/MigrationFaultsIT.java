@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -640,6 +641,93 @@ class MigrationFaultsIT {
     assertThat(servers.end("finish", 5).message()).contains("another server answers there");
 
     servers.asApp(target, "DELETE FROM orders");
+  }
+
+  /** Leaves the switch recorded and the clients let in, and the source closed and not cleaned up. */
+  private void interruptCleanUp() {
+    servers.start(0);
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.input().orElse("").contains(" DISABLE")
+                    ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.switchOver(5);
+    servers.wrapCommands(real -> real);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void clientThatSlipsIntoTheOldDatabaseDuringARepeatedCleanUpIsKeptOutOrReported(boolean superuser)
+      throws Exception {
+    if (superuser) {
+      servers.useSuperuser();
+    }
+    interruptCleanUp();
+    // Prolongs the moment.
+    servers.sql(source, "postgres", "ALTER SYSTEM SET pre_auth_delay = 1");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    AtomicBoolean ended = new AtomicBoolean();
+    AtomicBoolean written = new AtomicBoolean();
+    List<Thread> clients = new ArrayList<>();
+    for (int number = 0; number < 8; number++) {
+      clients.add(new Thread(() -> insist(ended, written)));
+      clients.get(number).start();
+      Thread.sleep(125);
+    }
+
+    Report repeated;
+    try {
+      repeated = servers.switchOver(superuser ? 0 : 3);
+    } finally {
+      ended.set(true);
+      for (Thread client : clients) {
+        client.join();
+      }
+    }
+
+    assertThat(written.get()).isEqualTo(!superuser);
+    assertThat(repeated.message().contains("after the switch in: public.orders"))
+        .isEqualTo(!superuser);
+    servers.sql(source, "postgres", "ALTER SYSTEM RESET pre_auth_delay");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    servers.end("finish", superuser ? 0 : 3);
+    servers.run(target, "finish", new MigrateEndOptions(Optional.empty(), true), 0);
+    servers.assertNothingIsLeft();
+    assertThat(servers.asApp(source, "SELECT 1")).isEqualTo("1");
+  }
+
+  private void insist(AtomicBoolean ended, AtomicBoolean written) {
+    while (!ended.get()) {
+      try (Connection client = servers.connect(source, SHOP, "app")) {
+        MigrationServers.value(
+            client, "BEGIN READ WRITE; INSERT INTO orders DEFAULT VALUES; COMMIT");
+        written.set(true);
+      } catch (SQLException keptOut) {
+        // It tries again.
+      }
+    }
+  }
+
+  @Test
+  void oldDatabaseThatIsCleanIsNotOpenedAgain() {
+    servers.start(0);
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.input().orElse("").contains("E'STEADY'")
+                        && command.input().orElse("").contains("E'switched'")
+                    ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.switchOver(5);
+    servers.wrapCommands(real -> real);
+    String version = "SELECT xmin FROM pg_database WHERE datname = 'shop'";
+    String before = servers.sql(source, "postgres", version);
+
+    servers.end("finish", 0);
+
+    assertThat(servers.sql(source, "postgres", version)).isEqualTo(before);
+    servers.assertNothingIsLeft();
   }
 
   /** Work of a test. */

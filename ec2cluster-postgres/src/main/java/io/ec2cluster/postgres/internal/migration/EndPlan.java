@@ -152,7 +152,7 @@ final class EndPlan {
         cleaning -> {
           sides.endOtherSessions(sides.source());
           for (Migration.Copy copy : before.copies()) {
-            teardown.removeFromSource(copy, cleaning);
+            teardown.removeFromSource(copy, options.force(), cleaning);
           }
         },
         step,

@@ -85,6 +85,21 @@ final class Fence {
     alter("ALLOW_CONNECTIONS true");
   }
 
+  /**
+   * Gets a session in a closed database of the source, and closes it again at once. Clients can
+   * slip in meanwhile, but if the user is a superuser, only other superusers can.
+   */
+  void enter() throws InterruptedException {
+    int limit = access().limit();
+    String opening = "ALLOW_CONNECTIONS true CONNECTION LIMIT " + (site.isSuperuser() ? 0 : limit);
+    try {
+      alter(opening);
+      site.execute(database, "SELECT");
+    } finally {
+      alter("ALLOW_CONNECTIONS false CONNECTION LIMIT " + limit);
+    }
+  }
+
   void open(Access access) throws InterruptedException {
     site.execute(Site.MAINTENANCE, opening(access));
   }

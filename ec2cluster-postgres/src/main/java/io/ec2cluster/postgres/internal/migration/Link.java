@@ -124,6 +124,33 @@ final class Link {
                 }));
   }
 
+  /**
+   * The tables whose changes follow the last one of the marker in the slot, which no subscription
+   * may read any more. A message begins with its kind and its table, but for a truncation's count
+   * and options (documentation, "Logical Replication Message Formats").
+   */
+  List<String> tablesWrittenSinceMarker(StepContext step) throws InterruptedException {
+    String terminate =
+        "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active AND slot_name = "
+            + literal(name);
+    step.await(
+        "the end of the reader of the slot " + name,
+        Site.SHORT,
+        () -> Interruptible.ask(() -> publisher.rows(Site.MAINTENANCE, terminate).isEmpty()));
+    String query =
+        """
+        WITH change AS (
+          SELECT place, ('x' || encode(substr(data, CASE kind WHEN 'T' THEN 7 ELSE 2 END, 4), 'hex'))::bit(32)::bigint::oid AS id
+          FROM pg_logical_slot_peek_binary_changes('%1$s', NULL, NULL, 'proto_version', '1', 'publication_names', '%2$s')
+            WITH ORDINALITY message (lsn, xid, data, place), chr(get_byte(data, 0)) kind
+          WHERE kind IN ('I', 'U', 'D', 'T'))
+        SELECT DISTINCT id::regclass::text FROM change
+        WHERE place > (SELECT coalesce(max(place), 0) FROM change WHERE id = '%2$s.marker'::regclass) ORDER BY 1
+        """
+            .formatted(name, publication);
+    return publisher.rows(database, query, Site.LONG).stream().map(row -> row.get(0)).toList();
+  }
+
   /** Older versions lack the columns that tell of an invalid slot. */
   Slot slot() throws InterruptedException {
     return publisher

@@ -50,6 +50,25 @@ final class Publication {
                     .collect(Collectors.joining())));
   }
 
+  boolean exists() throws InterruptedException {
+    return !site.rows(database, "SELECT 1 FROM pg_publication WHERE pubname = " + literal(name))
+        .isEmpty();
+  }
+
+  /**
+   * Needs no session in the database. pg_shdepend has the owner of every publication, unless that is
+   * the first superuser, whose id is 10 (source, {@code shdepAddDependency}).
+   */
+  boolean mayExist() throws InterruptedException {
+    return site.holds(
+        """
+        EXISTS (SELECT FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+          WHERE datname = %s AND classid = 'pg_publication'::regclass)
+        OR pg_get_userbyid(10) = current_user
+        """
+            .formatted(literal(database)));
+  }
+
   void drop() throws InterruptedException {
     site.execute(database, dropping());
   }

@@ -35,7 +35,7 @@ final class Teardown {
 
   void remove(Migration.Copy copy, StepContext step) throws InterruptedException {
     removeFromTarget(copy);
-    removeFromSource(copy, step);
+    removeFromSource(copy, false, step);
   }
 
   /** Needs no source. */
@@ -46,28 +46,66 @@ final class Teardown {
     }
   }
 
-  void removeFromSource(Migration.Copy copy, StepContext step) throws InterruptedException {
+  /**
+   * The slot goes last, because it tells of writes after the switch.
+   *
+   * @param force whether such writes are only noted
+   */
+  void removeFromSource(Migration.Copy copy, boolean force, StepContext step)
+      throws InterruptedException {
+    if (source.has(copy.database())) {
+      cleanDatabase(copy, force, step);
+    }
     sides.linkTo(target, copy).dropSlots(target.system(), step);
-    if (!source.has(copy.database())) {
-      return;
-    }
+  }
+
+  private void cleanDatabase(Migration.Copy copy, boolean force, StepContext step)
+      throws InterruptedException {
     Fence fence = new Fence(source, copy.database());
-    boolean closes = sides.migration().isSwitched() || fence.isClosed();
-    // Only after an interrupted switch. The database stays read-only for that moment.
-    boolean visits = !source.hasSession(copy.database()) && fence.isClosed();
-    try {
-      if (visits) {
-        fence.unlock();
+    Publication publication = sides.publication(source, copy);
+    boolean closed = fence.isClosed();
+    boolean heldSinceFence = closed && source.hasSession(copy.database());
+    if (closed && !heldSinceFence) {
+      if (!publication.mayExist()) {
+        return;
       }
-      sides.linkTo(source, copy).unsubscribe();
-      sides.publication(source, copy).drop();
-    } finally {
-      if (closes) {
-        fence.close();
-      }
+      fence.enter();
     }
-    if (closes) {
+    boolean exists = publication.exists();
+    sides.linkTo(source, copy).unsubscribe();
+    if (closed || sides.migration().isSwitched()) {
+      fence.close();
       fence.endSessions(step.time());
     }
+    if (!heldSinceFence
+        && sides.migration().isSwitched()
+        && sides.migration().method() == Migration.Method.ONLINE) {
+      // Its commit also flushes those of clients that did not wait for theirs.
+      fence.close();
+      reportWrites(copy, exists, force, step);
+    }
+    publication.drop();
+  }
+
+  /** They are not applied here, where they could overwrite newer rows. */
+  private void reportWrites(Migration.Copy copy, boolean published, boolean force, StepContext step)
+      throws InterruptedException {
+    String in = Problems.in(copy.database());
+    Link link = sides.linkTo(target, copy);
+    if (!published || link.slot().lost()) {
+      step.note(
+          in
+              + "the source was open for the clean-up, and can no longer tell whether a client has overridden its default of reading only");
+      return;
+    }
+    Problems problems = new Problems();
+    problems.add(
+        in + "the source has taken writes after the switch in",
+        link.tablesWrittenSinceMarker(step),
+        "Bring over what is missing, then run 'ec2cluster migrate finish --force'");
+    if (!force) {
+      problems.refuseIfAny("this cluster stays the writer, but may lack rows");
+    }
+    problems.all().forEach(step::note);
   }
 }
