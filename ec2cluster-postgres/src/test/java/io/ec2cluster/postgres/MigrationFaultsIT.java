@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -728,6 +729,51 @@ class MigrationFaultsIT {
 
     assertThat(servers.sql(source, "postgres", version)).isEqualTo(before);
     servers.assertNothingIsLeft();
+  }
+
+  @Test
+  void rowsInAnUnmarkedTableOfAnExtensionAreNamedUnlessThisClusterHasThem() {
+    String table =
+        "CREATE TABLE rules AS SELECT 1 AS n; GRANT SELECT ON rules TO app; ALTER EXTENSION citext ADD TABLE rules";
+    String words = "rows that are not moved: public.rules";
+    servers.sql(source, SHOP, "CREATE EXTENSION citext; " + table);
+    assertThat(servers.start(0, "--offline").notes()).anyMatch(note -> note.contains(words));
+
+    // As the extension's script would.
+    servers.changeCopy(table);
+    assertThat(servers.status().warnings()).isEmpty();
+    servers.sql(source, SHOP, "UPDATE rules SET n = 2");
+
+    assertThat(servers.status().warnings()).singleElement().asString().contains(words);
+    assertThat(servers.switchOver(0).notes()).anyMatch(note -> note.contains(words));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scram-sha-256", "md5"})
+  void declaredUserWithAnotherPasswordThanOnTheSourceIsAnObstacle(String encryption) {
+    PostgresSettings.User app =
+        new PostgresSettings.User(
+            Optional.empty(), Optional.of(servers.newCluster.store("app", "generated")), false);
+    Node declaring =
+        servers.newCluster.again(
+            target, settings -> servers.targetSettings(settings).users(Map.of("app", app)));
+    servers.sql(target, "postgres", "CREATE ROLE app LOGIN PASSWORD 'generated'");
+    servers.sql(
+        source,
+        "postgres",
+        "SET password_encryption = '" + encryption + "'; ALTER ROLE app PASSWORD 'in use'");
+    assertThat(servers.run(declaring, "start", servers.startOptions(), 0).notes())
+        .anyMatch(note -> note.contains("could not be compared with the source's: app"));
+    assertThat(servers.status(declaring).obstacles()).isEmpty();
+
+    servers.useSuperuser();
+
+    assertThat(servers.status(declaring).obstacles())
+        .singleElement()
+        .asString()
+        .contains("another password in this cluster: app");
+    servers.newCluster.store("app", "in use");
+    assertThat(servers.status(declaring).obstacles()).isEmpty();
   }
 
   /** Work of a test. */

@@ -5,6 +5,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -35,6 +36,13 @@ public final class UserPasswords {
 
   static String setting(String user) {
     return "postgres.users." + user + ".password";
+  }
+
+  /** The password that a user's entry leads to now. */
+  public Optional<Secret> declared(String name, PostgresSettings.User user) {
+    return user.password()
+        .flatMap(reference -> server.passwords().current(setting(name), reference))
+        .or(() -> new UserEntry(name, user, server.passwords()).password());
   }
 
   /** Refuses a reference that cannot be used. */

@@ -82,7 +82,7 @@ public record MigrationStatus(
     if (canSwitch && !migration.isSwitched()) {
       problems.inquire(() -> roles.addAll(new Roles(sides).withoutPassword()));
     }
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(canSwitch ? new Warnings(sides).all() : List.of());
     if (migration.isSwitched()) {
       new FormerWriter(sides).check(problems).ifPresent(warnings::add);
     }

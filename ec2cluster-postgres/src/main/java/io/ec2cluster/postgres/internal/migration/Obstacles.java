@@ -22,11 +22,19 @@ final class Obstacles {
   Problems all(boolean comparesAgain) throws InterruptedException {
     problems.inquire(this::checkDatabases);
     problems.inquire(this::checkStandbys);
+    Set<String> withoutPassword = new TreeSet<>();
+    if (!sides.migration().isSwitched()) {
+      problems.inquire(
+          () -> {
+            withoutPassword.addAll(new Roles(sides).withoutPassword());
+            new KeptPasswords(sides).check(problems, new Problems());
+          });
+    }
     for (Migration.Copy copy : sides.migration().copies()) {
       problems.inquire(
           () -> {
             checkCopy(copy);
-            checkClients(copy);
+            checkClients(copy, withoutPassword);
           });
       if (!comparesAgain) {
         sides
@@ -144,7 +152,7 @@ final class Obstacles {
     return damage;
   }
 
-  private void checkClients(Migration.Copy copy) throws InterruptedException {
+  private void checkClients(Migration.Copy copy, Set<String> withoutPassword) throws InterruptedException {
     Fence fence = new Fence(sides.writer(), copy.database());
     String in = Problems.in(copy.database());
     if (sides.migration().method() == Migration.Method.REVERSIBLE
@@ -154,10 +162,10 @@ final class Obstacles {
           fence.superusers(),
           "End their sessions, and give applications another role");
     }
-    if (!sides.migration().isSwitched()) {
+    if (!withoutPassword.isEmpty()) {
       problems.add(
           in + "clients use roles that have no password in this cluster",
-          fence.users().stream().filter(new Roles(sides).withoutPassword()::contains).toList(),
+          fence.users().stream().filter(withoutPassword::contains).toList(),
           "The source does not show its passwords: set them here with \\password in psql");
     }
   }

@@ -119,7 +119,7 @@ final class Roles {
     }
   }
 
-  private boolean showsPasswords() throws InterruptedException {
+  boolean showsPasswords() throws InterruptedException {
     return source.holds("has_table_privilege('pg_authid', 'SELECT')");
   }
 

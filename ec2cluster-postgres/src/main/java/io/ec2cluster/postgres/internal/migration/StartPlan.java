@@ -213,6 +213,9 @@ final class StartPlan {
           "the source does not show its passwords, so set them here for the roles that need one: "
               + Problems.listed(lacking));
     }
+    Problems kept = new Problems();
+    kept.inquire(() -> new KeptPasswords(sides).check(kept, kept));
+    kept.all().forEach(step::note);
   }
 
   private void setUp(String database, StepContext step) throws InterruptedException {
@@ -248,6 +251,7 @@ final class StartPlan {
       link.createSlot();
     }
     sides.record(sides.migration().withBaseline(copy, new Migration.Baseline(ofSource, ofTarget)));
+    new Warnings(sides).of(database).forEach(step::note);
   }
 
   /** Checks again, because publishing a new table without a key would break its updates. */

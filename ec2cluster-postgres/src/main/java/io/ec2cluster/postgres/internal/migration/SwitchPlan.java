@@ -190,6 +190,7 @@ final class SwitchPlan {
     if (!options.back()) {
       new Roles(sides).copy(step);
     }
+    new Warnings(sides).all().forEach(step::note);
     if (!offline) {
       for (Migration.Copy copy : copies()) {
         awaitArrival(copy, step);
