@@ -776,6 +776,21 @@ class MigrationFaultsIT {
     assertThat(servers.status(declaring).obstacles()).isEmpty();
   }
 
+  @Test
+  void wayBackThatNoLineAdmitsIsRefusedAtTheStart() throws IOException {
+    servers.useSuperuser();
+    Files.writeString(
+        target.data().resolve("pg_hba.conf"),
+        """
+        local all all peer
+        host all app 127.0.0.0/8 scram-sha-256
+        host replication,other all 127.0.0.0/8 scram-sha-256
+        host all all 0.0.0.0/0 reject
+        """);
+
+    assertThat(servers.start(3, "--reverse").message()).contains("host all ec2cluster_migration");
+  }
+
   /** Work of a test. */
   private interface Disturbance {
     String run() throws SQLException;

@@ -11,6 +11,7 @@ import java.util.Set;
 /** What a migration needs of one database of the writer. */
 final class DatabaseRules {
   private static final String UNDEFINED_FUNCTION = "42883";
+  private static final String LOOPBACK = "^(127[.]|::1$|localhost$)";
   private static final String OR_OFFLINE = ", or use --offline";
 
   /** A deferrable key is no replica identity (source, {@code RelationGetIndexList}). */
@@ -270,6 +271,32 @@ final class DatabaseRules {
         return false;
       }
       throw failure;
+    }
+  }
+
+  /**
+   * Refuses only if no line can match, because the source's address as this cluster sees it is not
+   * known. A subscription counts as a connection to its database (documentation, "The pg_hba.conf
+   * File").
+   *
+   * @param ownHost the address at which the source would connect
+   */
+  void checkWayBack(String ownHost) throws InterruptedException {
+    boolean admitted =
+        target.holds(
+            """
+            EXISTS (SELECT FROM pg_hba_file_rules, unnest(database) db, unnest(user_name) login
+              WHERE starts_with(type, 'host') AND auth_method IN ('trust', 'password', 'md5', 'scram-sha-256')
+                AND (db IN ('all', %1$s) OR starts_with(db, '/'))
+                AND (login IN ('all', '%2$s', '+%2$s') OR starts_with(login, '/'))
+                AND (address !~ '%4$s' OR %3$s ~ '%4$s'))
+            """
+                .formatted(literal(database), Migration.PREFIX, literal(ownHost), LOOPBACK));
+    if (!admitted) {
+      problems.add(
+          Problems.in(database) + "no line of this cluster's pg_hba.conf lets the source follow it",
+          "Add 'host all %s ADDRESS scram-sha-256' with the source's addresses to postgres.hba"
+              .formatted(Migration.PREFIX));
     }
   }
 

@@ -92,6 +92,9 @@ final class StartPlan {
     rules.checkSchemaFits();
     rules.checkOthers();
     rules.checkOtherMigrations(sides.migration().name());
+    if (options.reverse()) {
+      rules.checkWayBack(sides.server().serverSettings().ownHost());
+    }
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
     if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
       toCopy.add(database);
