@@ -6,6 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Report;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.spi.Command;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Rejoining;
+import java.util.List;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,6 +132,32 @@ class MigrationReplicasIT {
     } finally {
       archiver.destroyForcibly().onExit().join();
     }
+  }
+
+  @Test
+  void formerPrimaryDropsTheSlotsOfAMigrationAndNoOthers() {
+    TestCluster cluster = servers.oldCluster;
+    servers.sql(source, "postgres", "GRANT pg_monitor TO master");
+    cluster.init(ofSource).orThrow();
+    servers.start(0);
+    String create = "SELECT pg_create_logical_replication_slot('%s', 'pgoutput')";
+    servers.sql(source, SHOP, create.formatted("pg_1_sync_2_3"));
+    servers.sql(source, "postgres", create.formatted("pg_4_sync_5_6"));
+    servers.sql(source, "postgres", create.formatted("ec2cluster_migration_audit"));
+    cluster.stop(source, "fast");
+    cluster.run(cluster.engine(ofSource).promote(TestCluster.promoted(ofSource, List.of())));
+
+    Supplier<Assignment> assignment = TestCluster.replicaOf(ofSource, Optional.empty());
+    EngineNode engine = cluster.engine(source);
+    cluster.run(engine.rejoin(assignment, Rejoining.inPlace()));
+    cluster.run(engine.start(Role.REPLICA, assignment));
+    cluster.run(engine.verify(Role.REPLICA, assignment));
+
+    assertThat(
+            cluster.sql(
+                source,
+                "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"))
+        .isEqualTo("ec2cluster_migration_audit pg_4_sync_5_6");
   }
 
   private Report switchWithin(Duration deadline, int exitCode) {

@@ -27,6 +27,9 @@ public final class SlotName {
    */
   public static final int MAY_BE_LOST = 13;
 
+  /** Begins the name of a migration's logical slot, before its id and the database's number. */
+  public static final String OF_MIGRATION = "ec2cluster_migration";
+
   private SlotName() {}
 
   /**

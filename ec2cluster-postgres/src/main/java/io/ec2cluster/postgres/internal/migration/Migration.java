@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableSortedMap;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.format.SlotName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  */
 public final class Migration {
   /** Begins the name of everything that a migration creates on either server. */
-  static final String PREFIX = "ec2cluster_migration";
+  static final String PREFIX = SlotName.OF_MIGRATION;
 
   private static final String FORMAT = "1";
 

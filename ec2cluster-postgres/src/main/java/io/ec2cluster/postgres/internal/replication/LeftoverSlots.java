@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The slots that a former primary kept for its replicas. On a standby nobody reads them, but they
+ * The slots that a former primary kept for its replicas and for migrations. On a standby nobody reads them, but they
  * still hold back the log (documentation, "Replication Slots"). Slots with other names may belong
  * to a backup tool and are kept.
  */
@@ -25,6 +25,20 @@ public final class LeftoverSlots {
       SELECT slot_name FROM pg_replication_slots
       WHERE failover AND NOT synced AND NOT active AND current_setting('sync_replication_slots')::bool;
       """;
+
+  /**
+   * A migration copies again after a change of primary, and never returns to its slots. Those of
+   * tables that were being copied are its own if no other subscription reads their database.
+   */
+  private static final String OF_MIGRATIONS =
+      """
+      WITH slot AS (
+        SELECT *, slot_name ~ '^%s_[0-9a-f]{8}_[0-9]+$' AS ours, slot_name ~ '^pg_[0-9]+_sync_' AS of_table
+        FROM pg_replication_slots WHERE slot_type = 'logical')
+      SELECT slot_name FROM slot WHERE pg_is_in_recovery() AND NOT active AND (ours OR of_table AND database IN (
+        SELECT database FROM slot GROUP BY database HAVING bool_or(ours) AND bool_and(ours OR of_table)));
+      """
+          .formatted(SlotName.OF_MIGRATION);
 
   private static final String OF_PRIMARY =
       "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE failover";
@@ -59,7 +73,13 @@ public final class LeftoverSlots {
   }
 
   private List<String> slots() throws InterruptedException {
-    return Stream.concat(ofReplicas().stream(), failedOver().stream()).toList();
+    return Stream.of(ofReplicas(), failedOver(), ofMigrations()).flatMap(List::stream).toList();
+  }
+
+  private List<String> ofMigrations() throws InterruptedException {
+    return server.sql().ask(OF_MIGRATIONS).answer().orElse(List.of()).stream()
+        .map(row -> row.get(0))
+        .toList();
   }
 
   /**
