@@ -791,6 +791,19 @@ class MigrationFaultsIT {
     assertThat(servers.start(3, "--reverse").message()).contains("host all ec2cluster_migration");
   }
 
+  @Test
+  void noRoleBecomesAMemberOfOneThatCanGrantItselfAccessToTheNode() {
+    servers.sql(source, "postgres", "CREATE ROLE staff; GRANT staff TO app");
+    servers.sql(target, "postgres", "CREATE ROLE staff CREATEROLE");
+
+    servers.start(0, "--offline");
+
+    assertThat(servers.sql(target, "postgres", "SELECT pg_has_role('app', 'staff', 'MEMBER')"))
+        .isEqualTo(
+            servers.sql(
+                target, "postgres", "SELECT current_setting('server_version_num')::int >= 160000"));
+  }
+
   /** Work of a test. */
   private interface Disturbance {
     String run() throws SQLException;

@@ -19,11 +19,9 @@ import java.util.stream.Stream;
 final class Administrators {
   private static final String GROUP = "ec2cluster_admin";
 
-  /**
-   * Before this version a role with CREATEROLE can grant itself pg_execute_server_program, and so
-   * run programs as the server's user (documentation of 15, "Role Attributes").
-   */
-  private static final int SAFE_CREATEROLE = 16;
+  private static final String MIGHTY =
+      MachineAccess.conditionOr(
+          "mighty.rolreplication OR mighty.oid IN (SELECT oid FROM admin) OR mighty.rolcreaterole AND mighty.oid NOT IN (SELECT oid FROM member)");
 
   /**
    * Lists the statements that are still needed, in their order. An administrator can become each
@@ -45,13 +43,7 @@ final class Administrators {
         SELECT rolname FROM pg_roles r
         WHERE EXISTS (TABLE admin)
           AND rolname = ANY (ARRAY['pg_monitor', 'pg_signal_backend', %3$s]::name[])
-          AND NOT EXISTS (
-            SELECT FROM pg_roles mighty
-            WHERE pg_has_role(r.oid, mighty.oid, 'MEMBER')
-              AND (mighty.rolsuper OR mighty.rolreplication OR mighty.oid IN (SELECT oid FROM admin)
-                OR mighty.rolcreaterole AND mighty.oid NOT IN (SELECT oid FROM member)
-                OR mighty.rolname IN ('pg_execute_server_program', 'pg_read_server_files',
-                  'pg_write_server_files'))))
+          AND NOT %6$s)
       SELECT statement FROM (
         SELECT 1, 'CREATE ROLE %1$s;' WHERE EXISTS (TABLE admin) AND NOT EXISTS (TABLE team)
         UNION ALL
@@ -83,14 +75,15 @@ final class Administrators {
     Stream<String> owners =
         server.settings().databases().values().stream()
             .flatMap(database -> database.owner().stream());
-    boolean createsUsers = server.layout().version() >= SAFE_CREATEROLE;
+    boolean createsUsers = server.layout().version() >= MachineAccess.SAFE_CREATEROLE;
     String question =
         CHANGES.formatted(
             GROUP,
             literals(Maps.filterValues(users, PostgresSettings.User::admin).keySet().stream()),
             literals(Stream.concat(users.keySet().stream(), owners)),
             createsUsers ? WITH_USERS : "NOCREATEROLE",
-            createsUsers);
+            createsUsers,
+            MIGHTY);
     return server.sql().rows(question).stream().map(row -> String.join("\t", row)).toList();
   }
 

@@ -15,14 +15,7 @@ final class RoleAndDatabaseCatalog {
   private static final String QUESTION =
       """
       SET search_path = pg_catalog;
-      SELECT 'role', rolname, rolcanlogin, rolpassword,
-        EXISTS (
-          SELECT FROM pg_roles mighty
-          WHERE pg_has_role(r.oid, mighty.oid, 'MEMBER')
-            AND (mighty.rolsuper
-              OR mighty.rolcreaterole AND current_setting('server_version_num')::int < 160000
-              OR mighty.rolname IN ('pg_execute_server_program', 'pg_read_server_files',
-                'pg_write_server_files')))
+      SELECT 'role', rolname, rolcanlogin, rolpassword, %s
       FROM pg_authid r
       WHERE rolname = ANY (ARRAY[%s]::name[]);
       SELECT 'database', datname, pg_get_userbyid(datdba) FROM pg_database
@@ -55,6 +48,7 @@ final class RoleAndDatabaseCatalog {
     Stream<String> owners =
         settings.databases().values().stream().flatMap(database -> database.owner().stream());
     return QUESTION.formatted(
+        MachineAccess.condition(),
         literals(Stream.concat(settings.users().keySet().stream(), owners)),
         literals(settings.databases().keySet().stream()));
   }
@@ -77,10 +71,7 @@ final class RoleAndDatabaseCatalog {
     return row.isPresent() && PasswordVerifier.matches(row.get().get(3), role, password);
   }
 
-  /**
-   * Whether a role can run programs or use files as the server's user. Before Postgres 16,
-   * CREATEROLE lets it grant itself that (documentation of 15, "Role Attributes").
-   */
+  /** Whether a role has {@link MachineAccess}. */
   boolean reachesTheMachine(String role) {
     return row("role", role).filter(row -> row.get(4).equals("t")).isPresent();
   }

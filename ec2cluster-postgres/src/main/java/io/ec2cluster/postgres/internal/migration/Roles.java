@@ -5,6 +5,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.access.MachineAccess;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SecondRole;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -25,11 +26,6 @@ import java.util.TreeSet;
  * example, give this cluster's superuser the attributes of an RDS master user of the same name.
  */
 final class Roles {
-  /**
-   * Before, CREATEROLE leads to pg_execute_server_program (documentation of 15, "Role Attributes").
-   */
-  private static final int SAFE_CREATEROLE = 16;
-
   private static final int PASSWORD_BYTES = 24;
 
   /** Settings whose value is a list of quoted names (source, {@code GUC_LIST_QUOTE}). */
@@ -72,11 +68,7 @@ final class Roles {
       """;
 
   private static final String MIGHTY =
-      """
-      SELECT rolname FROM pg_roles r WHERE EXISTS (SELECT FROM pg_roles mighty
-        WHERE pg_has_role(r.oid, mighty.oid, 'MEMBER') AND (mighty.rolsuper OR mighty.rolreplication
-          OR mighty.rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')))
-      """;
+      "SELECT rolname FROM pg_roles r WHERE " + MachineAccess.conditionOr("mighty.rolreplication");
 
   private static final String NAMES =
       "SELECT rolname FROM pg_roles WHERE NOT starts_with(rolname, 'pg_')";
@@ -127,7 +119,7 @@ final class Roles {
     boolean passwords = showsPasswords();
     String query =
         ATTRIBUTES.formatted(
-            sides.server().layout().version() >= SAFE_CREATEROLE,
+            sides.server().layout().version() >= MachineAccess.SAFE_CREATEROLE,
             passwords ? "'PASSWORD ' || quote_literal(rolpassword)" : "NULL",
             passwords ? "pg_authid" : "pg_roles");
     return source.rows(Site.MAINTENANCE, query).stream()
