@@ -804,6 +804,25 @@ class MigrationFaultsIT {
                 target, "postgres", "SELECT current_setting('server_version_num')::int >= 160000"));
   }
 
+  @Test
+  void twoMigrationsFromOneSourceSpareEachOthersSessions() {
+    servers.sql(source, "postgres", "CREATE DATABASE other OWNER app");
+    try (TestCluster third = new TestCluster()) {
+      Node second = third.node(31, servers::targetSettings);
+      third.init(second).orThrow();
+      servers.wrapCommands(
+          real ->
+              command -> {
+                if (command.arguments().get(0).endsWith("pg_restore")) {
+                  third.run(second, "migrate start", servers.startOptions("other"), 0);
+                }
+                return real.run(command);
+              });
+
+      servers.start(0, SHOP);
+    }
+  }
+
   /** Work of a test. */
   private interface Disturbance {
     String run() throws SQLException;

@@ -20,10 +20,12 @@ final class Dump {
 
   private final Server server;
   private final Endpoint source;
+  private final String application;
 
-  Dump(Server server, Endpoint source) {
+  Dump(Server server, RemoteSite source) {
     this.server = server;
-    this.source = source;
+    this.source = source.endpoint();
+    this.application = source.application();
   }
 
   /** Creates the database in this cluster, without rows. */
@@ -65,7 +67,7 @@ final class Dump {
               "--lock-wait-timeout=60000",
               "--file=" + archive,
               "--dbname=" + source.url(database)),
-          Map.of("PGPASSFILE", passwords.toString()),
+          Map.of("PGPASSFILE", passwords.toString(), "PGAPPNAME", application),
           "dumping the database '" + database + "'");
       restore(database, archive, restoring);
     } finally {
@@ -95,6 +97,8 @@ final class Dump {
             "--dbname=" + Site.MAINTENANCE,
             archive),
         Map.of(
+            "PGAPPNAME",
+            Site.APPLICATION,
             "PGOPTIONS",
             LocalSql.options(server.layout().version())
                 + " -c default_transaction_read_only=off -c synchronous_commit=local"),
@@ -121,7 +125,7 @@ final class Dump {
                 .programs()
                 .command(program, all)
                 .withEnvironment(environment)
-                .withEnvironment(Map.of("PGAPPNAME", Site.APPLICATION, "PGCONNECT_TIMEOUT", "10"))
+                .withEnvironment(Map.of("PGCONNECT_TIMEOUT", "10"))
                 .within(Site.LONG),
             purpose);
   }

@@ -44,7 +44,7 @@ final class OfflineMove {
       step.progress("dumping and restoring " + copy.database());
       new Teardown(sides).dropCopy(copy);
       // The dump has the source's default of reading only, which the end of the switch removes.
-      new Dump(sides.server(), sides.source().endpoint()).copyAll(copy.database(), jobs);
+      new Dump(sides.server(), sides.source()).copyAll(copy.database(), jobs);
     }
     for (Map.Entry<Migration.Copy, Fingerprint> entry : before.entrySet()) {
       closeAndVerify(entry.getKey().database(), entry.getValue(), step);

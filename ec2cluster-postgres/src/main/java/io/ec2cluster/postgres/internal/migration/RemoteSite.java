@@ -53,6 +53,10 @@ final class RemoteSite implements Site, AutoCloseable {
     return endpoint;
   }
 
+  String application() {
+    return application;
+  }
+
   boolean hasSession(String database) {
     return sessions.containsKey(database);
   }

@@ -86,15 +86,14 @@ final class Sides {
   void endOtherSessions(Site site) throws InterruptedException {
     TimeLimit limit = TimeLimit.of(server.context().time(), Site.SHORT, "");
     String others =
-        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '%s' AND usename = session_user AND pid <> pg_backend_pid()"
-            .formatted(Site.APPLICATION);
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = current_setting('application_name') AND usename = session_user AND pid <> pg_backend_pid()";
     if (site instanceof RemoteSite) {
       source.close();
     }
     while (!site.rows(Site.MAINTENANCE, others).isEmpty()) {
       if (limit.isOver()) {
         throw new DeadlineException(
-            "%s still has a session named '%s': end it, then repeat the command"
+            "%s still has a session whose name begins with '%s': end it, then repeat the command"
                 .formatted(site.name(), Site.APPLICATION));
       }
       limit.time().sleep(Duration.ofMillis(10));

@@ -17,7 +17,10 @@ interface Site {
   /** The database through which a server as a whole is asked. It is never moved. */
   String MAINTENANCE = ServerConnection.DATABASE;
 
-  /** The application name of the sessions that change something. */
+  /**
+   * The application name of the sessions that change something. On the source, which other
+   * migrations may use too, the migration's name follows.
+   */
   String APPLICATION = "ec2cluster migrate";
 
   Duration SHORT = Duration.ofMinutes(1);

@@ -236,7 +236,7 @@ final class StartPlan {
     // Taken before the dump and the slot, so that no later change goes unnoticed.
     Fingerprint ofSource = Fingerprint.of(sides.source(), database);
     step.progress("copying the schema");
-    new Dump(sides.server(), sides.source().endpoint()).copySchema(database);
+    new Dump(sides.server(), sides.source()).copySchema(database);
     new Fence(sides.target(), database).makeReadOnly();
     if (options.reverse()) {
       sides
