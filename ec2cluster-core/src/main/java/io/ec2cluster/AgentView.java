@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * A cluster as its agents describe it. It needs no AWS credentials and no configuration. It learns
- * of all members from any one, and follows them until it is closed. Thread-safe.
+ * of all members from any one, and follows them until it is closed. After a migration it follows
+ * the cluster that has taken over, whose epochs may be lower. Thread-safe.
  *
  * <p>{@link #primary} and {@link #replicas} answer from memory. They and {@link #health} wait up to
  * 5 s for the first answer, and throw an {@link EnvironmentException} without one.

@@ -38,6 +38,7 @@ import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.config.ConfigOperations;
 import io.ec2cluster.internal.role.config.ConfigQueries;
 import io.ec2cluster.internal.role.status.MovePlan;
+import io.ec2cluster.internal.role.status.ReclaimPlan;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.metadata.MetadataSource;
 import io.ec2cluster.role.LeaseCheckOptions;
@@ -178,6 +179,7 @@ public final class Ec2Cluster implements AutoCloseable {
       operations
           .addAll(RoleOperations.of(role))
           .add(MovePlan.operation(role))
+          .add(ReclaimPlan.operation())
           .addAll(BackupOperations.of(role))
           .addAll(ConfigOperations.declared(role));
     }

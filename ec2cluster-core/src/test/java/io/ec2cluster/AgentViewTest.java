@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,59 @@ class AgentViewTest {
 
       assertThat(view.primary()).isEqualTo(primary(SECOND, 2));
       assertThat(heard).isEmpty();
+    }
+  }
+
+  @Test
+  void followsTheClusterThatHasTakenOverAndReturnsWithIt()
+      throws IOException, InterruptedException {
+    agents.agree(primary(FIRST, 7), FIRST, SECOND);
+    agents.answer(THIRD, THIRD.host(), primary(THIRD, 1), List.of(THIRD));
+    try (AgentView view = follow(FIRST)) {
+      agents.forward(FIRST, THIRD);
+      agents.forward(SECOND, THIRD);
+      assertThat(primary(THIRD, 1)).contains(heard.take());
+      assertThat(view.replicas()).isEmpty();
+
+      // The replica's agent has not heard of the way back.
+      agents.answer(FIRST, "primary.example.com", primary(FIRST, 7), List.of(FIRST, SECOND));
+      agents.forward(THIRD, FIRST);
+      assertThat(primary(FIRST, 7)).contains(heard.take());
+      await(() -> view.reaches("i-2"));
+      assertThat(heard.poll(2, TimeUnit.SECONDS)).isNull();
+    }
+  }
+
+  @Test
+  void returnsIfTheOtherClusterIsGoneAndTheFirstServesAgain()
+      throws IOException, InterruptedException {
+    agents.agree(primary(FIRST, 7), FIRST);
+    agents.answer(THIRD, THIRD.host(), primary(THIRD, 1), List.of(THIRD));
+    try (AgentView view = follow(FIRST)) {
+      agents.forward(FIRST, THIRD);
+      assertThat(primary(THIRD, 1)).contains(heard.take());
+      agents.stop(THIRD);
+      await(() -> view.problem().isPresent());
+      assertThat(heard).isEmpty();
+
+      agents.agree(primary(FIRST, 7), FIRST);
+
+      assertThat(primary(FIRST, 7)).contains(heard.take());
+    }
+  }
+
+  @Test
+  void namesThatLeadToBothSidesOfAForwardingAreNoConflict()
+      throws IOException, InterruptedException {
+    agents.agree(primary(FIRST, 7), FIRST);
+    agents.answer(THIRD, THIRD.host(), primary(THIRD, 1), List.of(THIRD));
+    agents.forward(FIRST, THIRD);
+
+    for (String seeds : List.of(agents.at(FIRST), agents.at(FIRST) + "," + agents.at(THIRD))) {
+      try (AgentView view = AgentView.of(seeds)) {
+        assertThat(view.awaitAnswer(Duration.ofSeconds(50))).isTrue();
+        assertThat(view.primary()).isEqualTo(primary(THIRD, 1));
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param changesBehind how many changes are not known to be in the zone
  * @param behindSince since when the zone is not known to be current
  * @param problem why a copy to the zone has failed
+ * @param forwardsTo the primary name of the cluster to which this one sends its clients
  */
 public record StorageReport(
     int format,
@@ -19,4 +20,17 @@ public record StorageReport(
     Optional<String> movingTo,
     long changesBehind,
     Optional<Instant> behindSince,
-    Optional<String> problem) {}
+    Optional<String> problem,
+    Optional<String> forwardsTo) {
+
+  /** Of a cluster that serves its own clients. */
+  public StorageReport(
+      int format,
+      Optional<String> table,
+      Optional<String> movingTo,
+      long changesBehind,
+      Optional<Instant> behindSince,
+      Optional<String> problem) {
+    this(format, table, movingTo, changesBehind, behindSince, problem, Optional.empty());
+  }
+}

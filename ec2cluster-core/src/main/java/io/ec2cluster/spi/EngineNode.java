@@ -412,4 +412,9 @@ public interface EngineNode {
   default List<Pooler> poolers(Set<String> members) {
     return List.of();
   }
+
+  /** How this cluster is told to send its clients to another one. Empty by default. */
+  default Optional<Forwarding> forwarding() {
+    return Optional.empty();
+  }
 }

@@ -32,4 +32,13 @@ public interface Pooler {
    * @return whether it led elsewhere before, in which case the caller resumes it
    */
   boolean repoint(Member primary) throws InterruptedException;
+
+  /**
+   * The same for the primary of the cluster to which this one {@link Forwarding forwards}.
+   *
+   * @param onOwnPrimary whether this node is the primary of its own cluster
+   */
+  default boolean forward(Member primary, boolean onOwnPrimary) throws InterruptedException {
+    return repoint(primary);
+  }
 }

@@ -5,8 +5,10 @@ import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
+import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.actions.ActionRunner;
 import io.ec2cluster.internal.agent.actions.ConfigFollower;
+import io.ec2cluster.internal.agent.actions.ForwardingWorker;
 import io.ec2cluster.internal.agent.actions.MaintenanceWorker;
 import io.ec2cluster.internal.agent.actions.NodeActions;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
@@ -33,6 +35,7 @@ import io.ec2cluster.internal.agent.pool.PoolWatch;
 import io.ec2cluster.internal.agent.rules.NodePolicy;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Topology;
@@ -70,6 +73,7 @@ final class RoleAgent {
   private final Optional<ConfigFollower> config;
   private final MaintenanceWorker work;
   private final Optional<PoolerReconciler> poolers;
+  private final Optional<ForwardingWorker> forwarding;
   private final TaskScheduler tasks;
   private final ActionRunner runner;
   private final Reconciler reconciler;
@@ -93,7 +97,9 @@ final class RoleAgent {
     this.siblings = new SiblingSampler(context, samples);
     Topology.Contact contact =
         new Topology.Contact(
-            context.names().primary().text(), settings.agent().address().getPort());
+            context.names().primary().text(),
+            settings.agent().address().getPort(),
+            context.names().replica().map(DnsName::text));
     this.outside =
         new ClientQueries(
             samples,
@@ -116,6 +122,13 @@ final class RoleAgent {
         Optional.of(engine.node())
             .filter(PoolerPause::isConfigured)
             .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
+    this.forwarding =
+        lease
+            .flatMap(any -> engine.node().forwarding())
+            .map(any -> new ForwardingWorker(engine, samples, poolers, log));
+    if (forwarding.isPresent()) {
+      outside.topology().reportForwarding(RoleStorage.of(context)::forwardsTo);
+    }
     this.succession = new Succession(engine, samples, server, lease, log);
     this.runner =
         new ActionRunner(
@@ -186,6 +199,8 @@ final class RoleAgent {
     loops.add(new Worker.Loop(engine.id() + " action", runner::round, runner::pause));
     poolers.ifPresent(
         watch -> loops.add(new Worker.Loop(engine.id() + " poolers", watch::round, watch::pause)));
+    forwarding.ifPresent(
+        one -> loops.add(new Worker.Loop(engine.id() + " forwarding", one::round, one::pause)));
     if (Requests.areTaken(settings)) {
       loops.add(new Worker.Loop(engine.id() + " requests", work::round, work::pause));
     }
@@ -223,6 +238,7 @@ final class RoleAgent {
   /** Called when all loops have ended. */
   void end() {
     outside.end();
+    poolers.ifPresent(PoolerReconciler::end);
     observer.ifPresent(ObserveModeLoop::end);
     lease.ifPresent(FailoverLoop::end);
   }

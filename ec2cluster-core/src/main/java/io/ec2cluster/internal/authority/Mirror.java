@@ -7,10 +7,13 @@ import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
+import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.spi.ClusterAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Copies an active item's records to the zone. The copy only moves forward: one batch replaces
@@ -102,7 +105,8 @@ final class Mirror {
       }
     }
     RecordSet record = RecordFields.mirrorOf(names, stores.table());
-    List<RecordSet> pointers = pointers(names);
+    List<RecordSet> pointers =
+        names.forwardsTo().map(other -> aliases(names, other)).orElseGet(() -> pointers(names));
     if (always || !zone.shows(record, pointers)) {
       write(zone, record, pointers, names);
     }
@@ -118,13 +122,28 @@ final class Mirror {
     try {
       stores.zone().apply(zone.changeTo(record, pointers, comment));
     } catch (EnvironmentException refused) {
-      List<RecordSet> samePool = new ArrayList<>(names.primary());
+      List<RecordSet> samePool =
+          new ArrayList<>(pointers.stream().filter(set -> set.weighted().isEmpty()).toList());
       zone.pointers().stream().filter(set -> set.weighted().isPresent()).forEach(samePool::add);
       if (!zone.shows(record, samePool) && !Set.copyOf(samePool).equals(Set.copyOf(pointers))) {
         stores.zone().apply(zone.changeTo(record, samePool, comment + ", without the pool"));
       }
       throw refused;
     }
+  }
+
+  /** The pool's alias is weighted, so that it counts as the cluster's own. */
+  private List<RecordSet> aliases(StoredNames names, ClusterAddress other) {
+    RoleNames own = stores.names();
+    String readers = other.replicaName().orElse(other.primaryName());
+    return Stream.concat(
+            Stream.of(RecordSet.pointing(own.primary(), own.primaryTtl(), other.primaryName())),
+            names.pools().stream()
+                .map(
+                    pool ->
+                        RecordSet.pointing(pool, own.replicaTtl(), readers)
+                            .weighted(ZoneNames.STAND_IN, 1)))
+        .toList();
   }
 
   /** An empty pool shows the primary, because resolvers remember a missing name for minutes. */

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.authority;
 
 import com.google.common.collect.Comparators;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
@@ -9,12 +10,15 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Cloud;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One cluster's records in either format: the way into this package. Thread-safe. */
 public final class RoleStorage {
@@ -97,7 +101,56 @@ public final class RoleStorage {
             .map(found -> found.form() == StoredNames.Form.MOVING ? "table" : "zone"),
         names.map(found -> found.revision() - found.copy().revision()).orElse(0L),
         names.flatMap(found -> found.copy().behindSince()),
-        names.flatMap(found -> found.copy().problem()));
+        names.flatMap(found -> found.copy().problem()),
+        names.flatMap(StoredNames::forwardsTo).map(ClusterAddress::primaryName));
+  }
+
+  /** The cluster to which the clients are sent, by the last reading. Never waits. */
+  public Optional<ClusterAddress> forwardsTo() {
+    return stores.sightings().names().flatMap(StoredNames::forwardsTo);
+  }
+
+  /**
+   * Sends the clients to another cluster, or to this one again. Role and pool stay as they are, so
+   * the cluster goes on looking after itself.
+   */
+  public void forward(Optional<ClusterAddress> other) {
+    StoredNames found =
+        stores.items().names().filter(StoredNames::isActive).orElseThrow(this::notInTable);
+    boolean written =
+        stores
+            .items()
+            .update(
+                found,
+                now ->
+                    Optional.of(
+                        now.forwardsTo().equals(other)
+                            ? now
+                            : now.forwarding(other, stores.time().now())));
+    if (!written) {
+      throw notInTable();
+    }
+  }
+
+  private RefusedException notInTable() {
+    return new RefusedException(
+        "the role of %s is not in the DynamoDB table: run 'ec2cluster lease move --to table'"
+            .formatted(stores.cluster()));
+  }
+
+  /** A name that is a CNAME can have no other record (RFC 1034, section 3.6.2). */
+  public void requireRoomForAliases() {
+    RoleNames names = stores.names();
+    List<RecordSet> others =
+        Stream.concat(Stream.of(names.primary()), names.replica().stream())
+            .flatMap(name -> stores.listZone(name).stream().filter(set -> set.name().equals(name)))
+            .filter(set -> !ZoneNames.isOwn(set, names))
+            .toList();
+    if (!others.isEmpty()) {
+      throw new RefusedException(
+          "the names of %s cannot become CNAMEs beside the records %s: delete those"
+              .formatted(stores.cluster(), others));
+    }
   }
 
   /** Where this configuration would keep which names in format 2. All members must agree on it. */
@@ -122,14 +175,17 @@ public final class RoleStorage {
     return () -> new TableUse(place, stores.sightings().readsItem());
   }
 
-  /** As {@link Cloud#hostFor}, but a name counts as published only once the zone has it. */
+  /**
+   * As {@link Cloud#hostFor}, but a name counts as published only once the zone has it, and not
+   * while it leads to another cluster.
+   */
   Optional<String> hostFor(DnsName name, Optional<Instant> publishedAt) {
     Optional<StoredNames> names = stores.sightings().names().filter(StoredNames::isActive);
     if (names.isEmpty() || !name.equals(stores.names().primary())) {
       return stores.backEnd().hostFor(name, publishedAt);
     }
     Optional<Instant> copied = names.get().copy().primarySince();
-    return copied.isEmpty()
+    return copied.isEmpty() || names.get().forwardsTo().isPresent()
         ? names.get().primary().stream().findFirst().flatMap(RecordSet::target)
         : stores
             .backEnd()

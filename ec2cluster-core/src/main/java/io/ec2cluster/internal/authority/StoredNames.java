@@ -5,6 +5,7 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.dns.ZoneContents;
+import io.ec2cluster.spi.ClusterAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +19,16 @@ import java.util.stream.Stream;
  * @param revision grows with each change of the record sets
  * @param pools the replica names; more than one only after the setting was changed
  * @param sets role record, primary name and pool; while moving, the role record alone
+ * @param forwardsTo the cluster whose names the mirror shows in place of primary name and pool
  */
 record StoredNames(
-    Form form, String move, long revision, Set<DnsName> pools, List<RecordSet> sets, Copy copy) {
+    Form form,
+    String move,
+    long revision,
+    Set<DnsName> pools,
+    List<RecordSet> sets,
+    Copy copy,
+    Optional<ClusterAddress> forwardsTo) {
   /**
    * Only an active item may be changed. In the other forms the zone's TXT record says who decides.
    */
@@ -57,7 +65,8 @@ record StoredNames(
         0,
         pools,
         List.of(record),
-        new Copy(0, Optional.of(Instant.EPOCH), Optional.empty(), Optional.empty()));
+        new Copy(0, Optional.of(Instant.EPOCH), Optional.empty(), Optional.empty()),
+        Optional.empty());
   }
 
   /** The first revision, with the primary name and the pool that the zone had after the commit. */
@@ -68,11 +77,12 @@ record StoredNames(
         1,
         pools,
         Stream.concat(Stream.of(record()), pointers.stream()).toList(),
-        new Copy(0, copy.primarySince(), Optional.of(now), Optional.empty()));
+        new Copy(0, copy.primarySince(), Optional.of(now), Optional.empty()),
+        forwardsTo);
   }
 
   StoredNames leaving() {
-    return new StoredNames(Form.LEAVING, move, revision, pools, sets, copy);
+    return new StoredNames(Form.LEAVING, move, revision, pools, sets, copy, forwardsTo);
   }
 
   /** The next revision. */
@@ -89,7 +99,19 @@ record StoredNames(
             copy.revision(),
             primaryOf(next).equals(primary()) ? copy.primarySince() : Optional.empty(),
             Optional.of(copy.behindSince().orElse(now)),
-            copy.problem()));
+            copy.problem()),
+        forwardsTo);
+  }
+
+  /** The next revision, in which the primary name leads elsewhere. */
+  StoredNames forwarding(Optional<ClusterAddress> other, Instant now) {
+    Copy behind =
+        new Copy(
+            copy.revision(),
+            Optional.empty(),
+            Optional.of(copy.behindSince().orElse(now)),
+            copy.problem());
+    return new StoredNames(form, move, revision + 1, pools, sets, behind, other);
   }
 
   /** Notes that the zone shows this or an earlier revision. */
@@ -117,7 +139,7 @@ record StoredNames(
   }
 
   private StoredNames with(Copy next) {
-    return new StoredNames(form, move, revision, pools, sets, next);
+    return new StoredNames(form, move, revision, pools, sets, next, forwardsTo);
   }
 
   boolean isActive() {

@@ -9,6 +9,7 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.util.QueryString;
+import io.ec2cluster.spi.ClusterAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,6 +44,7 @@ final class StoredNamesText {
     copy.primarySince().ifPresent(at -> fields.put("named", Long.toString(at.toEpochMilli())));
     copy.behindSince().ifPresent(at -> fields.put("behind", Long.toString(at.toEpochMilli())));
     copy.problem().ifPresent(problem -> fields.put("problem", problem));
+    names.forwardsTo().ifPresent(other -> putForwarding(fields, other));
     return Stream.concat(
             Stream.of(QueryString.text(fields)), names.sets().stream().map(StoredNamesText::text))
         .collect(Collectors.joining(";"));
@@ -82,7 +84,26 @@ final class StoredNamesText {
             Long.parseLong(required(fields, "copied")),
             moment(fields, "named"),
             moment(fields, "behind"),
-            Optional.ofNullable(fields.get("problem"))));
+            Optional.ofNullable(fields.get("problem"))),
+        forwarding(fields));
+  }
+
+  private static void putForwarding(Map<String, String> fields, ClusterAddress other) {
+    fields.put("to", other.primaryName());
+    other.replicaName().ifPresent(name -> fields.put("to-pool", name));
+    fields.put("to-host", other.host());
+    fields.put("to-port", Integer.toString(other.agentPort()));
+  }
+
+  private static Optional<ClusterAddress> forwarding(Map<String, String> fields) {
+    return Optional.ofNullable(fields.get("to"))
+        .map(
+            name ->
+                new ClusterAddress(
+                    name,
+                    Optional.ofNullable(fields.get("to-pool")),
+                    required(fields, "to-host"),
+                    Integer.parseInt(required(fields, "to-port"))));
   }
 
   private static RecordSet set(String text) {

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param members the nodes that it knows
  * @param table empty if it cannot use format 2
  * @param contact empty from an earlier release
+ * @param clients empty if it cannot forward them
  */
 public record Topology(
     String cluster,
@@ -27,7 +29,8 @@ public record Topology(
     boolean servesReaders,
     List<Member> members,
     Optional<TableUse> table,
-    Optional<Contact> contact) {
+    Optional<Contact> contact,
+    Optional<Clients> clients) {
   /** The last word of the path. */
   public static final String PATH = "topology";
 
@@ -37,7 +40,24 @@ public record Topology(
    * @param primaryName tells clusters of the same name apart
    * @param agentPort where all agents listen, also if this one was reached through a proxy
    */
-  public record Contact(String primaryName, int agentPort) {}
+  public record Contact(String primaryName, int agentPort, Optional<String> replicaName) {}
+
+  /**
+   * Where the cluster sends its clients.
+   *
+   * @param forwardedTo empty while it serves them itself
+   */
+  public record Clients(Optional<ClusterAddress> forwardedTo) {}
+
+  /** The cluster that has taken over from this one. */
+  public Optional<ClusterAddress> forwardsTo() {
+    return clients.flatMap(Clients::forwardedTo);
+  }
+
+  /** Whether it is about the cluster with this primary name. */
+  public boolean isOf(String primaryName) {
+    return contact.map(Contact::primaryName).equals(Optional.of(primaryName));
+  }
 
   /** The owner of a record as the primary. */
   public static Primary ownerOf(RoleRecord record) {

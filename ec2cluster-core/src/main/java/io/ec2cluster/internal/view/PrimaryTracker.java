@@ -4,6 +4,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.api.Replica;
 import io.ec2cluster.internal.failover.Topology;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +36,7 @@ public final class PrimaryTracker {
   private final Agents agents;
   private final Time time;
   private final Set<Thread> threads = new HashSet<>();
+  private final Set<Thread> followers = new HashSet<>();
   private final Map<String, KnownAgent> members = new TreeMap<>();
   private final Map<String, Topology> answers = new HashMap<>();
   private final Map<String, String> failures = new TreeMap<>();
@@ -61,7 +63,6 @@ public final class PrimaryTracker {
 
   /** Starts a thread that ends with this tracker. */
   public synchronized void spawn(String name, DaemonThreads.Work work) {
-    threads.removeIf(thread -> !thread.isAlive());
     if (!stopped) {
       threads.add(DaemonThreads.start("watch-" + name, work));
     }
@@ -71,6 +72,7 @@ public final class PrimaryTracker {
   public synchronized void stop() {
     stopped = true;
     threads.forEach(Thread::interrupt);
+    followers.forEach(Thread::interrupt);
   }
 
   /** Whether the role record was read, or an agent has named a primary. */
@@ -145,6 +147,36 @@ public final class PrimaryTracker {
     return writers().anyMatch(writer -> primary.equals(Optional.of(writer)));
   }
 
+  /**
+   * Waits until the primary's own agent says that another cluster has taken over, or the time is
+   * over. Only that agent is never out of date, because it writes the forwarding.
+   */
+  synchronized Optional<ClusterAddress> awaitForwarding(Duration timeout)
+      throws InterruptedException {
+    long end = time.nanos() + timeout.toNanos();
+    while (forwarding().isEmpty() && end - time.nanos() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - time.nanos());
+    }
+    return forwarding();
+  }
+
+  private Optional<ClusterAddress> forwarding() {
+    return answers.values().stream()
+        .filter(answer -> answer.servesWriters() && answer.primary().equals(primary))
+        .flatMap(answer -> answer.forwardsTo().stream())
+        .findAny();
+  }
+
+  /** Forgets the cluster, so that another one can be followed, whose epochs have no relation. */
+  synchronized void leave() {
+    followers.forEach(Thread::interrupt);
+    followers.clear();
+    members.clear();
+    answers.clear();
+    failures.clear();
+    primary = Optional.empty();
+  }
+
   /** A node that calls itself the primary, in an epoch that is over. */
   synchronized Optional<Primary> outdated() {
     return writers().filter(writer -> !primary.equals(Optional.of(writer))).findAny();
@@ -205,6 +237,9 @@ public final class PrimaryTracker {
   }
 
   private synchronized Optional<Member> find(String id) {
+    if (!isFollower()) {
+      return Optional.empty();
+    }
     KnownAgent known = members.get(id);
     if (known == null
         || (!answers.isEmpty() && time.nanos() - known.at() > FORGET_AFTER.toNanos())) {
@@ -215,7 +250,15 @@ public final class PrimaryTracker {
     return Optional.of(known.member());
   }
 
+  /** False on a thread that still follows an agent of a cluster that was left. */
+  private boolean isFollower() {
+    return followers.contains(Thread.currentThread());
+  }
+
   private synchronized void onAnswer(Member member, Topology answer) {
+    if (!isFollower()) {
+      return;
+    }
     failures.remove(member.instanceId());
     answers.put(member.instanceId(), answer);
     members.put(member.instanceId(), new KnownAgent(member, time.nanos()));
@@ -224,9 +267,11 @@ public final class PrimaryTracker {
   }
 
   private synchronized void onFailure(String id, String reason) {
-    answers.remove(id);
-    failures.put(id, reason);
-    notifyAll();
+    if (isFollower()) {
+      answers.remove(id);
+      failures.put(id, reason);
+      notifyAll();
+    }
   }
 
   /** In one epoch only the address can change, which others may not have heard of yet. */
@@ -246,8 +291,9 @@ public final class PrimaryTracker {
       return;
     }
     members.put(id, new KnownAgent(member, time.nanos()));
-    if (isNew) {
-      spawn(id, () -> followAgent(id));
+    if (isNew && !stopped) {
+      followers.removeIf(thread -> !thread.isAlive());
+      followers.add(DaemonThreads.start("watch-" + id, () -> followAgent(id)));
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Asks all addresses of the names that a user has given, at once and once each. Thread-safe. */
-final class SeedSurvey {
+public final class SeedSurvey {
   /** For how long the others are awaited after the first answer. */
   static final Duration GRACE = Duration.ofMillis(500);
 
@@ -27,7 +27,7 @@ final class SeedSurvey {
   private long end = System.nanoTime() + TIMEOUT.toNanos();
 
   /** What the agent at one address of a seed has said. */
-  record Answer(AgentAddress seed, String address, Topology topology) {
+  public record Answer(AgentAddress seed, String address, Topology topology) {
     /** With the address, because a name can have several. */
     String source() {
       return seed + (seed.host().equals(address) ? "" : " (" + address + ")");
@@ -41,7 +41,7 @@ final class SeedSurvey {
    * @param unresolved the seeds whose names have no address
    * @param complete whether every address of every seed has answered
    */
-  record Result(
+  public record Result(
       List<Answer> answers,
       List<String> failures,
       List<AgentAddress> unresolved,
@@ -51,7 +51,8 @@ final class SeedSurvey {
     this.engine = engine;
   }
 
-  static Result ask(List<AgentAddress> seeds, Optional<String> engine) throws InterruptedException {
+  public static Result ask(List<AgentAddress> seeds, Optional<String> engine)
+      throws InterruptedException {
     SeedSurvey survey = new SeedSurvey(engine);
     seeds.forEach(seed -> survey.start(() -> survey.resolve(seed)));
     return survey.await(seeds);

@@ -138,7 +138,15 @@ class PrimaryTrackerTest {
       boolean readers,
       List<Member> members) {
     return new Topology(
-        "maindb", agent, primary, writers, readers, members, Optional.empty(), Optional.empty());
+        "maindb",
+        agent,
+        primary,
+        writers,
+        readers,
+        members,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void answer(Member agent, Primary primary) {

@@ -14,17 +14,24 @@ import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.authority.TwoStores.Call;
 import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Cloud;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MirrorTest {
+  private static final ClusterAddress OTHER =
+      new ClusterAddress(
+          "primary.new.example.org", Optional.of("replica.new.example.org"), "10.0.0.9", 8008);
+
   private final TwoStores stores = new TwoStores();
   private final ClusterStores process = stores.move(stores.process(), true);
   private final Mirror mirror = new Mirror(process);
@@ -83,6 +90,37 @@ class MirrorTest {
 
     stores.move(process, false);
     assertThat(stores.zone.list(POOL)).isEmpty();
+  }
+
+  @Test
+  void forwardedNamesAreAliasesInTheMirrorAlone() {
+    storage.forward(Optional.of(OTHER));
+    stores.promote(stores.process(), 2);
+    mirror.catchUp();
+
+    assertThat(
+            Stream.of(NAMES.primary(), POOL)
+                .flatMap(name -> stores.zone.list(name).stream())
+                .flatMap(set -> set.target().stream()))
+        .containsExactly("primary.new.example.org", "replica.new.example.org");
+    assertThat(view(process).list(POOL)).containsExactly(member(2));
+    assertThat(storage.hostFor(NAMES.primary(), Optional.empty())).isEqualTo(primary(2).target());
+    assertThat(new RoleStorage(stores.process(), true).readReport().forwardsTo())
+        .contains(OTHER.primaryName());
+
+    storage.forward(Optional.empty());
+    mirror.catchUp();
+
+    assertThat(stores.zone.contents()).containsOnly(stores.shown().set(), primary(2), member(2));
+  }
+
+  @Test
+  void aNameWithAnotherRecordCannotBeForwarded() {
+    storage.requireRoomForAliases();
+    RecordSet text = RecordSet.of(NAMES.primary(), RecordType.TXT, TwoStores.TTL, "\"ours\"");
+    stores.zone.apply(batch().create(text).build());
+
+    assertThatThrownBy(storage::requireRoomForAliases).hasMessageContaining("ours");
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.json.JsonRecordText;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
@@ -59,10 +60,31 @@ public final class AgentStandIns implements AutoCloseable {
             primary.isPresent() && !own,
             members,
             Optional.empty(),
-            Optional.of(new Topology.Contact(primaryName, port))));
+            Optional.of(new Topology.Contact(primaryName, port, Optional.empty())),
+            Optional.of(new Topology.Clients(Optional.empty()))));
     if (!servers.containsKey(agent.host())) {
       servers.put(agent.host(), start(agent.host()));
     }
+  }
+
+  /** Lets one agent say that its cluster forwards to the cluster of another. */
+  public void forward(Member agent, Member other) {
+    Topology was = Objects.requireNonNull(answers.get(agent.host()));
+    String name =
+        Objects.requireNonNull(answers.get(other.host())).contact().orElseThrow().primaryName();
+    ClusterAddress to = new ClusterAddress(name, Optional.empty(), other.host(), port);
+    answers.put(
+        agent.host(),
+        new Topology(
+            was.cluster(),
+            was.instance(),
+            was.primary(),
+            was.servesWriters(),
+            was.servesReaders(),
+            was.members(),
+            was.table(),
+            was.contact(),
+            Optional.of(new Topology.Clients(Optional.of(to)))));
   }
 
   private HttpServer start(String host) throws IOException {

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -18,11 +19,14 @@ import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.role.transfer.RoleOffer;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Pooler;
+import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,6 +52,9 @@ public final class PoolerReconciler {
   /** A pooler may have been set up anew meanwhile. */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
+  /** For the agents of another cluster to name their primary. */
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+
   private static final String SUBJECT = "poolers";
 
   private final ManagedEngine engine;
@@ -59,13 +66,23 @@ public final class PoolerReconciler {
   private final StateFile stopped;
   private final Supplier<EngineNode> node;
   private final WakeUpSignal changed = new WakeUpSignal();
+  private final RoleStorage storage;
+  private final ForwardedPrimary forwarded;
 
   /** Those that may still be paused by a node that has died. */
   private final Set<String> toResume = new HashSet<>();
 
-  private volatile Optional<Member> tried = Optional.empty();
+  private volatile Optional<Destination> tried = Optional.empty();
   private long announced;
   private long next;
+
+  /**
+   * Where the poolers have to lead.
+   *
+   * @param foreign whether that is the primary of the cluster to which this one forwards
+   * @param inCharge whether this node is the primary of its own cluster
+   */
+  private record Destination(Member primary, boolean foreign, boolean inCharge) {}
 
   /**
    * Creates it.
@@ -84,11 +101,13 @@ public final class PoolerReconciler {
     this.paused = PoolerPause.note(context);
     this.stopped = PlannedStop.note(context);
     this.node = Suppliers.memoize(engine::node);
+    this.storage = RoleStorage.of(context);
+    this.forwarded = new ForwardedPrimary(engine.id(), changed::raise);
   }
 
   /** Called after each sample. */
   public void notice() {
-    Optional<Member> member = primary().or(this::successor);
+    Optional<Destination> member = primary().or(this::successor);
     if (member.isPresent() && isNew(member.get())) {
       changed.raise();
     }
@@ -99,7 +118,10 @@ public final class PoolerReconciler {
     if (time.nanos() - announced > RETRY.toNanos()) {
       announced = time.nanos();
       // A console that is silent must not hold up the repointing of another.
-      Thread thread = new Thread(() -> tried.ifPresent(this::logIn), "log in to the poolers");
+      Thread thread =
+          new Thread(
+              () -> tried.map(Destination::primary).ifPresent(this::logIn),
+              "log in to the poolers");
       thread.setDaemon(true);
       thread.start();
     }
@@ -121,7 +143,35 @@ public final class PoolerReconciler {
         .poolers(Set.of(engine.context().cloud().metadata().address().orElse("localhost")));
   }
 
-  private Optional<Member> primary() {
+  /** Follows a change of the forwarding at once, and returns where the poolers will lead. */
+  Member awaitDestination() throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(time, FIRST_ANSWER, "");
+    Optional<Destination> found = primary();
+    while (found.isEmpty() && !limit.isOver()) {
+      time.sleep(POLL);
+      found = primary();
+    }
+    changed.raise();
+    return found
+        .orElseThrow(
+            () ->
+                new EnvironmentException(
+                    "the poolers cannot be pointed at the primary: "
+                        + forwarded.problem().orElse("there is none")))
+        .primary();
+  }
+
+  /** Stops following another cluster. */
+  public void end() {
+    Optional<Member> unused = forwarded.of(Optional.empty());
+  }
+
+  private Optional<Destination> primary() {
+    Optional<ClusterAddress> other = storage.forwardsTo();
+    Optional<Member> foreign = forwarded.of(other);
+    if (other.isPresent()) {
+      return foreign.map(primary -> new Destination(primary, true, samples.isPublished()));
+    }
     return samples
         .record()
         .filter(
@@ -129,26 +179,31 @@ public final class PoolerReconciler {
                 record.isOwnedBy(samples.self())
                     ? servesWriters.getAsBoolean()
                     : record.state() == RoleState.PUBLISHED)
-        .map(record -> PoolMembers.of(record.owner()));
+        .map(this::ownerOf);
   }
 
-  private boolean isNew(Member primary) {
+  private Destination ownerOf(RoleRecord record) {
+    return new Destination(PoolMembers.of(record.owner()), false, record.isOwnedBy(samples.self()));
+  }
+
+  private boolean isNew(Destination primary) {
     return !tried.equals(Optional.of(primary));
   }
 
   /** Another node that has just taken an offered role. It serves before that is published. */
-  private Optional<Member> successor() {
+  private Optional<Destination> successor() {
     return samples
         .reading()
+        .filter(any -> storage.forwardsTo().isEmpty())
         .filter(read -> time.nanos() - read.begun() < PROMOTION.toNanos())
         .flatMap(NodeSnapshot.Reading::record)
         .filter(record -> !record.isOwnedBy(samples.self()))
         .filter(record -> RoleOffer.isBeingTaken(record, record.owner().instanceId()))
-        .map(record -> PoolMembers.of(record.owner()));
+        .map(this::ownerOf);
   }
 
-  private boolean serves(Member successor) {
-    return AgentClient.of(engine.context(), engine.id(), successor).servesWriters();
+  private boolean serves(Destination successor) {
+    return AgentClient.of(engine.context(), engine.id(), successor.primary()).servesWriters();
   }
 
   public void pause() throws InterruptedException {
@@ -158,14 +213,14 @@ public final class PoolerReconciler {
   public void round() throws InterruptedException {
     boolean pausing = paused.find().isPresent();
     // While this primary hands over, its last samples may be out of date.
-    Optional<Member> primary =
+    Optional<Destination> primary =
         primary()
             .or(() -> successor().filter(this::serves))
             .filter(
                 now ->
                     !(pausing
                         && stopped.find().isPresent()
-                        && now.instanceId().equals(samples.self())));
+                        && now.primary().instanceId().equals(samples.self())));
     if (primary.isEmpty()) {
       // A node whose promotion has failed may have pointed them at itself.
       next = time.nanos();
@@ -177,13 +232,10 @@ public final class PoolerReconciler {
     }
   }
 
-  private void repoint(Member primary) throws InterruptedException {
-    Optional<Member> before = tried;
-    boolean tookOver =
-        before.isPresent()
-            && !before.get().equals(primary)
-            && primary.instanceId().equals(samples.self());
-    tried = Optional.of(primary);
+  private void repoint(Destination destination) throws InterruptedException {
+    Member primary = destination.primary();
+    boolean tookOver = tried.isPresent() && isNew(destination) && destination.inCharge();
+    tried = Optional.of(destination);
     next = time.nanos() + RETRY.toNanos();
     List<String> failures = new ArrayList<>();
     boolean moved = false;
@@ -192,7 +244,9 @@ public final class PoolerReconciler {
         if (tookOver) {
           toResume.add(pooler.name());
         }
-        if (pooler.repoint(primary)) {
+        if (destination.foreign()
+            ? pooler.forward(primary, destination.inCharge())
+            : pooler.repoint(primary)) {
           moved = true;
           toResume.add(pooler.name());
           log.info(pooler.name() + " leads to " + primary);

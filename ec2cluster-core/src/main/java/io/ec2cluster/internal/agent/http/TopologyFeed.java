@@ -7,6 +7,7 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -25,6 +26,7 @@ public final class TopologyFeed {
   private final Supplier<Collection<Member>> members;
   private final Topology.Contact contact;
   private volatile Optional<Supplier<TableUse>> table = Optional.empty();
+  private volatile Optional<Supplier<Optional<ClusterAddress>>> forwarding = Optional.empty();
   private @Nullable Version last;
 
   /** A topology and its answer. The tag depends on the content alone, so it outlasts a restart. */
@@ -57,6 +59,11 @@ public final class TopologyFeed {
     table = Optional.of(use);
   }
 
+  /** Sets the source of {@link Topology#clients}, which must not wait. */
+  public void reportForwarding(Supplier<Optional<ClusterAddress>> other) {
+    forwarding = Optional.of(other);
+  }
+
   synchronized Version current() {
     Topology now = topology();
     if (last == null || !last.topology().equals(now)) {
@@ -85,6 +92,7 @@ public final class TopologyFeed {
             .distinct()
             .toList(),
         table.map(Supplier::get),
-        Optional.of(contact));
+        Optional.of(contact),
+        forwarding.map(other -> new Topology.Clients(other.get())));
   }
 }

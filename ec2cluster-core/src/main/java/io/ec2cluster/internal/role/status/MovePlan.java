@@ -126,6 +126,11 @@ public final class MovePlan {
     boolean begun = found.format() == 1 || found.movingTo().equals(Optional.of("zone"));
     if (!begun) {
       requireSettled(view, Set.of(RoleState.PUBLISHED, RoleState.FREE));
+      if (found.forwardsTo().isPresent()) {
+        throw new RefusedException(
+            "the clients of %s are forwarded to %s, which needs the table. Run 'ec2cluster lease reclaim' first, once no client uses this cluster's names"
+                .formatted(context.cluster(), found.forwardsTo().get()));
+      }
     }
     return Plan.builder()
         .step(

@@ -6,6 +6,7 @@ import io.ec2cluster.internal.util.Sizes;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.StatusReport;
+import io.ec2cluster.role.StorageReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +128,10 @@ final class StatusText {
         .storage()
         .filter(any -> report.present())
         .ifPresent(storage -> line(text, "format", StorageStatus.format(storage)));
+    report
+        .storage()
+        .flatMap(StorageReport::forwardsTo)
+        .ifPresent(other -> line(text, "clients", "forwarded to " + other));
     report
         .storage()
         .flatMap(StorageStatus::mirror)

@@ -52,7 +52,7 @@ public final class LocalCandidate {
         new DataEpoch(context).find());
   }
 
-  Owner self(EngineNode node) {
+  public Owner self(EngineNode node) {
     requireRecordable("instance-id", metadata.instanceId());
     return new Owner(metadata.instanceId(), address(), node.port());
   }

@@ -13,6 +13,7 @@ import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.internal.util.Parallel;
 import io.ec2cluster.internal.util.QueryString;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Check;
@@ -94,12 +95,7 @@ public final class PoolerPause {
       context.progress().note("no client is paused: " + lacking.get());
       return;
     }
-    Map<String, String> members = new TreeMap<>();
-    pool.get().others().forEach(other -> members.put(other.instanceId(), other.host()));
-    if (node.poolers(Set.of("a", "b")).size() > node.poolers(Set.of("a")).size()) {
-      includeAgents(members, required);
-    }
-    members.put(self.self().instanceId(), self.self().address());
+    Map<String, String> members = members(self.self(), pool.get(), required);
     plan.step(
             Step.named("pause the clients")
                 .description(
@@ -107,8 +103,32 @@ public final class PoolerPause {
                         + poolers(members).stream()
                             .map(Pooler::name)
                             .collect(Collectors.joining(", ")))
-                .action(step -> pause(members, required, step)))
+                .action(
+                    step -> {
+                      announce(members);
+                      pause(members, required, step);
+                    }))
         .finalizer("leave no client paused", this::endByRecord);
+  }
+
+  /**
+   * The hosts of the members whose poolers are paused, by instance id.
+   *
+   * @param required whether a member without an agent is a reason to refuse
+   */
+  public Map<String, String> members(Owner self, PoolMembers pool, boolean required) {
+    Map<String, String> members = new TreeMap<>();
+    pool.others().forEach(other -> members.put(other.instanceId(), other.host()));
+    if (node.poolers(Set.of("a", "b")).size() > node.poolers(Set.of("a")).size()) {
+      includeAgents(members, required);
+    }
+    members.put(self.instanceId(), self.address());
+    return members;
+  }
+
+  /** Lets the members' agents log in to their poolers now. */
+  public void announce(Map<String, String> members) {
+    call(context, engine, listed(members), AgentClient::announcePause);
   }
 
   /**
@@ -160,9 +180,9 @@ public final class PoolerPause {
     return node.poolers(new TreeSet<>(members.values()));
   }
 
-  private void pause(Map<String, String> members, boolean required, StepContext step)
+  /** Notes the pause, and begins it. */
+  public void pause(Map<String, String> members, boolean required, StepContext step)
       throws InterruptedException {
-    call(context, engine, listed(members), AgentClient::announcePause);
     List<Pooler> poolers = poolers(members);
     Duration longest = Collections.min(poolers.stream().map(Pooler::maxPause).toList());
     write(step.time().now().plus(longest).toEpochMilli(), members, poolers);
@@ -247,7 +267,8 @@ public final class PoolerPause {
     end(successor, step);
   }
 
-  private void end(Optional<Member> primary, StepContext step) throws InterruptedException {
+  /** Ends the pause, if there is one, once the poolers lead to this primary. */
+  public void end(Optional<Member> primary, StepContext step) throws InterruptedException {
     Optional<Map<String, String>> noted = file.find().map(QueryString::parse);
     if (noted.isEmpty()) {
       return;

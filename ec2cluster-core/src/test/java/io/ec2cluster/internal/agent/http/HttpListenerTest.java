@@ -478,7 +478,7 @@ class HttpListenerTest {
                 samples,
                 answers,
                 List::of,
-                new Topology.Contact("db.example.com", address.getPort())),
+                new Topology.Contact("db.example.com", address.getPort(), Optional.empty())),
             path -> {
               throw new AssertionError(path);
             },

@@ -158,6 +158,7 @@ class MovePlanTest {
             false,
             List.of(),
             table,
+            Optional.empty(),
             Optional.empty()));
   }
 
