@@ -123,6 +123,7 @@
                     <include>io/ec2cluster/api/Replica.class</include>
                     <include>io/ec2cluster/api/Subscription.class</include>
                     <include>io/ec2cluster/role/StatusReport*</include>
+                    <include>io/ec2cluster/spi/ClusterAddress.class</include>
                     <include>io/ec2cluster/spi/Member.class</include>
                     <include>io/ec2cluster/internal/view/*</include>
                     <include>io/ec2cluster/internal/json/JsonTree*</include>

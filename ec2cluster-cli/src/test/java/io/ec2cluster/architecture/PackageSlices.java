@@ -13,7 +13,8 @@ final class PackageSlices implements SliceAssignment {
   private static final String ROOT = "io.ec2cluster";
 
   /** They stand in the root package because users look there first, and use all that is below. */
-  private static final Set<String> ENTRANCE = Set.of("Ec2Cluster", "AgentView", "JsonText");
+  private static final Set<String> ENTRANCE =
+      Set.of("Ec2Cluster", "AgentView", "ClusterSurvey", "JsonText");
 
   /** Engines whose root package holds the way in, on top, and the settings, at the bottom. */
   private static final Set<String> WITH_SETTINGS = Set.of(ROOT + ".postgres", ROOT + ".redis");

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The options of {@code migrate start}.
  *
- * @param from the source's primary, as a URL without a password
+ * @param from another cluster's primary name, or any server's URL without a password
  * @param passwordFile holds the password of the URL's user
  * @param password where that password is stored instead
  * @param database the databases to move; all if empty
@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public record MigrateStartOptions(
     @Setting(
-            "the source's primary: postgresql://USER@HOST:PORT, with sslmode and sslrootcert as parameters")
+            "another cluster as [USER@]PRIMARY-NAME, or any primary as postgresql://USER@HOST:PORT, with sslmode and sslrootcert as parameters")
         String from,
     @Setting("file with the password of the source's user") Optional<Path> passwordFile,
     @Setting("where that password is stored: ssm:/NAME or secretsmanager:NAME")
@@ -33,7 +33,8 @@ public record MigrateStartOptions(
             defaultValue = "false")
         boolean offline,
     @Setting(
-            value = "let the source follow this cluster after the switch, so that you can go back",
+            value =
+                "let the source follow this cluster after the switch, so that you can go back; always so from another cluster",
             defaultValue = "false")
         boolean reverse,
     @Setting(

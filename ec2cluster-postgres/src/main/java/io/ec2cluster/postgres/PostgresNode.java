@@ -12,6 +12,7 @@ import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.migration.AgentOrders;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
@@ -42,6 +43,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Forwarding;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -416,5 +418,10 @@ final class PostgresNode implements EngineNode {
   @Override
   public List<Pooler> poolers(Set<String> members) {
     return settings.pgbouncer().isEmpty() ? List.of() : PgBouncer.all(server.get(), members);
+  }
+
+  @Override
+  public Optional<Forwarding> forwarding() {
+    return Optional.of(new AgentOrders(server));
   }
 }

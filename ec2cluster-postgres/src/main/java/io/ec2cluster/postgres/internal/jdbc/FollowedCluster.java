@@ -4,6 +4,7 @@ import io.ec2cluster.AgentView;
 import io.ec2cluster.api.Primary;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +57,15 @@ final class FollowedCluster {
   }
 
   private void onPrimary(Primary primary) {
-    String news = "the primary is now " + Server.of(primary) + ", epoch " + primary.epoch();
-    abort(server -> server.precedes(primary), news);
-    LOG.info("{}", news);
+    // In this order, because the news may be late, and a session may be to a yet newer primary.
+    List<Session> open = List.copyOf(sessions);
+    Server now = Server.of(view.primary().orElse(primary));
+    abort(open, server -> server.isPrimary() && !server.equals(now), news(now));
+    LOG.info("{}", news(Server.of(primary)));
+  }
+
+  private static String news(Server primary) {
+    return "the primary is now " + primary + ", epoch " + primary.epoch();
   }
 
   /** Probes the servers whose agents do not answer. For one thread, about once a second. */
@@ -71,14 +78,14 @@ final class FollowedCluster {
     doubtful.forEach(
         (server, address) -> {
           if (probes.computeIfAbsent(server, any -> new ServerProbe(address)).isDead()) {
-            abort(server::equals, "neither that server nor its agent answers");
+            abort(sessions, server::equals, "neither that server nor its agent answers");
             probes.remove(server);
           }
         });
   }
 
-  private void abort(Predicate<Server> chosen, String reason) {
-    sessions.stream()
+  private static void abort(Collection<Session> among, Predicate<Server> chosen, String reason) {
+    among.stream()
         .filter(session -> chosen.test(session.server()) && !session.hasEnded())
         .forEach(session -> session.abort(reason));
   }

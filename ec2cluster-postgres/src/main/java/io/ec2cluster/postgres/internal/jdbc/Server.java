@@ -24,11 +24,6 @@ record Server(String instanceId, String host, int port, long epoch) {
     return epoch > 0;
   }
 
-  /** Whether it was the primary before this one. */
-  boolean precedes(Primary next) {
-    return isPrimary() && epoch <= next.epoch() && !equals(of(next));
-  }
-
   /** An agent's text must not add parameters to pgjdbc's URL. */
   boolean hasPlainHost() {
     return HOST.matcher(host).matches();

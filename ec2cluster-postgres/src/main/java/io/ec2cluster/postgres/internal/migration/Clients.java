@@ -1,36 +1,154 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Action;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.Forwarding.Kind;
+import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the user's program that holds clients during a switch, and then sends them to the writer.
+ * Holds the clients during a switch, and then sends them to the writer: by the user's program, and
+ * between two clusters of ours by their agents.
  */
 final class Clients {
+  private static final String RESUMES = "An agent ends its pause by itself within a minute";
+
   private final Sides sides;
   private final Optional<Path> program;
+  private final OrderTable source;
+  private final OrderTable target;
+  private volatile Optional<Addresses> addresses = Optional.empty();
+
+  private record Addresses(ClusterAddress source, ClusterAddress target) {}
 
   Clients(Sides sides, Optional<Path> program) {
     this.sides = sides;
     this.program = program;
+    this.source = new OrderTable(sides.source(), sides.server().context());
+    this.target = new OrderTable(sides.target(), sides.server().context());
   }
 
+  /** Whether the agents redirect them. */
+  boolean areForwarded() {
+    return sides.migration().sourceCluster().isPresent();
+  }
+
+  /** Tries what the agents can check without holding anybody. */
+  void rehearse(StepContext step) throws InterruptedException {
+    try {
+      prepare();
+    } finally {
+      release(step);
+    }
+  }
+
+  /** No pooler could hold them for as long as an offline move takes. */
   void pause() throws InterruptedException {
+    boolean holds = areForwarded() && sides.migration().method() != Migration.Method.OFFLINE;
+    if (holds) {
+      prepare();
+    }
     run(List.of("pause"));
+    if (holds) {
+      source.give(Kind.PAUSE, Optional.empty());
+      target.give(Kind.PAUSE, Optional.empty());
+      source.await();
+      target.await();
+    }
   }
 
-  void resume() throws InterruptedException {
+  private void prepare() throws InterruptedException {
+    source.give(Kind.PREPARE, Optional.of(addresses().target()));
+    target.give(Kind.PREPARE, Optional.of(addresses().source()));
+    source.await();
+    target.await();
+  }
+
+  /** Lets them go on after a switch that was not decided. */
+  void resume(StepContext step) throws InterruptedException {
+    try {
+      runResume();
+    } finally {
+      if (areForwarded()) {
+        release(step);
+      }
+    }
+  }
+
+  /** One side may be the cause of the failure, and must not hold up the other's clients. */
+  private void release(StepContext step) throws InterruptedException {
+    List<OrderTable> both = List.of(source, target);
+    for (OrderTable orders : both) {
+      attempt(step, any -> orders.give(Kind.RESUME, Optional.empty()), RESUMES);
+    }
+    for (OrderTable orders : both) {
+      attempt(
+          step,
+          any -> {
+            orders.await();
+            orders.drop();
+          },
+          RESUMES);
+    }
+  }
+
+  private static void attempt(StepContext step, Action action, String consequence)
+      throws InterruptedException {
+    try {
+      action.run(step);
+    } catch (EnvironmentException | DeadlineException failure) {
+      step.notDone(failure.getMessage() + ". " + consequence);
+    }
+  }
+
+  /** Sends them to the new writer. That stops forwarding first, or they would go in a circle. */
+  void redirect() throws InterruptedException {
+    runResume();
+    if (areForwarded()) {
+      boolean switched = sides.migration().isSwitched();
+      OrderTable writer = switched ? target : source;
+      OrderTable former = switched ? source : target;
+      writer.give(Kind.SERVE, Optional.empty());
+      writer.await();
+      former.give(
+          Kind.FORWARD, Optional.of(switched ? addresses().target() : addresses().source()));
+      former.await();
+      writer.drop();
+      former.drop();
+    }
+  }
+
+  /** The same for a migration that ends even if the other cluster is gone. */
+  void tryRedirect(StepContext step) throws InterruptedException {
+    attempt(step, any -> redirect(), "Some clients may not be redirected");
+  }
+
+  private Addresses addresses() throws InterruptedException {
+    if (addresses.isEmpty()) {
+      addresses =
+          Optional.of(
+              new Addresses(
+                  sides.migration().sourceCluster().orElseThrow().ask().address(),
+                  Clusters.own(sides.server()).address()));
+    }
+    return addresses.orElseThrow();
+  }
+
+  private void runResume() throws InterruptedException {
     Server server = sides.server();
-    Endpoint source = sides.source().endpoint();
+    Endpoint endpoint = sides.source().endpoint();
     run(
         sides.migration().isSwitched()
             ? List.of(
                 "resume", server.serverSettings().ownHost(), String.valueOf(server.layout().port()))
-            : List.of("resume", source.host(), String.valueOf(source.port())));
+            : List.of("resume", endpoint.host(), String.valueOf(endpoint.port())));
   }
 
   private void run(List<String> arguments) throws InterruptedException {

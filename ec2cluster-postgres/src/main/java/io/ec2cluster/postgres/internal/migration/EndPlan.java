@@ -103,7 +103,9 @@ final class EndPlan {
     return switch (before.method()) {
       case REVERSIBLE -> true;
       case ONLINE -> !(before.isSwitched() && before.stage() == Migration.Stage.STEADY);
-      case OFFLINE -> before.stage() == Migration.Stage.FENCING;
+      case OFFLINE ->
+          before.stage() == Migration.Stage.FENCING
+              || (before.sourceCluster().isPresent() && !before.isSwitched());
     };
   }
 
@@ -135,6 +137,12 @@ final class EndPlan {
           step,
           copy -> new Fence(sides.source(), copy.database()).opening(before.access(copy)));
     }
+    Clients clients = new Clients(sides, Optional.empty());
+    if (before.stage() == Migration.Stage.FENCING) {
+      clients.resume(step);
+    } else {
+      clients.tryRedirect(step);
+    }
   }
 
   private void cleanTarget(StepContext step) throws InterruptedException {
@@ -145,12 +153,16 @@ final class EndPlan {
     for (Migration.Copy copy : before.copies()) {
       teardown.removeFromTarget(copy);
     }
+    new OrderTable(sides.target(), sides.server().context()).drop();
   }
 
   private void cleanSource(StepContext step) throws InterruptedException {
     onSource(
         cleaning -> {
           sides.endOtherSessions(sides.source());
+          if (before.sourceCluster().isPresent()) {
+            new OrderTable(sides.source(), sides.server().context()).drop();
+          }
           for (Migration.Copy copy : before.copies()) {
             teardown.removeFromSource(copy, options.force(), cleaning);
           }

@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.net.PercentEscaper;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.api.Primary;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.Conninfo;
@@ -46,7 +47,7 @@ record Endpoint(
   /** Reads a URL. No message repeats it, because a user may have put a password into it. */
   static Endpoint parse(String url, Optional<Secret> password) {
     if (!Conninfo.isUri(url)) {
-      throw wrong("no URL", "For another ec2cluster cluster, use its primary name as the host");
+      throw wrong("no URL", "For another ec2cluster cluster, give its primary name alone");
     }
     URI uri;
     try {
@@ -103,6 +104,11 @@ record Endpoint(
   private static UsageException wrong(String found, String remedy) {
     return new UsageException(
         "--from: found %s, expected postgresql://USER@HOST:PORT. %s".formatted(found, remedy));
+  }
+
+  /** The same login on another server. */
+  Endpoint at(Primary primary) {
+    return new Endpoint(primary.host(), primary.port(), user, password, tls);
   }
 
   Endpoint withPassword(Secret other) {

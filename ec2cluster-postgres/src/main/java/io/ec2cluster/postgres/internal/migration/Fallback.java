@@ -37,7 +37,7 @@ final class Fallback {
         fence.open(fencing.access(copy));
       }
     }
-    clients.resume();
+    clients.resume(step);
     step.note(writer.name() + " takes writes as before");
     sides.reread();
     if (fencing.method() == Migration.Method.REVERSIBLE) {

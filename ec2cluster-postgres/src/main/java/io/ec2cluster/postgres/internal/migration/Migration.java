@@ -176,6 +176,15 @@ public final class Migration {
     return withEndpoint("source", source);
   }
 
+  /** Present if the source is a cluster of ours, whose clients follow a switch. */
+  Optional<Clusters.Source> sourceCluster() {
+    return find("source.name").map(name -> new Clusters.Source(name, get("source.agents")));
+  }
+
+  Migration withSourceCluster(Clusters.Source cluster) {
+    return with("source.name", cluster.name()).with("source.agents", cluster.agents());
+  }
+
   /** This cluster's primary, with the login by which the source follows it. */
   Endpoint target() {
     return endpoint("target");

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.config.Secret;
@@ -89,16 +90,20 @@ public final class MigrationOperations {
   }
 
   private Plan start(MigrateStartOptions options) throws InterruptedException {
-    Endpoint source = Endpoint.parse(options.from(), password(options));
+    Clusters.Found source = Clusters.find(options.from(), password(options));
+    boolean reverse = options.reverse() || source.cluster().isPresent();
     Migration.Method method =
         options.offline()
             ? Migration.Method.OFFLINE
-            : options.reverse() ? Migration.Method.REVERSIBLE : Migration.Method.ONLINE;
+            : reverse ? Migration.Method.REVERSIBLE : Migration.Method.ONLINE;
     if (recorded.isPresent()) {
-      requireResumable(recorded.get(), method);
+      requireResumable(recorded.get(), method, source);
     }
     Migration migration = recorded.isPresent() ? recorded.get() : begin(source, method);
-    return run(migration, source, sides -> new StartPlan(sides, options).plan());
+    return run(
+        source.cluster().map(migration::withSourceCluster).orElse(migration),
+        source.endpoint(),
+        sides -> new StartPlan(sides, options).plan());
   }
 
   private Optional<Secret> password(MigrateStartOptions options) {
@@ -118,16 +123,25 @@ public final class MigrationOperations {
                                     () -> server.passwords().kept("--password", reference))));
   }
 
-  private Migration begin(Endpoint source, Migration.Method method) throws InterruptedException {
-    try (RemoteSite unknown = new RemoteSite(source, Optional.empty(), application)) {
+  private Migration begin(Clusters.Found source, Migration.Method method)
+      throws InterruptedException {
+    try (RemoteSite unknown = new RemoteSite(source.endpoint(), Optional.empty(), application)) {
       return Migration.begin(
           HexFormat.of().toHexDigits(server.context().random().nextInt()),
           method,
           unknown.system());
+    } catch (EnvironmentException failure) {
+      throw source.cluster().isEmpty()
+          ? failure
+          : new EnvironmentException(
+              "%s. The source needs a superuser '%s' with the password that you give, and a line for it in postgres.hba"
+                  .formatted(failure.getMessage(), source.endpoint().user()),
+              failure);
     }
   }
 
-  private static void requireResumable(Migration migration, Migration.Method method) {
+  private static void requireResumable(
+      Migration migration, Migration.Method method, Clusters.Found source) {
     if (migration.stage() != Migration.Stage.STEADY) {
       throw new RefusedException(MigrationStatus.unfinished(migration));
     }
@@ -136,6 +150,11 @@ public final class MigrationOperations {
           "this cluster has taken over from "
               + migration.source()
               + ": run 'ec2cluster migrate finish' before another start");
+    }
+    if (migration.sourceCluster().isPresent() != source.cluster().isPresent()) {
+      throw new RefusedException(
+          "the migration was started with %s in --from: repeat that, or run 'ec2cluster migrate abort' first"
+              .formatted(migration.sourceCluster().map(Clusters.Source::name).orElse("a URL")));
     }
     if (migration.method() != method) {
       throw new RefusedException(
@@ -146,7 +165,7 @@ public final class MigrationOperations {
   private Query.Answer status() throws InterruptedException {
     return recorded.isEmpty()
         ? MigrationStatus.none()
-        : run(recorded.get(), recorded.get().source(), MigrationStatus::of);
+        : run(recorded.get(), Clusters.source(recorded.get()), MigrationStatus::of);
   }
 
   private Plan switchOver(MigrateSwitchOptions options) throws InterruptedException {
@@ -155,14 +174,15 @@ public final class MigrationOperations {
             () ->
                 new RefusedException(
                     "this cluster has no migration: run 'ec2cluster migrate start' first"));
-    return run(migration, migration.source(), sides -> new SwitchPlan(sides, options).plan());
+    return run(
+        migration, Clusters.source(migration), sides -> new SwitchPlan(sides, options).plan());
   }
 
   private Plan end(MigrateEndOptions options, Work<Plan> planner) throws InterruptedException {
     if (recorded.isEmpty()) {
       return Plan.empty();
     }
-    Endpoint known = recorded.get().source();
+    Endpoint known = Clusters.source(recorded.get());
     return run(
         recorded.get(),
         options
@@ -176,7 +196,10 @@ public final class MigrationOperations {
   private <T> T run(Migration migration, Endpoint endpoint, Work<T> work)
       throws InterruptedException {
     try (RemoteSite source =
-        new RemoteSite(endpoint, Optional.of(migration.sourceSystem()), application + " " + migration.name())) {
+        new RemoteSite(
+            endpoint,
+            Optional.of(migration.sourceSystem()),
+            application + " " + migration.name())) {
       return work.with(new Sides(server, target, source, migration));
     }
   }

@@ -22,6 +22,7 @@ final class Obstacles {
   Problems all(boolean comparesAgain) throws InterruptedException {
     problems.inquire(this::checkDatabases);
     problems.inquire(this::checkStandbys);
+    Clusters.check(sides, sides.migration().databases(), problems);
     Set<String> withoutPassword = new TreeSet<>();
     if (!sides.migration().isSwitched()) {
       problems.inquire(
@@ -152,7 +153,8 @@ final class Obstacles {
     return damage;
   }
 
-  private void checkClients(Migration.Copy copy, Set<String> withoutPassword) throws InterruptedException {
+  private void checkClients(Migration.Copy copy, Set<String> withoutPassword)
+      throws InterruptedException {
     Fence fence = new Fence(sides.writer(), copy.database());
     String in = Problems.in(copy.database());
     if (sides.migration().method() == Migration.Method.REVERSIBLE

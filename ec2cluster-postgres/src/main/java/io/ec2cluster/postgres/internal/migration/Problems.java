@@ -20,7 +20,12 @@ final class Problems {
   }
 
   void add(String problem, String remedy) {
-    found.add(problem + ". " + remedy);
+    add(problem + ". " + remedy);
+  }
+
+  /** Adds one that names its remedy itself. */
+  void add(String problem) {
+    found.add(problem);
   }
 
   /** Adds a problem if there is anything that has it. */

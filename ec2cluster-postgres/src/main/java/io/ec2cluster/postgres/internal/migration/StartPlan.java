@@ -54,12 +54,17 @@ final class StartPlan {
       databases.addAll(sides.migration().chosen());
     }
     checkServers(servers, databases.size(), all);
+    Clusters.check(sides, databases, problems);
     Set<String> toCopy = new HashSet<>();
     for (String database : databases) {
       problems.inquire(() -> checkDatabase(database, toCopy));
     }
     refuseIfAny();
     return sides.plan(steps(databases, toCopy, all));
+  }
+
+  private boolean isReversible() {
+    return sides.migration().method() == Migration.Method.REVERSIBLE;
   }
 
   private void refuseIfAny() {
@@ -78,7 +83,7 @@ final class StartPlan {
     if (!options.offline()) {
       servers.checkReplication(databases);
     }
-    if (options.reverse()) {
+    if (isReversible()) {
       servers.checkWayBack(databases);
     }
   }
@@ -92,7 +97,7 @@ final class StartPlan {
     rules.checkSchemaFits();
     rules.checkOthers();
     rules.checkOtherMigrations(sides.migration().name());
-    if (options.reverse()) {
+    if (isReversible()) {
       rules.checkWayBack(sides.server().serverSettings().ownHost());
     }
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
@@ -207,7 +212,7 @@ final class StartPlan {
   private void copyRoles(StepContext step) throws InterruptedException {
     Roles roles = new Roles(sides);
     roles.copy(step);
-    if (options.reverse()) {
+    if (isReversible()) {
       roles.createForWayBack();
     }
     List<String> lacking = roles.withoutPassword();
@@ -238,7 +243,7 @@ final class StartPlan {
     step.progress("copying the schema");
     new Dump(sides.server(), sides.source()).copySchema(database);
     new Fence(sides.target(), database).makeReadOnly();
-    if (options.reverse()) {
+    if (isReversible()) {
       sides
           .target()
           .execute(

@@ -80,7 +80,15 @@ final class SwitchPlan {
     sides
         .server()
         .context()
-        .conclude(() -> Optional.of(to.name() + " takes the writes: point the clients there"));
+        .conclude(
+            () ->
+                Optional.of(
+                    to.name()
+                        + (clients.areForwarded()
+                            ? " takes the writes, and the clients of "
+                                + from.name()
+                                + " are forwarded to it"
+                            : " takes the writes: point the clients there")));
     return steps.isEmpty() ? Plan.empty() : sides.plan(steps);
   }
 
@@ -131,6 +139,13 @@ final class SwitchPlan {
           Step.named("check the copy")
               .description("Refuse if the copy is not sound")
               .action(step -> refuseObstacles()));
+    }
+    if (clients.areForwarded()) {
+      steps.add(
+          Step.named("ask the agents")
+              .description(
+                  "Let the agents of both clusters check that they can redirect the clients")
+              .action(clients::rehearse));
     }
     if (isReversible()) {
       steps.add(
@@ -310,7 +325,7 @@ final class SwitchPlan {
     for (Migration.Copy copy : copies()) {
       new Fence(to, copy.database()).ensureOpen(sides.migration().access(copy));
     }
-    clients.resume();
+    clients.redirect();
     sides.record(sides.migration().at(Migration.Stage.TIDYING));
   }
 

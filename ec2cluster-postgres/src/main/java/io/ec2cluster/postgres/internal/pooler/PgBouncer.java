@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -186,24 +187,40 @@ public final class PgBouncer implements Pooler {
 
   @Override
   public boolean repoint(Member primary) throws InterruptedException {
+    return pointAt(primary, primary.instanceId().equals(server.instanceId()), this::backends);
+  }
+
+  /** This cluster has no login to the other one, so only the addresses can tell. */
+  @Override
+  public boolean forward(Member primary, boolean onOwnPrimary) throws InterruptedException {
+    return pointAt(primary, onOwnPrimary, (to, timeout) -> connection -> !connection.goesTo(to));
+  }
+
+  /** Tells the connections to a former primary from those to the present one. */
+  private interface StaleTest {
+    Predicate<PooledConnection> against(Member primary, Duration timeout);
+  }
+
+  private boolean pointAt(Member primary, boolean onPrimary, StaleTest test)
+      throws InterruptedException {
     if (!HOST.matcher(primary.host()).matches()) {
       throw new RefusedException(
           "found '%s' as the primary's address, expected a host name or an address: see who writes the role record"
               .formatted(primary.host()));
     }
     boolean here = settings.includeFile().isPresent();
-    if (here ? !isOnThisNode() : !primary.instanceId().equals(server.instanceId())) {
+    if (here ? !isOnThisNode() : !onPrimary) {
       return false;
     }
     // First, because one that does not run reads the file when it starts.
     boolean changed = here && write(settings.includeFile().get(), primary);
     if (!changed && hasAllAt(entries(), primary)) {
-      return toResume.exists() || killStale(primary);
+      return toResume.exists() || killStale(primary, test);
     }
     if (!here) {
       server.programs().require(command(primary), key + ".repoint-command");
     }
-    return reload(primary);
+    return reload(primary, test);
   }
 
   /**
@@ -212,10 +229,10 @@ public final class PgBouncer implements Pooler {
    *
    * @return whether it runs
    */
-  private boolean reload(Member primary) throws InterruptedException {
+  private boolean reload(Member primary, StaleTest test) throws InterruptedException {
     Set<String> stale = Set.of();
     try {
-      stale = withStaleConnections(primary, inUse(), TIMEOUT);
+      stale = withStaleConnections(primary, inUse(), TIMEOUT, test);
     } catch (EnvironmentException later) {
       // New transactions come first. The next call tries again, and reports it.
     }
@@ -249,13 +266,13 @@ public final class PgBouncer implements Pooler {
    * For connections that have outlasted a RELOAD, ours or anybody's, or a reboot of the primary.
    * Returns whether any had.
    */
-  private boolean killStale(Member primary) throws InterruptedException {
+  private boolean killStale(Member primary, StaleTest test) throws InterruptedException {
     List<PooledConnection> connections =
         inUse().stream().filter(one -> one.outdated() || one.goesTo(primary)).toList();
     boolean routine = connections.stream().allMatch(one -> one.goesTo(primary));
     Set<String> stale;
     try {
-      stale = withStaleConnections(primary, connections, routine ? ROUTINE_TIMEOUT : TIMEOUT);
+      stale = withStaleConnections(primary, connections, routine ? ROUTINE_TIMEOUT : TIMEOUT, test);
     } catch (EnvironmentException unknown) {
       if (routine) {
         return false;
@@ -275,13 +292,13 @@ public final class PgBouncer implements Pooler {
    * because a connection may have ended in between.
    */
   private Set<String> withStaleConnections(
-      Member primary, List<PooledConnection> connections, Duration timeout)
+      Member primary, List<PooledConnection> connections, Duration timeout, StaleTest test)
       throws InterruptedException {
     if (connections.isEmpty()) {
       return Set.of();
     }
     List<PooledConnection> stale =
-        connections.stream().filter(backends(primary, timeout)::isStale).toList();
+        connections.stream().filter(test.against(primary, timeout)).toList();
     if (stale.isEmpty()) {
       return Set.of();
     }
@@ -299,10 +316,10 @@ public final class PgBouncer implements Pooler {
         .toList();
   }
 
-  private Backends backends(Member primary, Duration timeout) {
+  private Predicate<PooledConnection> backends(Member primary, Duration timeout) {
     try (ServerConnection connection =
         ServerConnection.tryOpen(server.address(primary.host(), primary.port()), timeout)) {
-      return Backends.read(primary, connection);
+      return Backends.read(primary, connection)::isStale;
     } catch (SQLException failure) {
       throw new EnvironmentException(
           "%s may still have connections to a former primary, and %s cannot tell: %s"
