@@ -644,7 +644,9 @@ class MigrationFaultsIT {
     servers.asApp(target, "DELETE FROM orders");
   }
 
-  /** Leaves the switch recorded and the clients let in, and the source closed and not cleaned up. */
+  /**
+   * Leaves the switch recorded and the clients let in, and the source closed and not cleaned up.
+   */
   private void interruptCleanUp() {
     servers.start(0);
     servers.wrapCommands(

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.postgres.TestCluster.Node;
-import io.ec2cluster.spi.Command;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Rejoining;
-import java.util.List;
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -112,16 +112,17 @@ class MigrationReplicasIT {
   @Test
   void programThatStoresTheLogIsNoReplica(@TempDir Path folder) throws IOException {
     servers.sql(source, "postgres", "GRANT pg_monitor TO master");
-    servers.oldCluster.append(source, "pg_hba.conf", "host replication master 127.0.0.0/8 trust\n");
+    servers.oldCluster.append(source, "pg_hba.conf", "host replication master 127.0.0.0/8 md5\n");
     servers.sql(source, "postgres", "SELECT pg_reload_conf()");
     servers.start(0);
-    Process archiver =
+    ProcessBuilder program =
         new ProcessBuilder(
                 TestCluster.bin("pg_receivewal").toString(),
                 "--directory=" + folder,
                 "--status-interval=1",
-                "--dbname=" + servers.url() + "?application_name=archiver")
-            .start();
+                "--dbname=" + servers.url() + "?application_name=archiver");
+    program.environment().put("PGPASSWORD", MigrationServers.PASSWORD);
+    Process archiver = program.start();
     try {
       servers.oldCluster.awaitSql(
           source,

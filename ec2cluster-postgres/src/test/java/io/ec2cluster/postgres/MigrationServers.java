@@ -39,8 +39,7 @@ import java.util.function.UnaryOperator;
  */
 final class MigrationServers implements AutoCloseable {
   static final String SHOP = "shop";
-
-  private static final String PASSWORD = TestSecrets.MARK + " 'of\\:\"both";
+  static final String PASSWORD = TestSecrets.MARK + " 'of\\:\"both";
 
   final TestCluster oldCluster = new TestCluster();
   final TestCluster newCluster = new TestCluster();

@@ -42,7 +42,8 @@ final class KeptPasswords {
     for (List<String> row : sides.source().rows(Site.MAINTENANCE, shown ? SHOWN : HIDDEN)) {
       String role = row.get(0);
       String own = here.get(role);
-      if (own == null || (sides.migration().roles().contains(role) && !declared.containsKey(role))) {
+      if (own == null
+          || (sides.migration().roles().contains(role) && !declared.containsKey(role))) {
         continue;
       }
       Optional<Secret> password = shown ? passwordHere(role, own) : Optional.empty();
@@ -75,7 +76,8 @@ final class KeptPasswords {
           .declared(role, user)
           .filter(
               password ->
-                  user.password().isPresent() || PasswordVerifier.matches(verifier, role, password));
+                  user.password().isPresent()
+                      || PasswordVerifier.matches(verifier, role, password));
     } catch (UsageException unreadable) {
       return Optional.empty();
     }

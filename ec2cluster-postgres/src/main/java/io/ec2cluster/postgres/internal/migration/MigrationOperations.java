@@ -176,7 +176,10 @@ public final class MigrationOperations {
   private <T> T run(Migration migration, Endpoint endpoint, Work<T> work)
       throws InterruptedException {
     try (RemoteSite source =
-        new RemoteSite(endpoint, Optional.of(migration.sourceSystem()), application + " " + migration.name())) {
+        new RemoteSite(
+            endpoint,
+            Optional.of(migration.sourceSystem()),
+            application + " " + migration.name())) {
       return work.with(new Sides(server, target, source, migration));
     }
   }

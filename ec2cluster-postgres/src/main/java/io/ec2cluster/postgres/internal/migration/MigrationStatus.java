@@ -57,7 +57,13 @@ public record MigrationStatus(
   static Query.Answer none() {
     return new Query.Answer(
         new MigrationStatus(
-            State.NONE, Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), List.of()),
+            State.NONE,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of()),
         "this cluster has no migration\n",
         NO_MIGRATION);
   }

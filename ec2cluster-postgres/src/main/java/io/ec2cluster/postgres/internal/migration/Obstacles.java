@@ -152,7 +152,8 @@ final class Obstacles {
     return damage;
   }
 
-  private void checkClients(Migration.Copy copy, Set<String> withoutPassword) throws InterruptedException {
+  private void checkClients(Migration.Copy copy, Set<String> withoutPassword)
+      throws InterruptedException {
     Fence fence = new Fence(sides.writer(), copy.database());
     String in = Problems.in(copy.database());
     if (sides.migration().method() == Migration.Method.REVERSIBLE

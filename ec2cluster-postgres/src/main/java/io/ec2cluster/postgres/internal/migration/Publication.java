@@ -56,8 +56,8 @@ final class Publication {
   }
 
   /**
-   * Needs no session in the database. pg_shdepend has the owner of every publication, unless that is
-   * the first superuser, whose id is 10 (source, {@code shdepAddDependency}).
+   * Needs no session in the database. pg_shdepend has the owner of every publication, unless that
+   * is the first superuser, whose id is 10 (source, {@code shdepAddDependency}).
    */
   boolean mayExist() throws InterruptedException {
     return site.holds(

@@ -30,13 +30,14 @@ final class Standbys {
       " FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT active AND restart_lsn IS NOT NULL";
 
   /**
-   * A position, and a row for each replica that lacks it. Programs that only store the log report
-   * no replay, whatever their name (source, {@code sendFeedback} in receivelog.c).
+   * A position, and a row for each replica that lacks it or has not reported yet. Programs that only
+   * store the log report no replay (source, {@code sendFeedback} in receivelog.c).
    */
   private static final String BEHIND =
       """
       SELECT goal, name, name IS NOT NULL FROM (SELECT %%s OFFSET 0) wanted (goal) LEFT JOIN (
-        SELECT concat_ws(' at ', application_name, host(client_addr)), flush_lsn %s AND (replay_lsn IS NOT NULL OR state IS NULL)
+        SELECT concat_ws(' at ', application_name, host(client_addr)), flush_lsn %s
+          AND coalesce(state IN ('catchup', 'streaming'), true) AND (replay_lsn IS NOT NULL OR write_lsn IS NULL)
         UNION ALL SELECT slot_name::text, restart_lsn %s
       ) replica (name, flushed) ON coalesce(flushed < goal, true)
       """
@@ -57,7 +58,9 @@ final class Standbys {
     this.site = site;
   }
 
-  /** The positions are hidden without pg_read_all_stats (source, {@code pg_stat_get_wal_senders}). */
+  /**
+   * The positions are hidden without pg_read_all_stats (source, {@code pg_stat_get_wal_senders}).
+   */
   void checkVisible(Problems problems) throws InterruptedException {
     problems.add(
         "the user of " + site.name() + " cannot see how far its replicas are",
@@ -89,7 +92,7 @@ final class Standbys {
     } catch (EnvironmentException | DeadlineException late) {
       step.note(
           late.getMessage()
-              + ". The switch stands. If such a replica takes over before it has caught up, it shows the switch as interrupted: repeat the command there");
+              + ". The switch stands. If such a replica takes over before it has caught up, the switch counts as interrupted there, and repeating it reopens the old writer");
     }
   }
 

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The slots that a former primary kept for its replicas and for migrations. On a standby nobody reads them, but they
- * still hold back the log (documentation, "Replication Slots"). Slots with other names may belong
- * to a backup tool and are kept.
+ * The slots that a former primary kept for its replicas and for migrations. On a standby nobody
+ * reads them, but they still hold back the log (documentation, "Replication Slots"). Slots with
+ * other names may belong to a backup tool and are kept.
  */
 public final class LeftoverSlots {
   private static final String ORIGINALS =
