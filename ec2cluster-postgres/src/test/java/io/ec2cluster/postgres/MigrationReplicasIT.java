@@ -117,10 +117,10 @@ class MigrationReplicasIT {
     servers.start(0);
     ProcessBuilder program =
         new ProcessBuilder(
-                TestCluster.bin("pg_receivewal").toString(),
-                "--directory=" + folder,
-                "--status-interval=1",
-                "--dbname=" + servers.url() + "?application_name=archiver");
+            TestCluster.bin("pg_receivewal").toString(),
+            "--directory=" + folder,
+            "--status-interval=1",
+            "--dbname=" + servers.url() + "?application_name=archiver");
     program.environment().put("PGPASSWORD", MigrationServers.PASSWORD);
     Process archiver = program.start();
     try {

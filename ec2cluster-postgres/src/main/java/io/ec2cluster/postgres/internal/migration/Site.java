@@ -30,7 +30,8 @@ interface Site {
 
   /**
    * Makes a session independent of the defaults of its role and database. Both servers then write
-   * equal values as equal text, and a policy causes an error instead of hiding rows.
+   * equal values as equal text, and a policy causes an error instead of hiding rows. A comparison
+   * takes one processor, and its 15 MB of sums need no temporary files.
    */
   String SESSION =
       """
@@ -41,7 +42,8 @@ interface Site {
         ('default_transaction_read_only', 'off'), ('default_transaction_isolation', 'read committed'),
         ('synchronous_commit', 'local'), ('row_security', 'off'), ('DateStyle', 'ISO, MDY'),
         ('IntervalStyle', 'postgres'), ('TimeZone', 'UTC'), ('extra_float_digits', '3'),
-        ('bytea_output', 'hex'), ('lc_monetary', 'C'), ('quote_all_identifiers', 'off'), ('jit', 'off')
+        ('bytea_output', 'hex'), ('lc_monetary', 'C'), ('quote_all_identifiers', 'off'), ('jit', 'off'),
+        ('max_parallel_workers_per_gather', '0'), ('work_mem', '32MB')
       ) AS fixed (name, value) USING (name);
       """;
 

@@ -30,8 +30,8 @@ final class Standbys {
       " FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT active AND restart_lsn IS NOT NULL";
 
   /**
-   * A position, and a row for each replica that lacks it or has not reported yet. Programs that only
-   * store the log report no replay (source, {@code sendFeedback} in receivelog.c).
+   * A position, and a row for each replica that lacks it or has not reported yet. Programs that
+   * only store the log report no replay (source, {@code sendFeedback} in receivelog.c).
    */
   private static final String BEHIND =
       """

@@ -71,7 +71,7 @@ final class UnreplicatedState {
       step.progress(database + ": refreshing " + view);
       follower.execute(
           database,
-          "SELECT set_config(name, reset_val, true) FROM pg_settings WHERE name IN ('search_path', 'TimeZone', 'row_security', 'lc_monetary'); REFRESH MATERIALIZED VIEW "
+          "SELECT set_config(name, reset_val, true) FROM pg_settings WHERE name IN ('search_path', 'TimeZone', 'row_security', 'lc_monetary', 'max_parallel_workers_per_gather', 'work_mem'); REFRESH MATERIALIZED VIEW "
               + view,
           Site.LONG);
     }
