@@ -776,6 +776,19 @@ class MigrationFaultsIT {
         .contains("another password in this cluster: app");
     servers.newCluster.store("app", "in use");
     assertThat(servers.status(declaring).obstacles()).isEmpty();
+
+    servers.run(
+        declaring,
+        "switch",
+        MigrationServers.switchOptions(Duration.ofMinutes(2), Optional.empty()),
+        0);
+    String verifier = "SELECT rolpassword FROM pg_authid WHERE rolname = 'app'";
+    assertThat(
+            servers
+                .sql(target, "postgres", verifier)
+                .equals(servers.sql(source, "postgres", verifier)))
+        .as("a SCRAM secret is taken over, and no weaker one")
+        .isEqualTo(!encryption.equals("md5"));
   }
 
   @Test

@@ -93,6 +93,23 @@ class MigrationReplicasIT {
   }
 
   @Test
+  void sourceStaysClosedUntilNoReplicaCanLoseTheDecisionToGoBack() {
+    servers.useSuperuser();
+    servers.newCluster.init(ofTarget).orThrow();
+    servers.start(0, "--reverse");
+    servers.switchOver(0);
+    freezeAt(command -> command.input().orElse("").contains("E'OPENING'"), ofTarget);
+
+    servers.run(
+        target, "switch", MigrationServers.switchOptions(SHORT, Optional.empty(), "--back"), 4);
+
+    assertThat(servers.sql(source, SHOP, "SHOW transaction_read_only")).isEqualTo("on");
+    thaw();
+    servers.switchOver(0, "--back");
+    servers.asApp(source, "DELETE FROM orders WHERE id = 1");
+  }
+
+  @Test
   void replicasThatAreHiddenOrAwayAreObstacles() {
     servers.oldCluster.init(ofSource).orThrow();
     servers.newCluster.init(ofTarget).orThrow();

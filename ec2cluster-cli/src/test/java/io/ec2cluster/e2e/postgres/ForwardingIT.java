@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
+import io.ec2cluster.e2e.manual.ShownLines;
+import io.ec2cluster.e2e.manual.Terminal;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
@@ -39,6 +42,12 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(900)
 class ForwardingIT {
+  /** The lines of the page that are run here. */
+  static final String START =
+      "ec2cluster migrate start --from primary.maindb.example.com --password-file /root/old.password";
+
+  static final String RECLAIM = "ec2cluster lease reclaim";
+
   private static final String OLD_NAME = "primary.maindb.example.com";
   private static final String NEW_NAME = "primary.newdb.example.com";
   private static final String ENTRY = "postgres = dbname=shop host=%s port=%s";
@@ -126,7 +135,7 @@ class ForwardingIT {
     agent(newSecond).await("/replica", 200);
   }
 
-  private void startListsWhatKeepsClientsFromFollowing() {
+  private void startListsWhatKeepsClientsFromFollowing() throws IOException {
     Eventually.holds(
         () ->
             assertThat(start().expect(3).text("message"))
@@ -134,7 +143,14 @@ class ForwardingIT {
     oldNodes.sql(oldFirst, "ALTER ROLE migrator SUPERUSER");
     startAgent(oldSecond);
     agent(oldSecond).await("/replica", 200);
-    start().expect(0);
+    type(
+        newFirst,
+        START,
+        Map.of(
+            OLD_NAME,
+            oldFirst.address() + ":" + agentPort,
+            "/root/old.password",
+            password.toString()));
     member.awaitServing(oldFirst);
     remote.awaitServing(oldFirst);
   }
@@ -238,12 +254,12 @@ class ForwardingIT {
         .contains("lease reclaim");
   }
 
-  private void theOldClusterReclaimsItsClients() {
+  private void theOldClusterReclaimsItsClients() throws IOException {
     newNodes.die(newFirst, Objects.requireNonNull(agents.get(newFirst)));
     newNodes.die(newSecond, Objects.requireNonNull(agents.get(newSecond)));
     oldNodes.sql(oldSecond, "ALTER DATABASE shop ALLOW_CONNECTIONS true CONNECTION LIMIT -1");
 
-    oldNodes.start(oldFirst, "lease", "reclaim").await().expect(0);
+    type(oldFirst, RECLAIM, Map.of());
 
     assertLeadTo(oldSecond);
     assertThat(zone(oldNodes)).doesNotContain("CNAME");
@@ -284,6 +300,15 @@ class ForwardingIT {
       return nodes.zone();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
+    }
+  }
+
+  private void type(Node node, String line, Map<String, String> places) throws IOException {
+    Path folder = Files.createTempDirectory(nodesOf(node).folder(), "terminal");
+    try (Tool tool = new Tool(folder, Map.of())) {
+      Terminal.in(folder, tool, ShownLines.all(), Files.createDirectory(folder.resolve("programs")))
+          .on(node.folder())
+          .type(MigrateIT.PAGE, line, places);
     }
   }
 

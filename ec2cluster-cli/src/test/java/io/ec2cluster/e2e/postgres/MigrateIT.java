@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
+import io.ec2cluster.documents.ShownCommand;
 import io.ec2cluster.e2e.manual.ShownLines;
 import io.ec2cluster.e2e.manual.Terminal;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
@@ -111,8 +112,10 @@ public class MigrateIT {
 
     assertThat(shop(target, COUNT)).isEqualTo("3");
     assertThat(shown.left())
-        .as("shown, and not run here")
-        .noneMatch(line -> line.place().startsWith(PAGE));
+        .as("shown, and run between two clusters")
+        .filteredOn(line -> line.place().startsWith(PAGE))
+        .extracting(ShownCommand::text)
+        .containsExactly(ForwardingIT.START, ForwardingIT.RECLAIM);
   }
 
   @Test

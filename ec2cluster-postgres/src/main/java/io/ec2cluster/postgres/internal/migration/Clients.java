@@ -10,6 +10,7 @@ import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Forwarding.Kind;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,13 +83,23 @@ final class Clients {
     }
   }
 
-  /** One side may be the cause of the failure, and must not hold up the other's clients. */
+  /**
+   * One side may be the cause of the failure, and must not hold up the other's clients. The writer
+   * may be forwarding, if a failover has lost the record of a decision.
+   */
   private void release(StepContext step) throws InterruptedException {
-    List<OrderTable> both = List.of(source, target);
-    for (OrderTable orders : both) {
-      attempt(step, any -> orders.give(Kind.RESUME, Optional.empty()), RESUMES);
+    List<OrderTable> asked = new ArrayList<>();
+    for (OrderTable orders : List.of(ofWriter(), ofFollower())) {
+      Kind kind = orders.equals(ofWriter()) ? Kind.SERVE : Kind.RESUME;
+      attempt(
+          step,
+          any -> {
+            orders.give(kind, Optional.empty());
+            asked.add(orders);
+          },
+          RESUMES);
     }
-    for (OrderTable orders : both) {
+    for (OrderTable orders : asked) {
       attempt(
           step,
           any -> {
@@ -113,8 +124,8 @@ final class Clients {
     runResume();
     if (areForwarded()) {
       boolean switched = sides.migration().isSwitched();
-      OrderTable writer = switched ? target : source;
-      OrderTable former = switched ? source : target;
+      OrderTable writer = ofWriter();
+      OrderTable former = ofFollower();
       writer.give(Kind.SERVE, Optional.empty());
       writer.await();
       former.give(
@@ -128,6 +139,14 @@ final class Clients {
   /** The same for a migration that ends even if the other cluster is gone. */
   void tryRedirect(StepContext step) throws InterruptedException {
     attempt(step, any -> redirect(), "Some clients may not be redirected");
+  }
+
+  private OrderTable ofWriter() {
+    return sides.migration().isSwitched() ? target : source;
+  }
+
+  private OrderTable ofFollower() {
+    return sides.migration().isSwitched() ? source : target;
   }
 
   private Addresses addresses() throws InterruptedException {

@@ -1,5 +1,8 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.PostgresSettings;
@@ -33,9 +36,7 @@ final class KeptPasswords {
 
   /** Verifiers are salted, so two can be compared only by way of a password. */
   void check(Problems obstacles, Problems warnings) throws InterruptedException {
-    Map<String, String> here =
-        sides.target().rows(Site.MAINTENANCE, HERE).stream()
-            .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
+    Map<String, String> here = verifiersHere();
     List<String> different = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     boolean shown = new Roles(sides).showsPasswords();
@@ -63,6 +64,37 @@ final class KeptPasswords {
         "these users keep their password in this cluster, which could not be compared with the source's",
         unknown,
         "Try their clients' passwords here before the switch");
+  }
+
+  /**
+   * Gives a user with the same password also the same salt. A PgBouncer that knows only the SCRAM
+   * secret needs that to log in (PgBouncer's documentation, "Authentication file format").
+   */
+  void adoptVerifiers() throws InterruptedException {
+    if (!new Roles(sides).showsPasswords()) {
+      return;
+    }
+    Map<String, String> here = verifiersHere();
+    for (List<String> row : sides.source().rows(Site.MAINTENANCE, SHOWN)) {
+      String role = row.get(0);
+      String theirs = row.get(1);
+      if (here.containsKey(role)
+          && theirs.startsWith("SCRAM-SHA-256$")
+          && passwordHere(role, here.getOrDefault(role, ""))
+              .filter(password -> PasswordVerifier.matches(theirs, role, password))
+              .isPresent()) {
+        sides
+            .target()
+            .executeUnrecorded(
+                Site.MAINTENANCE,
+                "ALTER ROLE %s PASSWORD %s".formatted(identifier(role), literal(theirs)));
+      }
+    }
+  }
+
+  private Map<String, String> verifiersHere() throws InterruptedException {
+    return sides.target().rows(Site.MAINTENANCE, HERE).stream()
+        .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
   }
 
   /** A reference is followed by the agent, but a file counts only when the user is created. */

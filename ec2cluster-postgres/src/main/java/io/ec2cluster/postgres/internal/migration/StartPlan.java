@@ -242,7 +242,10 @@ final class StartPlan {
     Fingerprint ofSource = Fingerprint.of(sides.source(), database);
     step.progress("copying the schema");
     new Dump(sides.server(), sides.source()).copySchema(database);
-    new Fence(sides.target(), database).makeReadOnly();
+    Fence fence = new Fence(sides.target(), database);
+    fence.makeReadOnly();
+    // A session from before would go on writing.
+    fence.endSessions(step.time());
     if (isReversible()) {
       sides
           .target()

@@ -204,6 +204,7 @@ final class SwitchPlan {
   private void catchUp(StepContext step) throws InterruptedException {
     if (!options.back()) {
       new Roles(sides).copy(step);
+      new KeptPasswords(sides).adoptVerifiers();
     }
     new Warnings(sides).all().forEach(step::note);
     if (!offline) {
@@ -321,7 +322,13 @@ final class SwitchPlan {
   }
 
   private void open(StepContext step) throws InterruptedException {
-    new Standbys(sides.target()).offerDecision(step);
+    Standbys standbys = new Standbys(sides.target());
+    if (options.back()) {
+      // A failover that lost this decision would let this cluster be reopened beside the source.
+      standbys.awaitCommitted(TimeLimit.of(step.time(), deadline, "--deadline"), step);
+    } else {
+      standbys.offerDecision(step);
+    }
     for (Migration.Copy copy : copies()) {
       new Fence(to, copy.database()).ensureOpen(sides.migration().access(copy));
     }
