@@ -32,6 +32,15 @@ class GettingStartedTest {
         .allSatisfy(this::assertReadable);
   }
 
+  /** {@code ShownCommandsIT} runs it. */
+  @Test
+  void theReadmeRecommendsTheConfigurationThatTheTutorialEndsWith() throws IOException {
+    List<String> blocks = Document.read("getting-started.md").yaml();
+
+    assertThat(Document.read("../README.md").yaml())
+        .containsExactly(String.join("", blocks.subList(1, blocks.size())));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"redis", "etcd", "rds", "elb"})
   void everyOtherEngineHasAConfigurationThatIsRead(String engine) throws IOException {

@@ -11,6 +11,7 @@ import io.ec2cluster.e2e.postgres.MigrateIT;
 import io.ec2cluster.e2e.postgres.PostgresNodes;
 import io.ec2cluster.e2e.redis.RedisNodes;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ServerFolder;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
@@ -22,6 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +75,7 @@ class ShownCommandsIT {
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final String README = "README.md";
   private static final String STARTING = "docs/getting-started.md";
+  private static final String CORE = "docs/core.md";
   private static final String BACKUPS = "docs/backups.md";
   private static final String MAINTENANCE = "docs/maintenance.md";
   private static final String TROUBLESHOOTING = "docs/troubleshooting.md";
@@ -192,18 +198,14 @@ class ShownCommandsIT {
       Terminal two = terminal.on(second.folder());
 
       assertNoProblems(one.type(STARTING, "sudo ec2cluster doctor"));
-      assertThat(one.type(README, "ec2cluster init --dry-run").output())
-          .contains("if primary:", "if replica:");
-      assertThat(nodes.isRunning(first)).isFalse();
       one.type(STARTING, "sudo ec2cluster init");
-      two.type(README, "ec2cluster init");
+      two.type(CORE, "ec2cluster init");
       nodes.assertReplicates(first, List.of(second));
       assertHealthy(one.type(STARTING, "sudo ec2cluster status"));
-      assertHealthy(two.type(README, "ec2cluster status"));
-      assertNoProblems(one.type(README, "ec2cluster doctor"));
+      assertHealthy(two.type(CORE, "ec2cluster status"));
       assertNoProblems(two.type("docs/install.md", "ec2cluster doctor"));
 
-      one.type(README, "ec2cluster handover");
+      one.type(CORE, "ec2cluster handover");
       nodes.assertReplicates(second, List.of(first));
       nodes.kill(second);
       one.type(TROUBLESHOOTING, "ec2cluster promote");
@@ -214,14 +216,59 @@ class ShownCommandsIT {
       two.type(UNITS + "init.service", "/usr/bin/ec2cluster init");
       two.type(UNITS + "pool-check.service", "/usr/bin/ec2cluster pool check");
       assertThat(nodes.zone()).contains("replica.maindb.example.com. 60 IN A 127.0.0.12");
-      ToolRun ofOne = one.serve(README, "ec2cluster agent", "postgres: runs as primary");
+      ToolRun ofOne = one.serve("docs/agent.md", "ec2cluster agent", "postgres: runs as primary");
       ToolRun ofTwo =
           two.serve(
               UNITS + "agent.service", "/usr/bin/ec2cluster agent", "postgres: runs as replica");
       Terminal.terminate(ofOne);
       Terminal.terminate(ofTwo);
-      Terminal.terminate(
-          one.serve("docs/agent.md", "ec2cluster agent", "postgres: runs as primary"));
+
+      // Other than shown: the test neither waits for the TTL nor has a second replica.
+      Map<String, String> atOnce = Map.of("leave", "leave --deadline 0s --allow-empty");
+      assertThat(two.type(CORE, "ec2cluster leave", atOnce).toString()).contains("has left maindb");
+      assertThat(nodes.isRunning(second)).isFalse();
+    }
+  }
+
+  @Test
+  void theRecommendedConfigurationGivesFailoverBackupsAndALogin() throws IOException, SQLException {
+    try (PostgresNodes nodes = new PostgresNodes(PostgresNodes.BackEnd.localWithRemote())) {
+      PostgresNodes.Node first = nodes.node(11);
+      PostgresNodes.Node second = nodes.node(12);
+      configureAsRecommended(nodes, List.of(first, second));
+      Terminal one = terminal.on(first.folder());
+      Terminal two = terminal.on(second.folder());
+
+      assertNoProblems(one.type(README, "ec2cluster doctor"));
+      assertThat(one.type(README, "ec2cluster init --dry-run").output())
+          .contains("if primary:", "if replica:");
+      assertThat(nodes.isRunning(first)).isFalse();
+      one.type(README, "ec2cluster init");
+      nodes.run(second, "init").expect(0);
+      nodes.start(second, "agent").awaitOutput("postgres: runs as replica");
+      ToolRun agent = one.serve(README, "ec2cluster agent", "postgres: runs as primary");
+      try {
+        nodes.awaitSuccess(first, "backup", "list");
+        assertThat(two.type(BACKUPS, "ec2cluster backup list").output())
+            .contains("can be restored from");
+        nodes.awaitSuccess(first, "failover");
+        assertThat(one.type("docs/failover.md", "ec2cluster failover").output())
+            .contains(second.id() + " would take over");
+        assertHealthy(two.type(README, "ec2cluster status"));
+        assertThat(one.type(MAINTENANCE, "ec2cluster restart --all --pending").toString())
+            .contains("none of these waits for a restart");
+
+        one.type(README, "ec2cluster handover");
+        nodes.assertReplicates(second, List.of(first));
+      } finally {
+        Terminal.terminate(agent);
+      }
+
+      String url = "jdbc:postgresql://%s:%d/app".formatted(second.address(), nodes.port());
+      try (Connection application = DriverManager.getConnection(url, "app", "of-app");
+          Statement statement = application.createStatement()) {
+        statement.execute("CREATE TABLE orders (id int)");
+      }
     }
   }
 
@@ -490,6 +537,34 @@ class ShownCommandsIT {
     Files.writeString(
         node.resolve("metadata.json"), "{\"instance-id\": \"i-1\", \"local-ipv4\": \"10.0.0.1\"}");
     return terminal.on(node).with(moto.environment(REGION));
+  }
+
+  /** Gives the nodes README's configuration, with the zone, addresses and folders of the test. */
+  private static void configureAsRecommended(PostgresNodes nodes, List<PostgresNodes.Node> members)
+      throws IOException {
+    Path backups = Files.createDirectory(nodes.folder().resolve("backups"));
+    Files.setPosixFilePermissions(backups, PosixFilePermissions.fromString("rwxrwxrwx"));
+    for (String name : List.of("postgres", "app")) {
+      Path password = Files.writeString(nodes.folder().resolve(name + ".password"), "of-" + name);
+      Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
+    }
+    String server =
+        "\npostgres:\n  data-directory: data\n  port: %d\n  user: %s\n"
+            .formatted(nodes.port(), ServerFolder.user("postgres"));
+    String shared =
+        shownConfiguration("../README.md", "postgres:")
+                .replace("zone-id: Z0123456789ABC", "zone: example.com")
+                .replace("/etc/ec2cluster", nodes.folder().toString())
+                .replace("172.31.0.0/16", "127.0.0.0/8")
+                .replace("s3://my-backups/maindb", backups.toString())
+                .replace("\npostgres:\n", server)
+            + "cloud: local\nlocal-dir: ../cloud\nstate-dir: state\n";
+    int agentPort = LoopbackPorts.free();
+    for (PostgresNodes.Node node : members) {
+      Files.writeString(
+          node.folder().resolve("config.yaml"),
+          shared.replace("0.0.0.0:8008", node.address() + ":" + agentPort));
+    }
   }
 
   /** A page's first configuration with a line that begins so. */
