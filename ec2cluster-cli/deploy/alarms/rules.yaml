@@ -105,7 +105,7 @@ groups:
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot archive its log"
+      summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot archive its WAL"
       runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#failing-archive
 
   - alert: Ec2clusterDiskFilling

@@ -108,7 +108,7 @@ public record PostgresSettings(
                     + " members and target_session_attrs=read-write",
             defaultValue = "name")
         PrimaryConninfo primaryConninfo,
-    @Setting("Postgres's restore_command: fetches a file of the log from the archive")
+    @Setting("Postgres's restore_command: fetches a WAL file from the archive")
         Optional<String> restoreCommand,
     @Setting("template of the recovery settings with which a founding primary starts from a backup")
         Optional<Path> recoveryTemplatePrimary,

@@ -83,6 +83,20 @@ class ChangedSettingsIT {
   }
 
   @Test
+  @Tag("full")
+  void onlyALaterLineOverridesASetting() {
+    init(first, 0);
+    // initdb has written its own value into postgresql.conf.
+    Node edited = with(first, "timezone", "Pacific/Nauru");
+    assertThat(maintenance(edited).overridden()).isEmpty();
+
+    reload(edited, 0);
+    cluster.sql(first, "ALTER SYSTEM SET timezone = 'UTC'");
+
+    assertThat(maintenance(edited).overridden()).containsExactly("timezone");
+  }
+
+  @Test
   void emergenciesUseTheSettingsThatLastWorked() {
     init(first, 0);
     init(second, 0);

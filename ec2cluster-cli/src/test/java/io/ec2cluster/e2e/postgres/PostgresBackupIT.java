@@ -242,7 +242,7 @@ class PostgresBackupIT {
     String time = backed.write(first, 5);
     nodes.awaitSql(first, "SELECT failed_count > 0 FROM pg_stat_archiver", "t");
     assertThat(nodes.status(first).expect(10).output())
-        .contains("fails, and the log fills the disk");
+        .contains("fails, and the WAL fills the disk");
     nodes.awaitSql(second, ROWS, "1,2,3,4,5");
     nodes.kill(first);
     permit(repository.resolve("archive"), "rwxr-x---");
@@ -257,7 +257,7 @@ class PostgresBackupIT {
     assertThat(backed.restore(second, "latest", ACCEPT).expect(5).errors()).contains("has a hole");
     assertThat(nodes.sql(second, ROWS)).isEqualTo("1,2,3,4,5,6");
 
-    assertThat(nodes.run(first, "rejoin").expect(0).output()).contains("archived the log files");
+    assertThat(nodes.run(first, "rejoin").expect(0).output()).contains("archived the WAL files");
     backed.restore(second, time, ACCEPT).expect(0);
     assertThat(nodes.sql(second, ROWS)).isEqualTo("1,2,3,4,5");
   }

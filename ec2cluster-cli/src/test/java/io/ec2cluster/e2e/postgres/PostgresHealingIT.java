@@ -90,7 +90,7 @@ class PostgresHealingIT {
 
     nodes.startByHand(second);
 
-    agent(second).awaitOutput("does not have the log any more");
+    agent(second).awaitOutput("does not have the WAL any more");
     talk(second).await("/replica", OK);
     nodes.assertReplicates(first, List.of(second));
     assertThat(nodes.status(second).output()).contains("keeps its old data in");

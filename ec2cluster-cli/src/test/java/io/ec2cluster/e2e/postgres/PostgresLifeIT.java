@@ -117,7 +117,7 @@ class PostgresLifeIT {
     nodes.run(loser, "pool", "check").expect(0);
     nodes.assertReplicates(winner, List.of(loser));
     for (Node node : List.of(winner, loser)) {
-      assertThat(nodes.status(node).expect(NO).output()).contains("i-11, the primary before");
+      assertThat(nodes.status(node).expect(NO).output()).contains("i-11, the former primary");
     }
   }
 

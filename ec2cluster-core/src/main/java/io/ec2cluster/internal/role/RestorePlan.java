@@ -159,7 +159,9 @@ final class RestorePlan {
     Optional<String> loss = loss(source, flushes);
     if (loss.isPresent() && !options.acceptDataLoss()) {
       throw new RefusedException(
-          "this discards " + loss.get() + ". Nothing was changed; --accept-data-loss does it");
+          "this discards "
+              + loss.get()
+              + ". Nothing was changed; add --accept-data-loss if you mean that");
     }
     List<Step> fetching = new ArrayList<>();
     if (flushes) {

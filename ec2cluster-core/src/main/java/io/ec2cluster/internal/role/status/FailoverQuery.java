@@ -22,6 +22,7 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query.Answer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -224,7 +225,9 @@ public final class FailoverQuery {
 
   /** How long a pause lasts, in words. */
   static String until(Instant end) {
-    return end.equals(FailoverPause.ENDLESS) ? "until somebody ends that" : "until " + end;
+    return end.equals(FailoverPause.ENDLESS)
+        ? "until somebody ends that"
+        : "until " + end.truncatedTo(ChronoUnit.SECONDS);
   }
 
   private FailoverReport.Member member(FailoverCandidates.Row row, Heartbeat lease) {

@@ -213,10 +213,10 @@ final class StatusFindings {
     boolean former = view.record().isPresent() && view.record().get().isFormer(member.instance());
     return silent
         ? Optional.of(
-            "%s, %s, does not answer (%s): run 'ec2cluster %s' there, or 'ec2cluster leave' if it is not to come back"
+            "%s, %s, does not answer (%s): start it, and unless its agent brings it back, run 'ec2cluster %s' there. If it is not to come back, run 'ec2cluster leave' there or terminate its instance"
                 .formatted(
                     member.instance(),
-                    former ? "the primary before" : "which has not left the cluster",
+                    former ? "the former primary" : "which has not left the cluster",
                     member.description(),
                     former ? "rejoin" : "init"))
         : Optional.empty();

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A stanza's folder of archived log. It also holds our notes: {@code archive-push} takes any file,
+ * A stanza's folder of archived WAL. It also holds our notes: {@code archive-push} takes any file,
  * and stores one that is no segment as it is, under its name (source, {@code archivePushFile}).
  */
 final class Archive {

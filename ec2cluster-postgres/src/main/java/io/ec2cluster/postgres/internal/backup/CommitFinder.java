@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds commits in the archived log, with {@code pg_waldump}. The time of a file says too little:
+ * Finds commits in the archived WAL, with {@code pg_waldump}. The time of a file says too little:
  * it may have been archived late, or copied.
  */
 final class CommitFinder {
@@ -71,7 +71,7 @@ final class CommitFinder {
         control.orElseThrow(
             () ->
                 new EnvironmentException(
-                    "the archived log cannot be searched before the next backup"));
+                    "the archived WAL cannot be searched before the next backup"));
     try (TemporaryFolder folder = new TemporaryFolder(server)) {
       Path place = folder.path();
       require(
@@ -128,6 +128,6 @@ final class CommitFinder {
   }
 
   private String require(Command command) throws InterruptedException {
-    return server.programs().require(command, "searching the log in " + stanza.location()).output();
+    return server.programs().require(command, "searching the WAL in " + stanza.location()).output();
   }
 }

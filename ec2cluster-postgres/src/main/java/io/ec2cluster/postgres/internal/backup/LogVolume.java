@@ -38,9 +38,9 @@ final class LogVolume {
                 .as(List.of("/bin/sh", "-c", MOVE, "sh", fresh.toString()))
                 .in(restored)
                 .within(PostgresBackups.TRANSFER_TIMEOUT),
-            "moving the restored log to " + fresh);
+            "moving the restored WAL to " + fresh);
     step.note(
-        "the log is in %s now, and that of the old data stays in %s".formatted(fresh, old.get()));
+        "the WAL is in %s now, and that of the old data stays in %s".formatted(fresh, old.get()));
   }
 
   /** Empty if a folder beside it would not be on its volume. */

@@ -129,7 +129,7 @@ public final class PostgresBackups implements Backups {
   /** The step that lets a primary archive from its start on. A failure does not keep it down. */
   public Step preparation() {
     return Step.named("prepare the repository")
-        .description("Let " + program().to() + " take the log of this cluster")
+        .description("Let " + program().to() + " take the WAL of this cluster")
         .check(
             step ->
                 servers.get().files().holds(prepared(), program().to())
@@ -189,7 +189,7 @@ public final class PostgresBackups implements Backups {
                     .filter(row -> row.get(1).equals("t"))
                     .map(
                         row ->
-                            "archiving %s to %s fails, and the log fills the disk meanwhile: the server's log says why"
+                            "archiving %s to %s fails, and the WAL fills the disk meanwhile: the server's log says why"
                                 .formatted(row.get(2), program().to())));
   }
 
@@ -219,7 +219,7 @@ public final class PostgresBackups implements Backups {
               .resolve("pg_wal/archive_status")
               .resolve(Iterables.getLast(server.sql().rows(SWITCH)).get(0) + ".ready");
       step.await(
-          "the current log to be archived ('ec2cluster status' shows if that fails)",
+          "the current WAL to be archived ('ec2cluster status' shows if that fails)",
           server.startTimeout(),
           "postgres.start-timeout",
           () -> !Files.exists(ready));

@@ -226,7 +226,7 @@ final class Recovery {
         OwnedFiles.read(scratch.server().data().history(ArchivedLog.timeline(reached.get(2))));
     if (time.isEmpty() && !atEnd) {
       throw new EnvironmentException(
-          "the recovery has ended before the archived log does, at "
+          "the recovery has ended before the archived WAL does, at "
               + reached.get(1)
               + ". Run this again");
     }
@@ -242,7 +242,7 @@ final class Recovery {
     ArchivedLog log = survey.log();
     BackupSet set = route.set();
     damagedSegment = Optional.of(log.name(route.history(), segment));
-    String damage = "the archived log file " + damagedSegment.get() + " is damaged";
+    String damage = "the archived WAL file " + damagedSegment.get() + " is damaged";
     if (segment <= log.segmentOf(new Lsn(set.stop().position() - 1))) {
       throw failure(
           set,
@@ -317,7 +317,7 @@ final class Recovery {
 
   private RefusedException notReached(String details) {
     return new RefusedException(
-        "the archived log in %s does not reach %s: it ends or has a hole before that. 'ec2cluster backup list' shows what can be restored. %s"
+        "the archived WAL in %s does not reach %s: it ends or has a hole before that. 'ec2cluster backup list' shows what can be restored. %s"
             .formatted(
                 survey.stanza().location(),
                 time.map(Instant::toString).orElse("the end of any backup"),

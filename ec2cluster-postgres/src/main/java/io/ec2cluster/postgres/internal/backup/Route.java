@@ -93,14 +93,14 @@ record Route(BackupSet set, TimelineHistory history, long end, Span span, boolea
   private static Optional<String> hole(
       TimelineHistory history, long end, RangeSet<Long> segments, ArchivedLog log) {
     if (log.isDamaged(log.name(history, end))) {
-      return Optional.of("the archived log file " + log.name(history, end) + " is damaged");
+      return Optional.of("the archived WAL file " + log.name(history, end) + " is damaged");
     }
     return segments.subRangeSet(Range.atLeast(end)).asRanges().stream()
         .findFirst()
         .map(next -> next.lowerEndpoint() - 1)
         .map(
             last ->
-                "the archived log has a hole "
+                "the archived WAL has a hole "
                     + (last == end
                         ? "at " + log.name(history, end)
                         : "from %s to %s"

@@ -219,7 +219,7 @@ final class ScratchServer implements AutoCloseable {
                 .withEnvironment(program.environment(stanza.location()))
                 .withEnvironment(Map.of("PGBACKREST_ARCHIVE_ASYNC", "n")));
     step.await(
-        "the restored server to replay the archived log",
+        "the restored server to replay the archived WAL",
         PostgresBackups.TRANSFER_TIMEOUT,
         () -> {
           requireReserve();

@@ -37,7 +37,7 @@ final class StanzaSetUp {
       if (file.endsWith(".backup") && stanza.ask("repo-get", file).contains("LABEL: pgBackRest")) {
         throw new RefusedException(
             program.to()
-                + " holds archived log, and no list of backups: put its folder 'backup' back, or empty the location, or give backup.to another one");
+                + " holds archived WAL, and no list of backups: put its folder 'backup' back, or empty the location, or give backup.to another one");
       }
     }
     if (!files.isEmpty()) {

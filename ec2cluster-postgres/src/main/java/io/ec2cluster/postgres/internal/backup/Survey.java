@@ -71,7 +71,7 @@ record Survey(
     Map<String, String> flaws = new HashMap<>();
     for (BackupSet set : backups) {
       if (!usable.contains(set.id())) {
-        flaws.put(set.id(), "the archive lacks log that was written during this backup");
+        flaws.put(set.id(), "the archive lacks WAL that was written during this backup");
       } else if (set.hasDamagedPages()) {
         flaws.put(
             set.id(),

@@ -134,7 +134,7 @@ public final class UnarchivedWal {
           server.programs().run(sender.apply(file).within(Duration.ofSeconds(30)));
       if (!result.succeeded()) {
         return Optional.of(
-            "the log files from %s to %s were not archived: %s"
+            "the WAL files from %s to %s were not archived: %s"
                 .formatted(
                     name(file),
                     name(Iterables.getLast(files)),
@@ -144,7 +144,7 @@ public final class UnarchivedWal {
     }
     if (!files.isEmpty()) {
       step.note(
-          "archived the log files from %s to %s"
+          "archived the WAL files from %s to %s"
               .formatted(name(files.get(0)), name(Iterables.getLast(files))));
     }
     return Optional.empty();

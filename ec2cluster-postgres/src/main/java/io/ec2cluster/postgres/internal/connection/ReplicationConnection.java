@@ -156,7 +156,7 @@ public final class ReplicationConnection implements AutoCloseable {
       if (UNDEFINED_FILE.equals(failure.getSQLState())) {
         return false;
       }
-      throw refused("the log from " + position, failure);
+      throw refused("the WAL from " + position, failure);
     }
   }
 

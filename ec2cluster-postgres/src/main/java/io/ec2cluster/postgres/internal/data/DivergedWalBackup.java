@@ -72,7 +72,7 @@ final class DivergedWalBackup {
         Files.copy(segment, place.resolve(segment.getFileName()));
       }
     } catch (IOException failure) {
-      throw OwnedFiles.failed("copying the log of", data, failure);
+      throw OwnedFiles.failed("copying the WAL of", data, failure);
     }
     for (Stretch stretch : own) {
       step.note(

@@ -127,7 +127,7 @@ public final class Rewind {
         ? Optional.empty()
         : Optional.of(
             "neither data check sums nor wal_log_hints were on when its server ran, so that changed"
-                + " pages cannot be determined from the log (ec2cluster sets wal_log_hints where"
+                + " pages cannot be determined from the WAL (ec2cluster sets wal_log_hints where"
                 + " postgres.manage is true)");
   }
 
@@ -211,7 +211,7 @@ public final class Rewind {
     return there
         ? Optional.empty()
         : Optional.of(
-            ("the primary does not have the log file %s any more, from which this node would "
+            ("the primary does not have the WAL file %s any more, from which this node would "
                     + "have to replay; what is left of the data is in %s")
                 .formatted(start.group(1), place));
   }

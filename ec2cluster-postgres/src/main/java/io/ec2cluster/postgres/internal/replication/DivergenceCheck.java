@@ -118,7 +118,7 @@ public final class DivergenceCheck {
         ? Optional.of(
             "was a primary that did not stop in order ('"
                 + local.state()
-                + "'), so that the end of its log is not known")
+                + "'), so that the end of its WAL is not known")
         : Optional.empty();
   }
 }

@@ -53,7 +53,7 @@ public final class LeftoverSlots {
 
   public Step step() {
     return Step.named("drop the slots of a former primary")
-        .description("Let this replica keep no log for those who follow the primary")
+        .description("Let this replica keep no WAL for those who follow the primary")
         .check(step -> slots().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
         .action(this::drop);
   }

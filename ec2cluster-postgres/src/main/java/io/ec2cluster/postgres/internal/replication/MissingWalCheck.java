@@ -30,7 +30,7 @@ public final class MissingWalCheck {
     if (!waits) {
       return Optional.empty();
     }
-    // One that still replays the log on its disk may have more than it reports.
+    // One that still replays the WAL on its disk may have more than it reports.
     Optional<CandidateStatus> own =
         server
             .sql()
@@ -46,7 +46,7 @@ public final class MissingWalCheck {
         .filter(at -> isGone(primary, own.get().systemIdentifier(), at))
         .map(
             at ->
-                "the primary %s does not have the log any more that this replica needs, from %s on"
+                "the primary %s does not have the WAL any more that this replica needs, from %s on"
                     .formatted(primary, at.text()));
   }
 

@@ -134,7 +134,7 @@ public final class ReplicationStatusReader {
           : Optional.empty();
     }
     return candidateStatus.get().replaysOwnLog() && new StandbyConfig(server).streams()
-        ? Optional.of("still replays the log on its disk")
+        ? Optional.of("still replays the WAL on its disk")
         : Optional.empty();
   }
 

@@ -312,7 +312,7 @@ public final class ServerControl {
     acts.forEach(
         (pid, title) -> {
           if (isLogicalSender(title)) {
-            step.note("a reader of the log held the stop up, and was disconnected: " + title);
+            step.note("a reader of the WAL held the stop up, and was disconnected: " + title);
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
           }
         });

@@ -182,7 +182,7 @@ public final class Rejoin {
       }
     }
     return Optional.of(
-        "the primary does not have the log any more that %s needs, from %s on"
+        "the primary does not have the WAL any more that %s needs, from %s on"
             .formatted(server.data().path(), local.checkpoint()));
   }
 

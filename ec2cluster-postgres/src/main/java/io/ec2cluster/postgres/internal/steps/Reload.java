@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -299,8 +300,11 @@ public final class Reload implements Maintenance {
 
   @Override
   public Set<String> overridden() {
+    // A setting that is not written yet would seem to lose against any earlier line.
     return server.settings().manage()
-        ? server.config().overridden(server.sizedSettings()).keySet()
+        ? Sets.intersection(
+            server.config().overridden(server.sizedSettings()).keySet(),
+            server.config().ownedValues().keySet())
         : Set.of();
   }
 

@@ -145,7 +145,7 @@ public final class ReplicaPreparation {
     return plan.streams()
         ? List.of(
             Step.named("reserve a replication slot")
-                .description("Let the primary keep the log that this replica needs")
+                .description("Let the primary keep the WAL that this replica needs")
                 .check(check)
                 .undo(this::releaseSlot)
                 .action(this::reserveSlot))

@@ -82,7 +82,7 @@ public final class StopSteps {
     for (List<String> slot : server.sql(server.startTimeout()).rows("CHECKPOINT;" + LOCAL_SLOTS)) {
       step.note(
           ("the logical replication slot %1$s stays on this node: its reader loses its place, and needs a"
-                  + " new slot on the new primary. Here it holds back the log until you run SELECT"
+                  + " new slot on the new primary. Here it holds back the WAL until you run SELECT"
                   + " pg_drop_replication_slot('%1$s')")
               .formatted(slot.get(0)));
     }

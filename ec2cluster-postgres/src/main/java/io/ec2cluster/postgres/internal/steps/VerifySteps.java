@@ -126,7 +126,7 @@ public final class VerifySteps {
       throw new DeadlineException(
           late.getMessage()
               + (plan().streams()
-                  ? ". Where the primary has removed the log that it needs, 'ec2cluster rejoin"
+                  ? ". Where the primary has removed the WAL that it needs, 'ec2cluster rejoin"
                       + " --reclone' here makes a fresh copy"
                   : "")
               + server.control().logOfStart(),

@@ -56,7 +56,7 @@ class RouteTest {
 
     assertThat(spans())
         .containsExactly(
-            "a 21-30 the archived log has a hole from 000000010000000000000004 to 000000010000000000000005",
+            "a 21-30 the archived WAL has a hole from 000000010000000000000004 to 000000010000000000000005",
             "b 81-90 latest");
     assertThat(Route.to(Optional.of(Instant.ofEpochSecond(50)), routes(OptionalInt.empty())))
         .isEmpty();
@@ -107,7 +107,7 @@ class RouteTest {
 
     assertThat(spans())
         .containsExactly(
-            "a 21-30 the archived log has a hole at 000000010000000000000004", "a 75-90 latest");
+            "a 21-30 the archived WAL has a hole at 000000010000000000000004", "a 75-90 latest");
   }
 
   @Test

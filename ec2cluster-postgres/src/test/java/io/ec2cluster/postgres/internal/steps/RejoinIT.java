@@ -225,7 +225,7 @@ class RejoinIT {
     RunResult refused = rejoin(Rejoining.inPlace());
 
     assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
-    assertThat(refused.message()).contains("does not have the log any more", "--reclone");
+    assertThat(refused.message()).contains("does not have the WAL any more", "--reclone");
     assertFollows(rejoin(RECLONE));
   }
 
