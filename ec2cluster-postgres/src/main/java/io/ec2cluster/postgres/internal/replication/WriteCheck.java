@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
@@ -38,22 +39,25 @@ public final class WriteCheck {
   private static final List<String> DAMAGE = List.of("3D000", "58", "XX");
 
   /**
-   * A role that only reads is usual, and is not reported. A limit of -2 marks a database whose drop
-   * was interrupted, which the server does not count.
+   * A role that only reads is usual, and is not reported. Neither is a database that admits no
+   * clients, or a migration's copy: both have to stay read-only. A limit of -2 marks a database
+   * whose drop was interrupted, which the server does not count.
    */
   private static final String QUESTION =
       """
       SELECT %s,
              (SELECT string_agg(to_json(datname)::text, ', ' ORDER BY datname)
               FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase
-              WHERE setrole = 0 AND EXISTS (SELECT FROM unnest(setconfig) AS line
-                WHERE line ~* '^default_transaction_read_only=(on|t|y|1)')),
+              WHERE setrole = 0 AND datallowconn AND datconnlimit <> 0
+                AND NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '%s')
+                AND EXISTS (SELECT FROM unnest(setconfig) AS line
+                  WHERE line ~* '^default_transaction_read_only=(on|t|y|1)')),
              to_json(datname)::text, greatest(age(datfrozenxid), mxid_age(datminmxid)) AS oldest,
              %s
       FROM pg_database, current_setting('synchronous_standby_names') AS names
       WHERE datconnlimit <> -2 ORDER BY oldest DESC LIMIT 1;
       """
-          .formatted(READ_ONLY, AWAITS_NOBODY);
+          .formatted(READ_ONLY, SlotName.OF_MIGRATION, AWAITS_NOBODY);
 
   /**
    * The server gives out no more ids 3 million before the wraparound, and warns in its log from 40

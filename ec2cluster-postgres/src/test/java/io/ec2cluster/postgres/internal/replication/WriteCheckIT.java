@@ -82,6 +82,25 @@ class WriteCheckIT {
   }
 
   @Test
+  void aDatabaseThatAMigrationKeepsReadOnlyIsNothing() {
+    cluster.sql(primary, "CREATE DATABASE shop;");
+    cluster.sql(primary, "ALTER DATABASE shop SET " + SETTING + " = on;");
+    try {
+      for (String fence :
+          List.of(
+              "ALTER DATABASE shop CONNECTION LIMIT 0;",
+              "ALTER DATABASE shop ALLOW_CONNECTIONS false CONNECTION LIMIT -1;",
+              "ALTER DATABASE shop ALLOW_CONNECTIONS true; CREATE SCHEMA ec2cluster_migration;")) {
+        cluster.sql(primary, fence);
+        assertThat(findings(primary)).as(fence).isEmpty();
+      }
+    } finally {
+      cluster.sql(primary, "DROP DATABASE shop;");
+      cluster.sql(primary, "DROP SCHEMA IF EXISTS ec2cluster_migration;");
+    }
+  }
+
+  @Test
   void commitsThatWaitForNoConnectedReplicaAreAProblemAndAReplicaSaysSoBefore() {
     try {
       setStandbys("gone");
