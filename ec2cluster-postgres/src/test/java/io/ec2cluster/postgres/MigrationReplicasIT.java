@@ -162,6 +162,9 @@ class MigrationReplicasIT {
     servers.sql(source, SHOP, create.formatted("pg_1_sync_2_3"));
     servers.sql(source, "postgres", create.formatted("pg_4_sync_5_6"));
     servers.sql(source, "postgres", create.formatted("ec2cluster_migration_audit"));
+    assertThat(cluster.run(cluster.engine(source).prepareHandover()).notes())
+        .filteredOn(note -> note.contains("--copy-again"))
+        .hasSize(1);
     cluster.stop(source, "fast");
     cluster.run(cluster.engine(ofSource).promote(TestCluster.promoted(ofSource, List.of())));
 

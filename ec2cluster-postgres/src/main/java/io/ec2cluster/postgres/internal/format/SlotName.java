@@ -27,8 +27,11 @@ public final class SlotName {
    */
   public static final int MAY_BE_LOST = 13;
 
-  /** Begins the name of a migration's logical slot, before its id and the database's number. */
+  /** Begins the names of a migration's objects, and is that of the schema with its record. */
   public static final String OF_MIGRATION = "ec2cluster_migration";
+
+  /** Matches a migration's logical slot, which has its id and the database's number. */
+  public static final String MIGRATION_PATTERN = "^" + OF_MIGRATION + "_[0-9a-f]{8}_[0-9]+$";
 
   private SlotName() {}
 

@@ -33,12 +33,12 @@ public final class LeftoverSlots {
   private static final String OF_MIGRATIONS =
       """
       WITH slot AS (
-        SELECT *, slot_name ~ '^%s_[0-9a-f]{8}_[0-9]+$' AS ours, slot_name ~ '^pg_[0-9]+_sync_' AS of_table
+        SELECT *, slot_name ~ '%s' AS ours, slot_name ~ '^pg_[0-9]+_sync_' AS of_table
         FROM pg_replication_slots WHERE slot_type = 'logical')
       SELECT slot_name FROM slot WHERE pg_is_in_recovery() AND NOT active AND (ours OR of_table AND database IN (
         SELECT database FROM slot GROUP BY database HAVING bool_or(ours) AND bool_and(ours OR of_table)));
       """
-          .formatted(SlotName.OF_MIGRATION);
+          .formatted(SlotName.MIGRATION_PATTERN);
 
   private static final String OF_PRIMARY =
       "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE failover";

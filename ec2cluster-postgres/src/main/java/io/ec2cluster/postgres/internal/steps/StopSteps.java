@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Action;
@@ -80,12 +81,19 @@ public final class StopSteps {
 
   private void checkpoint(StepContext step) throws InterruptedException {
     for (List<String> slot : server.sql(server.startTimeout()).rows("CHECKPOINT;" + LOCAL_SLOTS)) {
-      step.note(
-          ("the logical replication slot %1$s stays on this node: its reader loses its place, and needs a"
-                  + " new slot on the new primary. Here it holds back the WAL until you run SELECT"
-                  + " pg_drop_replication_slot('%1$s')")
-              .formatted(slot.get(0)));
+      step.note(leftBehind(slot.get(0)));
     }
+  }
+
+  private static String leftBehind(String slot) {
+    if (slot.matches(SlotName.MIGRATION_PATTERN)) {
+      return "a migration loses its slot %s: it then needs 'ec2cluster migrate start' with --copy-again, or after its switch has no way back"
+          .formatted(slot);
+    }
+    return ("the logical replication slot %1$s stays on this node: its reader loses its place, and needs a"
+            + " new slot on the new primary. Here it holds back the WAL until you run SELECT"
+            + " pg_drop_replication_slot('%1$s')")
+        .formatted(slot);
   }
 
   void stopAndProve(StepContext step) throws InterruptedException {
