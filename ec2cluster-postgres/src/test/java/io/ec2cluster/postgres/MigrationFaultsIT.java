@@ -422,14 +422,37 @@ class MigrationFaultsIT {
               return real.run(command);
             });
 
-    servers.switchOver(5);
+    Report failed = servers.switchOver(5);
 
+    assertThat(failed.message()).doesNotContain("NOT taken back");
+    assertThat(failed.notes()).anyMatch(note -> note.endsWith("to clean up"));
     servers.asApp(source, "DELETE FROM orders WHERE id = 1");
     servers.wrapCommands(real -> real);
     servers.newCluster.start(target);
     assertThat(servers.status().state()).isEqualTo(MigrationStatus.State.SWITCHING);
     servers.end("abort", 0);
     servers.assertNothingIsLeft();
+  }
+
+  @Test
+  void sourceThatDiesBehindTheFenceIsReportedAsClosed() {
+    servers.start(0);
+    servers.wrapCommands(
+        real ->
+            command -> {
+              if (command.input().orElse("").contains("setval(")) {
+                servers.oldCluster.stop(source, "immediate");
+              }
+              return real.run(command);
+            });
+
+    assertThat(servers.switchOver(5).notes())
+        .anyMatch(note -> note.startsWith("the source may still be closed"));
+
+    servers.wrapCommands(real -> real);
+    servers.oldCluster.start(source);
+    servers.end("abort", 0);
+    servers.asApp(source, "DELETE FROM orders WHERE id = 1");
   }
 
   @Test

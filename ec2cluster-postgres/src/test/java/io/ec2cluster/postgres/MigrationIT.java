@@ -115,6 +115,7 @@ class MigrationIT {
 
       writer.assertAllOn(servers.target);
     }
+    assertThat(servers.switchOver(3, "--back").message()).contains("offline move");
     assertThat(
             servers.asApp(
                 servers.target, "SELECT concat(entry, n, length(lo_get(4711))) FROM cache, later"))

@@ -21,12 +21,14 @@ final class Fallback {
             step -> {
               // A decision of the killed command that is still on its way fails from now on.
               sides.record(sides.migration());
-              run(sides.migration(), step);
+              Migration fencing = sides.migration();
+              reopen(fencing, step);
+              cleanUp(fencing, step);
             });
   }
 
-  /** The writer comes first and needs no other server, because the other one may be the cause. */
-  void run(Migration fencing, StepContext step) throws InterruptedException {
+  /** Needs no other server than the writer, because the other one may be the cause. */
+  void reopen(Migration fencing, StepContext step) throws InterruptedException {
     Site writer = sides.writer();
     sides.endOtherSessions(writer);
     for (Migration.Copy copy : fencing.copies()) {
@@ -39,10 +41,14 @@ final class Fallback {
     }
     clients.resume(step);
     step.note(writer.name() + " takes writes as before");
+  }
+
+  /** Removes what the switch has prepared, which needs both servers. */
+  void cleanUp(Migration fencing, StepContext step) throws InterruptedException {
     sides.reread();
     if (fencing.method() == Migration.Method.REVERSIBLE) {
       for (Migration.Copy copy : fencing.copies()) {
-        sides.unlink(writer, copy, step);
+        sides.unlink(sides.writer(), copy, step);
       }
     }
     sides.record(sides.migration().at(Migration.Stage.STEADY));

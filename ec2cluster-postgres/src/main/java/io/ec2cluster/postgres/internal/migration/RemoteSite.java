@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
@@ -183,7 +184,11 @@ final class RemoteSite implements Site, AutoCloseable {
   private EnvironmentException failed(String database, SQLException failure) {
     return new EnvironmentException(
         "the source at %s, asked as '%s' in the database '%s': %s"
-            .formatted(endpoint, endpoint.user(), database, failure.getMessage()),
+            .formatted(
+                endpoint,
+                endpoint.user(),
+                database,
+                CharMatcher.is('.').trimTrailingFrom(String.valueOf(failure.getMessage()))),
         failure);
   }
 

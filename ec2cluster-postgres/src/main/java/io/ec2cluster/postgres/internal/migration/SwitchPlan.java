@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
@@ -69,27 +70,21 @@ final class SwitchPlan {
     }
     if (!isDecided()
         || Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
-      steps.add(
-          Step.named(isReversible() ? "turn the replication around" : "remove the replication")
-              .description(
-                  isReversible()
-                      ? "Let %s follow %s".formatted(from.name(), to.name())
-                      : "Drop slots, subscriptions and publications")
-              .action(this::tidy));
+      steps.add(tidying().action(this::tidy));
     }
-    sides
-        .server()
-        .context()
-        .conclude(
-            () ->
-                Optional.of(
-                    to.name()
-                        + (clients.areForwarded()
-                            ? " takes the writes, and the clients of "
-                                + from.name()
-                                + " are forwarded to it"
-                            : " takes the writes: point the clients there")));
+    String conclusion = conclusion(migration);
+    sides.server().context().conclude(() -> Optional.of(conclusion));
     return steps.isEmpty() ? Plan.empty() : sides.plan(steps);
+  }
+
+  private String conclusion(Migration before) {
+    if (isDecided() && before.stage() == Migration.Stage.STEADY) {
+      return to.name() + " already takes the writes";
+    }
+    return clients.areForwarded()
+        ? "%s takes the writes, and the clients of %s are forwarded to it"
+            .formatted(to.name(), from.name())
+        : to.name() + " takes the writes: point the clients there";
   }
 
   private void requirePossible(Migration migration) {
@@ -98,7 +93,9 @@ final class SwitchPlan {
     }
     if (options.back() && !isReversible()) {
       throw new RefusedException(
-          "there is no way back, because the migration was started without --reverse");
+          offline
+              ? "an offline move has no way back"
+              : "there is no way back, because the migration was started without --reverse");
     }
     if (!isDecided()
         && Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
@@ -306,18 +303,33 @@ final class SwitchPlan {
     if (fenced.isEmpty()) {
       return;
     }
-    if (deciding && !isDecided()) {
-      sides.reread();
-      // Makes a write that is still on its way fail.
-      sides.record(sides.migration());
+    Fallback fallback = new Fallback(sides, clients);
+    try {
+      if (deciding && !isDecided()) {
+        sides.reread();
+        // Makes a write that is still on its way fail.
+        sides.record(sides.migration());
+      }
+      if (isDecided()) {
+        step.notDone(
+            "the switch is decided, so "
+                + from.name()
+                + " stays fenced: repeat the command to complete it");
+        return;
+      }
+      fallback.reopen(fenced.get(), step);
+    } catch (EnvironmentException | DeadlineException failure) {
+      step.note(
+          from.name()
+              + " may still be closed, also after a failover or restart: repeat the command as soon as both sides have a primary");
+      throw failure;
     }
-    if (isDecided()) {
-      step.notDone(
-          "the switch is decided, so "
-              + from.name()
-              + " stays fenced: repeat the command to complete it");
-    } else {
-      new Fallback(sides, clients).run(fenced.get(), step);
+    try {
+      fallback.cleanUp(fenced.get(), step);
+    } catch (EnvironmentException | DeadlineException failure) {
+      step.note(
+          failure.getMessage()
+              + ". Once both sides have a primary, repeat the command to clean up");
     }
   }
 
@@ -334,6 +346,19 @@ final class SwitchPlan {
     }
     clients.redirect();
     sides.record(sides.migration().at(Migration.Stage.TIDYING));
+  }
+
+  private Step.Builder tidying() {
+    return switch (sides.migration().method()) {
+      case REVERSIBLE ->
+          Step.named("turn the replication around")
+              .description("Let %s follow %s".formatted(from.name(), to.name()));
+      case ONLINE ->
+          Step.named("remove the replication")
+              .description("Drop slots, subscriptions and publications");
+      case OFFLINE ->
+          Step.named("analyse the tables").description("Collect statistics for the planner");
+    };
   }
 
   private void tidy(StepContext step) throws InterruptedException {
