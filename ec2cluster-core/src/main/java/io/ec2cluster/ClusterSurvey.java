@@ -20,10 +20,15 @@ import java.util.stream.Collectors;
  * @param address how the cluster is found
  * @param primary its own primary
  * @param agents the agents of all members, in the form that {@link #ask} takes
+ * @param forwardsTo the cluster to which it sends its clients
  * @param obstacles why it cannot forward its clients, each with its remedy
  */
 public record ClusterSurvey(
-    ClusterAddress address, Primary primary, String agents, List<String> obstacles) {
+    ClusterAddress address,
+    Primary primary,
+    String agents,
+    Optional<ClusterAddress> forwardsTo,
+    List<String> obstacles) {
   /** Copies the list. */
   public ClusterSurvey {
     obstacles = List.copyOf(obstacles);
@@ -69,6 +74,7 @@ public record ClusterSurvey(
         all.members().stream()
             .map(member -> agentOf(member, contact).toString())
             .collect(Collectors.joining(",")),
+        all.forwardsTo(),
         obstacles);
   }
 

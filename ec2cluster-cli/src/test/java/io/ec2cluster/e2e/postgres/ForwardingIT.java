@@ -113,6 +113,7 @@ class ForwardingIT {
     anOrdinaryUserGivesNoOrders();
     aSwitchThatFailsLetsTheClientsGoOn();
     noTransactionFailsOnTheWayForthAndBack();
+    anAbortSaysThatTheNewNamesStayForwarded();
     aKilledSwitchIsCompleted();
     theOldClusterFollowsAHandoverAndOutlivesItsOwn();
     theOldClusterReclaimsItsClients();
@@ -140,6 +141,8 @@ class ForwardingIT {
         () ->
             assertThat(start().expect(3).text("message"))
                 .contains("in the source, the agent of i-12", "does not answer", "no superuser"));
+    assertThat(migrate("start", "--from", newSecond.address() + ":" + agentPort).text("message"))
+        .contains("leads to this cluster");
     oldNodes.sql(oldFirst, "ALTER ROLE migrator SUPERUSER");
     startAgent(oldSecond);
     agent(oldSecond).await("/replica", 200);
@@ -151,6 +154,8 @@ class ForwardingIT {
             oldFirst.address() + ":" + agentPort,
             "/root/old.password",
             password.toString()));
+    assertThat(asText(newFirst, "migrate", "switch", "--back").errors())
+        .contains("already takes the writes");
     member.awaitServing(oldFirst);
     remote.awaitServing(oldFirst);
   }
@@ -203,7 +208,8 @@ class ForwardingIT {
       Eventually.holds(
           () -> assertThatThrownBy(() -> ask(reader, "SELECT 1")).isInstanceOf(SQLException.class));
     }
-    assertThat(oldNodes.status(oldFirst).expect(0).output()).contains(NEW_NAME);
+    assertThat(asText(oldFirst, "status").output())
+        .contains("forwarded to " + NEW_NAME, OLD_NAME + " -> " + NEW_NAME);
 
     migrate("switch", "--back").expect(0);
     assertLeadTo(oldFirst);
@@ -212,6 +218,13 @@ class ForwardingIT {
 
     member.assertUnharmed(ofMember, query -> shop(oldFirst, query));
     remote.assertUnharmed(ofRemote, query -> shop(oldFirst, query));
+  }
+
+  private void anAbortSaysThatTheNewNamesStayForwarded() {
+    assertThat(migrate("abort").expect(0).output()).contains("lease reclaim");
+    assertForwards(newNodes, NEW_NAME, OLD_NAME);
+    newNodes.sql(newFirst, "DROP DATABASE shop");
+    start().expect(0);
   }
 
   private void aKilledSwitchIsCompleted() throws Exception {
@@ -230,6 +243,7 @@ class ForwardingIT {
   private void theOldClusterFollowsAHandoverAndOutlivesItsOwn() {
     oldNodes.start(oldFirst, "handover").await().expect(0);
     assertLeadTo(newFirst);
+    assertThat(migrate("status").output()).contains(oldSecond.address() + ":" + oldNodes.port());
     migrate("finish").expect(0);
     for (Node node : List.of(oldSecond, newFirst)) {
       assertThat(
@@ -326,6 +340,10 @@ class ForwardingIT {
         .start(
             newFirst, Stream.concat(Stream.of("migrate"), Stream.of(words)).toArray(String[]::new))
         .await();
+  }
+
+  private ToolResult asText(Node node, String... words) {
+    return nodesOf(node).startWithText(node, words).await().expect(0);
   }
 
   private void startAgent(Node node) {

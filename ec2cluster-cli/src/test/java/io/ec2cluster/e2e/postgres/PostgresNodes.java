@@ -255,6 +255,13 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
         environments.getOrDefault(node.id(), Map.of()));
   }
 
+  /** Like {@link #start}, with the output that a user reads. */
+  ToolRun startWithText(Node node, String... command) {
+    List<String> arguments = new ArrayList<>(arguments(node, command));
+    arguments.set(arguments.indexOf("json"), "text");
+    return tool.start(Tool.launcher(), arguments, Map.of());
+  }
+
   /** Which version a node's commands are of from now on. */
   void launcher(Node node, Path launcher) {
     launchers.put(node.id(), launcher);

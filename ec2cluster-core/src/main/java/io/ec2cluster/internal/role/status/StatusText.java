@@ -116,22 +116,19 @@ final class StatusText {
     report.claimedAt().ifPresent(value -> line(text, "claimed", value.toString()));
     report.publishedAt().ifPresent(value -> line(text, "published", value.toString()));
     report.former().ifPresent(value -> line(text, "before it", value));
+    Optional<String> forwardsTo = report.storage().flatMap(StorageReport::forwardsTo);
+    List<String> targets = forwardsTo.map(List::of).orElse(report.primaryTargets());
     line(
         text,
         "primary name",
         report.primaryName()
             + " -> "
-            + (report.primaryTargets().isEmpty()
-                ? "(none)"
-                : String.join(", ", report.primaryTargets())));
+            + (targets.isEmpty() ? "(none)" : String.join(", ", targets)));
     report
         .storage()
         .filter(any -> report.present())
         .ifPresent(storage -> line(text, "format", StorageStatus.format(storage)));
-    report
-        .storage()
-        .flatMap(StorageReport::forwardsTo)
-        .ifPresent(other -> line(text, "clients", "forwarded to " + other));
+    forwardsTo.ifPresent(other -> line(text, "clients", "forwarded to " + other));
     report
         .storage()
         .flatMap(StorageStatus::mirror)

@@ -33,7 +33,14 @@ final class Clusters {
   }
 
   /** What {@code --from} leads to. */
-  record Found(Endpoint endpoint, Optional<Source> cluster) {}
+  record Found(Endpoint endpoint, Optional<Source> cluster) {
+    boolean isClusterOf(Server server) {
+      return cluster
+              .map(Source::name)
+              .equals(Optional.of(server.context().names().primary().text()))
+          && endpoint.host().equals(server.serverSettings().ownHost());
+    }
+  }
 
   /** Reads {@code [USER@]NAME[:AGENT-PORT]} and asks those agents, or else reads a URL. */
   static Found find(String from, Optional<Secret> password) throws InterruptedException {

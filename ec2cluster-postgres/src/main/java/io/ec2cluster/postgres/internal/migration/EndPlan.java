@@ -47,7 +47,26 @@ final class EndPlan {
                 Optional.of(
                     "this cluster keeps its read-only copies of %s: drop them before another start"
                         .formatted(Problems.listed(before.databases()))));
+    if (before.sourceCluster().isPresent()) {
+      warnOfForwarding();
+    }
     return plan();
+  }
+
+  /** A switch back has left it, and clients that were given the new names depend on it. */
+  private void warnOfForwarding() throws InterruptedException {
+    try {
+      Clusters.own(sides.server())
+          .forwardsTo()
+          .ifPresent(
+              other ->
+                  warnings.add(
+                      "this cluster still forwards its clients to %s: once none is left, 'ec2cluster lease reclaim' ends that"
+                          .formatted(other.primaryName())));
+    } catch (EnvironmentException silent) {
+      warnings.add(
+          "could not check whether this cluster forwards its clients: " + silent.getMessage());
+    }
   }
 
   Plan finish() throws InterruptedException {

@@ -125,6 +125,10 @@ public final class MigrationOperations {
 
   private Migration begin(Clusters.Found source, Migration.Method method)
       throws InterruptedException {
+    if (source.isClusterOf(server)) {
+      throw new RefusedException(
+          "--from leads to this cluster: give the old cluster's primary name, and run the command on the new cluster's primary");
+    }
     try (RemoteSite unknown = new RemoteSite(source.endpoint(), Optional.empty(), application)) {
       return Migration.begin(
           HexFormat.of().toHexDigits(server.context().random().nextInt()),

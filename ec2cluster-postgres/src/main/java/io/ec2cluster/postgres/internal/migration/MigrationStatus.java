@@ -97,7 +97,7 @@ public record MigrationStatus(
     MigrationStatus status =
         new MigrationStatus(
             state(migration),
-            Optional.of(migration.source().toString()),
+            Optional.of(sides.source().endpoint().toString()),
             Optional.of(migration.method()),
             databases,
             obstacles,
