@@ -107,6 +107,11 @@ Parameters:
     Default: "no"
     AllowedValues: ["no", "yes"]
     Description: yes, those clients also reach port 8008, where the agents tell them who the primary is. It has no password.
+  PeerSecurityGroup:
+    Type: String
+    Default: ""
+    AllowedPattern: (sg-[0-9a-f]+)?
+    Description: The MemberSecurityGroup of a cluster that data moves to or from, which then reaches ports 5432 and 8008; empty for none.
   AlarmTopic:
     Type: String
     Default: ""
@@ -134,6 +139,7 @@ Conditions:
   AdmitsToAgents: !Equals [!Ref ClientsReachAgents, "yes"]
   CidrReachesAgents: !And [!Condition AdmitsToAgents, !Condition HasClientCidr]
   GroupReachesAgents: !And [!Condition AdmitsToAgents, !Condition HasClientSecurityGroup]
+  HasPeer: !Not [!Equals [!Ref PeerSecurityGroup, ""]]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopic, ""]]
   MakesDynamoDbEndpoint: !Not [!Equals [!Ref DynamoDbEndpointRouteTables, ""]]
   MakesS3Endpoint: !Not [!Equals [!Ref S3EndpointRouteTables, ""]]
@@ -310,6 +316,28 @@ Resources:
       FromPort: 8008
       ToPort: 8008
       SourceSecurityGroupId: !Ref ClientSecurityGroup
+
+  FromPeer:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasPeer
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: the other cluster of a migration
+      IpProtocol: tcp
+      FromPort: 5432
+      ToPort: 5432
+      SourceSecurityGroupId: !Ref PeerSecurityGroup
+
+  AgentsFromPeer:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasPeer
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: the other cluster of a migration
+      IpProtocol: tcp
+      FromPort: 8008
+      ToPort: 8008
+      SourceSecurityGroupId: !Ref PeerSecurityGroup
 
   Role:
     Type: AWS::IAM::Role

@@ -80,7 +80,7 @@ resource "aws_security_group" "nodes" {
     to_port         = local.port
     self            = true
     cidr_blocks     = var.client_cidrs
-    security_groups = concat(var.client_security_group_ids, aws_security_group.load_balancer[*].id)
+    security_groups = concat(var.client_security_group_ids, var.peer_security_group_ids, aws_security_group.load_balancer[*].id)
   }
 
   ingress {
@@ -90,7 +90,7 @@ resource "aws_security_group" "nodes" {
     to_port         = local.agent_port
     self            = true
     cidr_blocks     = var.clients_reach_agents ? var.client_cidrs : []
-    security_groups = concat(var.clients_reach_agents ? var.client_security_group_ids : [], aws_security_group.load_balancer[*].id)
+    security_groups = concat(var.clients_reach_agents ? var.client_security_group_ids : [], var.peer_security_group_ids, aws_security_group.load_balancer[*].id)
   }
 
   egress {

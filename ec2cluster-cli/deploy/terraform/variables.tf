@@ -106,6 +106,18 @@ variable "clients_reach_agents" {
   nullable    = false
 }
 
+variable "peer_security_group_ids" {
+  description = "The security_group_id of a cluster that data moves to or from, which then reaches the engine's port and the agents."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for id in var.peer_security_group_ids : can(regex("^sg-[0-9a-f]+$", id))])
+    error_message = "Expected ids of security groups, such as sg-0123abcd."
+  }
+}
+
 variable "extra_security_group_ids" {
   description = "Further security groups of the nodes, for rules of your own such as ssh or Prometheus."
   type        = list(string)

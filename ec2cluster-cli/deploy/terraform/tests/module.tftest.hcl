@@ -188,6 +188,20 @@ run "load_balancer" {
   }
 }
 
+run "a_peer_reaches_both_ports" {
+  command = plan
+
+  variables {
+    client_security_group_ids = ["sg-0a"]
+    peer_security_group_ids   = ["sg-0b"]
+  }
+
+  assert {
+    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => join(" ", rule.security_groups) } == { 5432 = "sg-0a sg-0b", 8008 = "sg-0b" }
+    error_message = "The other cluster must reach the server and the agents, and clients only the server."
+  }
+}
+
 run "wrong_values_are_refused" {
   command = plan
 
@@ -200,6 +214,7 @@ run "wrong_values_are_refused" {
     program                   = { url = "s3://programs/it's.deb", sha256 = "0000000000000000000000000000000000000000000000000000000000000000" }
     client_cidrs              = ["10.0.0.1"]
     client_security_group_ids = ["web"]
+    peer_security_group_ids   = ["newdb"]
     instance_count            = 2.5
     volume_size               = 4
     backup_bucket             = "s3://backups"
@@ -213,7 +228,7 @@ run "wrong_values_are_refused" {
   expect_failures = [
     var.name, var.engine, var.vpc_id, var.subnet_ids, var.hosted_zone, var.program, var.client_cidrs,
     var.client_security_group_ids, var.instance_count, var.volume_size, var.backup_bucket, var.failover, var.handover_time,
-    var.extra_packages, var.alarm_topic_arns, var.gateway_endpoints,
+    var.extra_packages, var.alarm_topic_arns, var.gateway_endpoints, var.peer_security_group_ids,
   ]
 }
 

@@ -29,6 +29,7 @@ class TerraformApplyIT {
       """;
   private static final String FIRST_DEBIAN = "module.cluster.terraform_data.first_debian";
   private static final String PROTECTED = "This would destroy the cluster";
+  private static final String TAKEN_OVER = "of-an-earlier-cluster";
 
   @Test
   void clusterIsCreatedProtectedAndDestroyedWithoutItsBackups(@TempDir Path folder)
@@ -62,11 +63,14 @@ class TerraformApplyIT {
           .contains("aws_autoscaling_lifecycle_hook.departure will be updated in-place")
           .contains("Plan: 0 to add, 1 to change, 0 to destroy.");
 
+      String secret = "--secret-id=" + project.output("application_secret_arn");
+      project.aws("secretsmanager", "put-secret-value", secret, "--secret-string=" + TAKEN_OVER);
       String changes = "deletion_protection = false\nhandover_time = 60\nvolume_size = 80";
       project.configure(ARGUMENTS.formatted("postgres", changes));
       project.apply();
       assertThat(instances(project)).isEqualTo(instances);
-      assertThat(passwords(project)).isEqualTo(passwords);
+      assertThat(passwords(project))
+          .containsExactly(passwords.get(0), TAKEN_OVER, passwords.get(2));
 
       // The state of a module from before Debian 13 was the default.
       assertThat(project.attempt("state", "rm", FIRST_DEBIAN).exitCode()).isZero();

@@ -70,6 +70,11 @@ public abstract class GroupTemplateContract {
   }
 
   private TemplateStack create(Map<String, String> more) throws IOException, InterruptedException {
+    return create(stack, more);
+  }
+
+  private TemplateStack create(String name, Map<String, String> more)
+      throws IOException, InterruptedException {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("ClusterName", "maindb");
     parameters.put("HostedZone", "example.org");
@@ -80,7 +85,7 @@ public abstract class GroupTemplateContract {
     parameters.putAll(more);
     // moto does not make the secrets of a template.
     String known = Files.readString(template()).replace("!Ref ApplicationSecret", SECRET);
-    return TemplateStack.create(moto, REGION, stack, known, parameters);
+    return TemplateStack.create(moto, REGION, name, known, parameters);
   }
 
   @Test
@@ -160,6 +165,17 @@ public abstract class GroupTemplateContract {
       assertThat(all(opened, from.formatted(end, AGENT) + "groups/item/groupId"))
           .containsExactly(members);
       assertThat(all(opened, from.formatted(end, AGENT) + "ipRanges/item/cidrIp")).isEmpty();
+    }
+  }
+
+  @Test
+  void peerReachesThePortAndTheAgents() throws IOException, InterruptedException {
+    String peer = create(stack + "-peer", Map.of()).output("MemberSecurityGroup");
+    String opened = create(Map.of("PeerSecurityGroup", peer)).securityGroup("MemberSecurityGroup");
+
+    for (String end : List.of("fromPort", "toPort")) {
+      assertThat(all(opened, "//ipPermissions/item[groups/item/groupId='" + peer + "']/" + end))
+          .containsExactlyInAnyOrder(String.valueOf(port()), AGENT);
     }
   }
 
