@@ -16,6 +16,10 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
     return "primary.%s.%s".formatted(name, Vpc.ZONE);
   }
 
+  String replicaName() {
+    return "replica.%s.%s".formatted(name, Vpc.ZONE);
+  }
+
   /** The node that the primary's name leads to. */
   Host primary() {
     List<Host> named = vpc.resolve(primaryName());

@@ -18,11 +18,11 @@ final class Stack {
   static final String NAME = "maindb";
   static final String APPLICATION_PASSWORD = "of-the-application";
   static final String ADMIN_PASSWORD = "of-the-administrator";
-  private static final String ADMIN_SECRET = "ec2cluster/" + NAME + "/users/admin";
 
   private static final String BUCKET = "programs";
 
   private final Vpc vpc;
+  private final String name;
   private final TemplateStack stack;
   private final List<Host> hosts = new ArrayList<>();
 
@@ -30,11 +30,13 @@ final class Stack {
    * Creates it, without starting its hosts.
    *
    * @param program the package or the jar, which goes to S3
-   * @param parameters the template's, beside those of the network and the program
+   * @param parameters the template's, beside those of the network and the program. A {@code
+   *     ClusterName} names the stack too
    */
   Stack(Vpc vpc, String template, Path program, Map<String, String> parameters)
       throws IOException, InterruptedException {
     this.vpc = vpc;
+    this.name = nameIn(parameters);
     String key = program.getFileName().toString();
     try (S3Client s3 = vpc.client(S3Client.builder().forcePathStyle(true))) {
       s3.createBucket(request -> request.bucket(BUCKET));
@@ -51,10 +53,23 @@ final class Stack {
     }
     if (text.contains("AWS::SecretsManager::Secret")) {
       // moto 5.2.1 makes no secrets of a template.
-      String arn = vpc.account().createSecret(NAME + "/app", APPLICATION_PASSWORD);
+      String arn = vpc.account().createSecret(name + "/app", own(name, APPLICATION_PASSWORD));
       text = text.replace("!Ref ApplicationSecret", arn).replace("${ApplicationSecret}", arn);
     }
-    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, NAME, text, all);
+    this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, name, text, all);
+  }
+
+  private static String nameIn(Map<String, String> parameters) {
+    return parameters.getOrDefault("ClusterName", NAME);
+  }
+
+  /** A second stack shares no password and no host's name with the first. */
+  private static String own(String stack, String ofTheFirst) {
+    return stack.equals(NAME) ? ofTheFirst : ofTheFirst + "-" + stack;
+  }
+
+  private static void createAdminSecret(Vpc vpc, String stack) {
+    vpc.account().createSecret("ec2cluster/" + stack + "/users/admin", own(stack, ADMIN_PASSWORD));
   }
 
   /** The stack of Postgres or Redis, with only the parameters that have no default. */
@@ -65,7 +80,7 @@ final class Stack {
   /** The same with further parameters, or other values. */
   static Stack of(Vpc vpc, Engine engine, Path program, Map<String, String> more)
       throws IOException, InterruptedException {
-    vpc.account().createSecret(ADMIN_SECRET, ADMIN_PASSWORD);
+    createAdminSecret(vpc, nameIn(more));
     return withoutAdmin(vpc, engine, program, more);
   }
 
@@ -75,16 +90,17 @@ final class Stack {
     Stack stack = withoutAdmin(vpc, engine, program, more);
     // The user data compares whole seconds.
     Thread.sleep(1000);
-    vpc.account().createSecret(ADMIN_SECRET, ADMIN_PASSWORD);
+    createAdminSecret(vpc, nameIn(more));
     return stack;
   }
 
   private static Stack withoutAdmin(Vpc vpc, Engine engine, Path program, Map<String, String> more)
       throws IOException, InterruptedException {
-    String parameter = "/ec2cluster/maindb/password";
+    String parameter = "/ec2cluster/" + nameIn(more) + "/password";
+    String password = own(nameIn(more), "of-members");
     try (SsmClient ssm = vpc.client(SsmClient.builder())) {
       ssm.putParameter(
-          request -> request.name(parameter).type(ParameterType.SECURE_STRING).value("of-members"));
+          request -> request.name(parameter).type(ParameterType.SECURE_STRING).value(password));
     }
     Map<String, String> parameters = new HashMap<>();
     parameters.put("ClusterName", NAME);
@@ -115,7 +131,7 @@ final class Stack {
     List<Host> launched = new ArrayList<>();
     for (String id : TemplateStack.all(stack.group(), "//Instances/member/InstanceId")) {
       if (hosts.stream().noneMatch(host -> host.instanceId().equals(id))) {
-        Host host = vpc.host("node" + (hosts.size() + 1), id);
+        Host host = vpc.host(own(name, "node" + (hosts.size() + 1)), id);
         hosts.add(host);
         launched.add(host);
       }

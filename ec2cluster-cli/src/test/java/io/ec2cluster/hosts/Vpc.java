@@ -15,12 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -186,18 +186,19 @@ final class Vpc implements AutoCloseable {
     return zone.contents();
   }
 
-  /** The hosts that a name leads to. */
+  /** The hosts that a name leads to, also by way of other names. */
   List<Host> resolve(String name) {
-    List<String> values =
-        Stream.concat(
-                Stream.of(name),
-                zone.contents().stream()
-                    .filter(set -> set.name().absolute().equals(name + "."))
-                    .filter(set -> set.type() != RecordType.TXT)
-                    .map(RecordSet::values)
-                    .flatMap(List::stream))
-            .map(value -> value.replaceFirst("\\.$", ""))
-            .toList();
+    List<RecordSet> records = zone.contents();
+    List<String> values = new ArrayList<>(List.of(name));
+    for (int next = 0; next < values.size(); next++) {
+      String asked = values.get(next) + ".";
+      records.stream()
+          .filter(set -> set.name().absolute().equals(asked) && set.type() != RecordType.TXT)
+          .flatMap(set -> set.values().stream())
+          .map(value -> value.replaceFirst("\\.$", ""))
+          .filter(value -> !values.contains(value))
+          .forEach(values::add);
+    }
     return hosts.stream()
         .filter(host -> values.contains(host.address()) || values.contains(host.hostname()))
         .toList();
