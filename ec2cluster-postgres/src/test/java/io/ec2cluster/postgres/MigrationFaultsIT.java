@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -482,6 +484,31 @@ class MigrationFaultsIT {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void sourceThatTakesWritesAgainStopsTheFinishUntilItIsForcedOrGone(boolean forced) {
+    servers.start(0);
+    servers.switchOver(0);
+    assertThat(servers.status().obstacles()).isEmpty();
+    servers.sql(
+        source,
+        "postgres",
+        "ALTER DATABASE shop ALLOW_CONNECTIONS true; ALTER DATABASE shop RESET default_transaction_read_only");
+
+    assertThat(servers.status().obstacles()).anyMatch(one -> one.contains("takes writes again"));
+    assertThat(servers.end("finish", 3).message()).contains("takes writes again", "--force");
+
+    if (!forced) {
+      servers.oldCluster.stop(source, "immediate");
+      assertThat(servers.status().obstacles()).isEmpty();
+    }
+    assertThat(
+            servers
+                .run(target, "finish", new MigrateEndOptions(Optional.empty(), forced), 0)
+                .notes())
+        .anyMatch(note -> note.contains(forced ? "takes writes again" : "could not check"));
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       value = {
@@ -615,6 +642,200 @@ class MigrationFaultsIT {
     assertThat(servers.end("finish", 5).message()).contains("another server answers there");
 
     servers.asApp(target, "DELETE FROM orders");
+  }
+
+  /**
+   * Leaves the switch recorded and the clients let in, and the source closed and not cleaned up.
+   */
+  private void interruptCleanUp() {
+    servers.start(0);
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.input().orElse("").contains(" DISABLE")
+                    ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.switchOver(5);
+    servers.wrapCommands(real -> real);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void clientThatSlipsIntoTheOldDatabaseDuringARepeatedCleanUpIsKeptOutOrReported(boolean superuser)
+      throws Exception {
+    if (superuser) {
+      servers.useSuperuser();
+    }
+    interruptCleanUp();
+    // Prolongs the moment.
+    servers.sql(source, "postgres", "ALTER SYSTEM SET pre_auth_delay = 1");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    AtomicBoolean ended = new AtomicBoolean();
+    AtomicBoolean written = new AtomicBoolean();
+    List<Thread> clients = new ArrayList<>();
+    for (int number = 0; number < 8; number++) {
+      clients.add(new Thread(() -> insist(ended, written)));
+      clients.get(number).start();
+      Thread.sleep(125);
+    }
+
+    Report repeated;
+    try {
+      repeated = servers.switchOver(superuser ? 0 : 3);
+    } finally {
+      ended.set(true);
+      for (Thread client : clients) {
+        client.join();
+      }
+    }
+
+    assertThat(written.get()).isEqualTo(!superuser);
+    assertThat(repeated.message().contains("after the switch in: public.orders"))
+        .isEqualTo(!superuser);
+    servers.sql(source, "postgres", "ALTER SYSTEM RESET pre_auth_delay");
+    servers.sql(source, "postgres", "SELECT pg_reload_conf()");
+    servers.end("finish", superuser ? 0 : 3);
+    servers.run(target, "finish", new MigrateEndOptions(Optional.empty(), true), 0);
+    servers.assertNothingIsLeft();
+    assertThat(servers.asApp(source, "SELECT 1")).isEqualTo("1");
+  }
+
+  private void insist(AtomicBoolean ended, AtomicBoolean written) {
+    while (!ended.get()) {
+      try (Connection client = servers.connect(source, SHOP, "app")) {
+        MigrationServers.value(
+            client, "BEGIN READ WRITE; INSERT INTO orders DEFAULT VALUES; COMMIT");
+        written.set(true);
+      } catch (SQLException keptOut) {
+        // It tries again.
+      }
+    }
+  }
+
+  @Test
+  void oldDatabaseThatIsCleanIsNotOpenedAgain() {
+    servers.start(0);
+    servers.wrapCommands(
+        real ->
+            command ->
+                command.input().orElse("").contains("E'STEADY'")
+                        && command.input().orElse("").contains("E'switched'")
+                    ? new CommandResult(2, false, "", "connection lost", Duration.ZERO)
+                    : real.run(command));
+    servers.switchOver(5);
+    servers.wrapCommands(real -> real);
+    String version = "SELECT xmin FROM pg_database WHERE datname = 'shop'";
+    String before = servers.sql(source, "postgres", version);
+
+    servers.end("finish", 0);
+
+    assertThat(servers.sql(source, "postgres", version)).isEqualTo(before);
+    servers.assertNothingIsLeft();
+  }
+
+  @Test
+  void rowsInAnUnmarkedTableOfAnExtensionAreNamedUnlessThisClusterHasThem() {
+    String table =
+        "CREATE TABLE rules AS SELECT 1 AS n; GRANT SELECT ON rules TO app; ALTER EXTENSION citext ADD TABLE rules";
+    String words = "rows that are not moved: public.rules";
+    servers.sql(source, SHOP, "CREATE EXTENSION citext; " + table);
+    assertThat(servers.start(0, "--offline").notes()).anyMatch(note -> note.contains(words));
+
+    // As the extension's script would.
+    servers.changeCopy(table);
+    assertThat(servers.status().warnings()).isEmpty();
+    servers.sql(source, SHOP, "UPDATE rules SET n = 2");
+
+    assertThat(servers.status().warnings()).singleElement().asString().contains(words);
+    assertThat(servers.switchOver(0).notes()).anyMatch(note -> note.contains(words));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scram-sha-256", "md5"})
+  void declaredUserWithAnotherPasswordThanOnTheSourceIsAnObstacle(String encryption) {
+    PostgresSettings.User app =
+        new PostgresSettings.User(
+            Optional.empty(), Optional.of(servers.newCluster.store("app", "generated")), false);
+    Node declaring =
+        servers.newCluster.again(
+            target, settings -> servers.targetSettings(settings).users(Map.of("app", app)));
+    servers.sql(target, "postgres", "CREATE ROLE app LOGIN PASSWORD 'generated'");
+    servers.sql(
+        source,
+        "postgres",
+        "SET password_encryption = '" + encryption + "'; ALTER ROLE app PASSWORD 'in use'");
+    assertThat(servers.run(declaring, "start", servers.startOptions(), 0).notes())
+        .anyMatch(note -> note.contains("could not be compared with the source's: app"));
+    assertThat(servers.status(declaring).obstacles()).isEmpty();
+
+    servers.useSuperuser();
+
+    assertThat(servers.status(declaring).obstacles())
+        .singleElement()
+        .asString()
+        .contains("another password in this cluster: app");
+    servers.newCluster.store("app", "in use");
+    assertThat(servers.status(declaring).obstacles()).isEmpty();
+
+    servers.run(
+        declaring,
+        "switch",
+        MigrationServers.switchOptions(Duration.ofMinutes(2), Optional.empty()),
+        0);
+    String verifier = "SELECT rolpassword FROM pg_authid WHERE rolname = 'app'";
+    assertThat(
+            servers
+                .sql(target, "postgres", verifier)
+                .equals(servers.sql(source, "postgres", verifier)))
+        .as("a SCRAM secret is taken over, and no weaker one")
+        .isEqualTo(!encryption.equals("md5"));
+  }
+
+  @Test
+  void wayBackThatNoLineAdmitsIsRefusedAtTheStart() throws IOException {
+    servers.useSuperuser();
+    Files.writeString(
+        target.data().resolve("pg_hba.conf"),
+        """
+        local all all peer
+        host all app 127.0.0.0/8 scram-sha-256
+        host replication,other all 127.0.0.0/8 scram-sha-256
+        host all all 0.0.0.0/0 reject
+        """);
+
+    assertThat(servers.start(3, "--reverse").message()).contains("host all ec2cluster_migration");
+  }
+
+  @Test
+  void noRoleBecomesAMemberOfOneThatCanGrantItselfAccessToTheNode() {
+    servers.sql(source, "postgres", "CREATE ROLE staff; GRANT staff TO app");
+    servers.sql(target, "postgres", "CREATE ROLE staff CREATEROLE");
+
+    servers.start(0, "--offline");
+
+    assertThat(servers.sql(target, "postgres", "SELECT pg_has_role('app', 'staff', 'MEMBER')"))
+        .isEqualTo(
+            servers.sql(
+                target, "postgres", "SELECT current_setting('server_version_num')::int >= 160000"));
+  }
+
+  @Test
+  void twoMigrationsFromOneSourceSpareEachOthersSessions() {
+    servers.sql(source, "postgres", "CREATE DATABASE other OWNER app");
+    try (TestCluster third = new TestCluster()) {
+      Node second = third.node(31, servers::targetSettings);
+      third.init(second).orThrow();
+      servers.wrapCommands(
+          real ->
+              command -> {
+                if (command.arguments().get(0).endsWith("pg_restore")) {
+                  third.run(second, "migrate start", servers.startOptions("other"), 0);
+                }
+                return real.run(command);
+              });
+
+      servers.start(0, SHOP);
+    }
   }
 
   /** Work of a test. */

@@ -39,12 +39,11 @@ import java.util.function.UnaryOperator;
  */
 final class MigrationServers implements AutoCloseable {
   static final String SHOP = "shop";
-
-  private static final String PASSWORD = TestSecrets.MARK + " 'of\\:\"both";
+  static final String PASSWORD = TestSecrets.MARK + " 'of\\:\"both";
 
   final TestCluster oldCluster = new TestCluster();
   final TestCluster newCluster = new TestCluster();
-  final Node source = oldCluster.node(11, settings -> settings(settings, "source-bin"));
+  final Node source = oldCluster.node(11, this::sourceSettings);
   final Node target = newCluster.node(21, this::targetSettings);
 
   private final Path passwordFile = newCluster.secret("source.password", PASSWORD);
@@ -66,6 +65,10 @@ final class MigrationServers implements AutoCloseable {
     asApp(
         source,
         "CREATE TABLE orders (id bigserial PRIMARY KEY, note text); INSERT INTO orders (note) SELECT 'old' FROM generate_series(1, 1000)");
+  }
+
+  PostgresSettingsBuilder sourceSettings(PostgresSettingsBuilder settings) {
+    return settings(settings, "source-bin");
   }
 
   PostgresSettingsBuilder targetSettings(PostgresSettingsBuilder settings) {

@@ -22,6 +22,7 @@ final class EndPlan {
   private final MigrateEndOptions options;
   private final Migration before;
   private final Teardown teardown;
+  private final List<String> warnings = new ArrayList<>();
 
   EndPlan(Sides sides, MigrateEndOptions options) {
     this.sides = sides;
@@ -54,6 +55,13 @@ final class EndPlan {
       throw new RefusedException(
           "the source is still the writer: run 'ec2cluster migrate switch' first, or 'ec2cluster migrate abort'");
     }
+    Problems problems = new Problems();
+    new FormerWriter(sides).check(problems).ifPresent(warnings::add);
+    if (!options.force()) {
+      problems.refuseIfAny(
+          "this cluster may lack rows that were written after the switch (--force finishes without them)");
+    }
+    warnings.addAll(problems.all());
     return plan();
   }
 
@@ -74,7 +82,7 @@ final class EndPlan {
     steps.add(
         Step.named("clean up this cluster")
             .description("Drop the migration's subscriptions and publications here")
-            .action(step -> cleanTarget()));
+            .action(this::cleanTarget));
     if (needsSource()) {
       steps.add(
           Step.named("clean up the source")
@@ -95,7 +103,9 @@ final class EndPlan {
     return switch (before.method()) {
       case REVERSIBLE -> true;
       case ONLINE -> !(before.isSwitched() && before.stage() == Migration.Stage.STEADY);
-      case OFFLINE -> before.stage() == Migration.Stage.FENCING;
+      case OFFLINE ->
+          before.stage() == Migration.Stage.FENCING
+              || (before.sourceCluster().isPresent() && !before.isSwitched());
     };
   }
 
@@ -127,23 +137,34 @@ final class EndPlan {
           step,
           copy -> new Fence(sides.source(), copy.database()).opening(before.access(copy)));
     }
+    Clients clients = new Clients(sides, Optional.empty());
+    if (before.stage() == Migration.Stage.FENCING) {
+      clients.resume(step);
+    } else {
+      clients.tryRedirect(step);
+    }
   }
 
-  private void cleanTarget() throws InterruptedException {
+  private void cleanTarget(StepContext step) throws InterruptedException {
+    warnings.forEach(step::note);
     if (needsSource() && before.method() != Migration.Method.OFFLINE) {
       sides.record(sides.migration().at(Migration.Stage.ENDING));
     }
     for (Migration.Copy copy : before.copies()) {
       teardown.removeFromTarget(copy);
     }
+    new OrderTable(sides.target(), sides.server().context()).drop();
   }
 
   private void cleanSource(StepContext step) throws InterruptedException {
     onSource(
         cleaning -> {
           sides.endOtherSessions(sides.source());
+          if (before.sourceCluster().isPresent()) {
+            new OrderTable(sides.source(), sides.server().context()).drop();
+          }
           for (Migration.Copy copy : before.copies()) {
-            teardown.removeFromSource(copy, cleaning);
+            teardown.removeFromSource(copy, options.force(), cleaning);
           }
         },
         step,

@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableSortedMap;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.format.SlotName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  */
 public final class Migration {
   /** Begins the name of everything that a migration creates on either server. */
-  static final String PREFIX = "ec2cluster_migration";
+  static final String PREFIX = SlotName.OF_MIGRATION;
 
   private static final String FORMAT = "1";
 
@@ -173,6 +174,15 @@ public final class Migration {
 
   Migration withSource(Endpoint source) {
     return withEndpoint("source", source);
+  }
+
+  /** Present if the source is a cluster of ours, whose clients follow a switch. */
+  Optional<Clusters.Source> sourceCluster() {
+    return find("source.name").map(name -> new Clusters.Source(name, get("source.agents")));
+  }
+
+  Migration withSourceCluster(Clusters.Source cluster) {
+    return with("source.name", cluster.name()).with("source.agents", cluster.agents());
   }
 
   /** This cluster's primary, with the login by which the source follows it. */

@@ -21,11 +21,21 @@ final class Obstacles {
    */
   Problems all(boolean comparesAgain) throws InterruptedException {
     problems.inquire(this::checkDatabases);
+    problems.inquire(this::checkStandbys);
+    Clusters.check(sides, sides.migration().databases(), problems);
+    Set<String> withoutPassword = new TreeSet<>();
+    if (!sides.migration().isSwitched()) {
+      problems.inquire(
+          () -> {
+            withoutPassword.addAll(new Roles(sides).withoutPassword());
+            new KeptPasswords(sides).check(problems, new Problems());
+          });
+    }
     for (Migration.Copy copy : sides.migration().copies()) {
       problems.inquire(
           () -> {
             checkCopy(copy);
-            checkClients(copy);
+            checkClients(copy, withoutPassword);
           });
       if (!comparesAgain) {
         sides
@@ -71,6 +81,12 @@ final class Obstacles {
         "the source has databases that are not copied",
         lacking,
         "Repeat 'ec2cluster migrate start'");
+  }
+
+  private void checkStandbys() throws InterruptedException {
+    new Standbys(sides.target()).checkPresent(problems);
+    new Standbys(sides.source()).checkPresent(problems);
+    new Standbys(sides.source()).checkVisible(problems);
   }
 
   private void checkCopy(Migration.Copy copy) throws InterruptedException {
@@ -137,7 +153,8 @@ final class Obstacles {
     return damage;
   }
 
-  private void checkClients(Migration.Copy copy) throws InterruptedException {
+  private void checkClients(Migration.Copy copy, Set<String> withoutPassword)
+      throws InterruptedException {
     Fence fence = new Fence(sides.writer(), copy.database());
     String in = Problems.in(copy.database());
     if (sides.migration().method() == Migration.Method.REVERSIBLE
@@ -147,10 +164,10 @@ final class Obstacles {
           fence.superusers(),
           "End their sessions, and give applications another role");
     }
-    if (!sides.migration().isSwitched()) {
+    if (!withoutPassword.isEmpty()) {
       problems.add(
           in + "clients use roles that have no password in this cluster",
-          fence.users().stream().filter(new Roles(sides).withoutPassword()::contains).toList(),
+          fence.users().stream().filter(withoutPassword::contains).toList(),
           "The source does not show its passwords: set them here with \\password in psql");
     }
   }

@@ -54,12 +54,17 @@ final class StartPlan {
       databases.addAll(sides.migration().chosen());
     }
     checkServers(servers, databases.size(), all);
+    Clusters.check(sides, databases, problems);
     Set<String> toCopy = new HashSet<>();
     for (String database : databases) {
       problems.inquire(() -> checkDatabase(database, toCopy));
     }
     refuseIfAny();
     return sides.plan(steps(databases, toCopy, all));
+  }
+
+  private boolean isReversible() {
+    return sides.migration().method() == Migration.Method.REVERSIBLE;
   }
 
   private void refuseIfAny() {
@@ -78,7 +83,7 @@ final class StartPlan {
     if (!options.offline()) {
       servers.checkReplication(databases);
     }
-    if (options.reverse()) {
+    if (isReversible()) {
       servers.checkWayBack(databases);
     }
   }
@@ -92,6 +97,9 @@ final class StartPlan {
     rules.checkSchemaFits();
     rules.checkOthers();
     rules.checkOtherMigrations(sides.migration().name());
+    if (isReversible()) {
+      rules.checkWayBack(sides.server().serverSettings().ownHost());
+    }
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
     if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
       toCopy.add(database);
@@ -204,7 +212,7 @@ final class StartPlan {
   private void copyRoles(StepContext step) throws InterruptedException {
     Roles roles = new Roles(sides);
     roles.copy(step);
-    if (options.reverse()) {
+    if (isReversible()) {
       roles.createForWayBack();
     }
     List<String> lacking = roles.withoutPassword();
@@ -213,6 +221,9 @@ final class StartPlan {
           "the source does not show its passwords, so set them here for the roles that need one: "
               + Problems.listed(lacking));
     }
+    Problems kept = new Problems();
+    kept.inquire(() -> new KeptPasswords(sides).check(kept, kept));
+    kept.all().forEach(step::note);
   }
 
   private void setUp(String database, StepContext step) throws InterruptedException {
@@ -230,9 +241,12 @@ final class StartPlan {
     // Taken before the dump and the slot, so that no later change goes unnoticed.
     Fingerprint ofSource = Fingerprint.of(sides.source(), database);
     step.progress("copying the schema");
-    new Dump(sides.server(), sides.source().endpoint()).copySchema(database);
-    new Fence(sides.target(), database).makeReadOnly();
-    if (options.reverse()) {
+    new Dump(sides.server(), sides.source()).copySchema(database);
+    Fence fence = new Fence(sides.target(), database);
+    fence.makeReadOnly();
+    // A session from before would go on writing.
+    fence.endSessions(step.time());
+    if (isReversible()) {
       sides
           .target()
           .execute(
@@ -248,6 +262,7 @@ final class StartPlan {
       link.createSlot();
     }
     sides.record(sides.migration().withBaseline(copy, new Migration.Baseline(ofSource, ofTarget)));
+    new Warnings(sides).of(database).forEach(step::note);
   }
 
   /** Checks again, because publishing a new table without a key would break its updates. */

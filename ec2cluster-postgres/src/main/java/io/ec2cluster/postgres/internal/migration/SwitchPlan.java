@@ -1,8 +1,5 @@
 package io.ec2cluster.postgres.internal.migration;
 
-import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
-
-import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
@@ -68,7 +65,7 @@ final class SwitchPlan {
       steps.add(
           Step.named("let the clients in")
               .description("Let clients write to " + to.name())
-              .action(step -> open()));
+              .action(this::open));
     }
     if (!isDecided()
         || Set.of(Migration.Stage.OPENING, Migration.Stage.TIDYING).contains(migration.stage())) {
@@ -83,7 +80,15 @@ final class SwitchPlan {
     sides
         .server()
         .context()
-        .conclude(() -> Optional.of(to.name() + " takes the writes: point the clients there"));
+        .conclude(
+            () ->
+                Optional.of(
+                    to.name()
+                        + (clients.areForwarded()
+                            ? " takes the writes, and the clients of "
+                                + from.name()
+                                + " are forwarded to it"
+                            : " takes the writes: point the clients there")));
     return steps.isEmpty() ? Plan.empty() : sides.plan(steps);
   }
 
@@ -101,21 +106,9 @@ final class SwitchPlan {
     }
   }
 
-  /** An operator or a change of primary may have reopened the old writer since the decision. */
   private void refuseLiftedFence() throws InterruptedException {
     Problems problems = new Problems();
-    try {
-      for (Migration.Copy copy : copies()) {
-        if (from.has(copy.database()) && !new Fence(from, copy.database()).isReadOnly()) {
-          problems.add(
-              Problems.in(copy.database()) + from.name() + " takes writes again",
-              "Stop its clients, bring over what they have written, run ALTER DATABASE %s SET default_transaction_read_only = on there, and repeat the command"
-                  .formatted(identifier(copy.database())));
-        }
-      }
-    } catch (EnvironmentException | DeadlineException silent) {
-      // The decision stands, and the clients must not depend on a server that may be gone for good.
-    }
+    new FormerWriter(sides).check(problems);
     problems.refuseIfAny("the switch is recorded, but " + to.name() + " may lack later rows");
   }
 
@@ -146,6 +139,13 @@ final class SwitchPlan {
           Step.named("check the copy")
               .description("Refuse if the copy is not sound")
               .action(step -> refuseObstacles()));
+    }
+    if (clients.areForwarded()) {
+      steps.add(
+          Step.named("ask the agents")
+              .description(
+                  "Let the agents of both clusters check that they can redirect the clients")
+              .action(clients::rehearse));
     }
     if (isReversible()) {
       steps.add(
@@ -204,7 +204,9 @@ final class SwitchPlan {
   private void catchUp(StepContext step) throws InterruptedException {
     if (!options.back()) {
       new Roles(sides).copy(step);
+      new KeptPasswords(sides).adoptVerifiers();
     }
+    new Warnings(sides).all().forEach(step::note);
     if (!offline) {
       for (Migration.Copy copy : copies()) {
         awaitArrival(copy, step);
@@ -215,6 +217,13 @@ final class SwitchPlan {
       }
     }
     refuseObstacles();
+    awaitStandbys(step);
+  }
+
+  private void awaitStandbys(StepContext step) throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(step.time(), deadline, "--deadline");
+    new Standbys(from).awaitCommitted(limit, step);
+    new Standbys(to).awaitApplied(limit, step);
   }
 
   private void awaitArrival(Migration.Copy copy, StepContext step) throws InterruptedException {
@@ -261,6 +270,7 @@ final class SwitchPlan {
       drain(step);
     }
     refuse(new Obstacles(sides).behindFence());
+    awaitStandbys(step);
   }
 
   private void drain(StepContext step) throws InterruptedException {
@@ -311,11 +321,18 @@ final class SwitchPlan {
     }
   }
 
-  private void open() throws InterruptedException {
+  private void open(StepContext step) throws InterruptedException {
+    Standbys standbys = new Standbys(sides.target());
+    if (options.back()) {
+      // A failover that lost this decision would let this cluster be reopened beside the source.
+      standbys.awaitCommitted(TimeLimit.of(step.time(), deadline, "--deadline"), step);
+    } else {
+      standbys.offerDecision(step);
+    }
     for (Migration.Copy copy : copies()) {
       new Fence(to, copy.database()).ensureOpen(sides.migration().access(copy));
     }
-    clients.resume();
+    clients.redirect();
     sides.record(sides.migration().at(Migration.Stage.TIDYING));
   }
 
