@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -84,7 +85,8 @@ public final class PoolerPause {
    */
   public void addTo(
       Plan.Builder plan, Candidate self, Supplier<PoolMembers> pool, boolean required) {
-    if (!isConfigured(node)) {
+    // Forwarded clients do not use this primary, and their poolers will not lead to its successor.
+    if (!isConfigured(node) || RoleStorage.of(context).forwardsTo().isPresent()) {
       return;
     }
     Optional<String> lacking = withoutAgent();
