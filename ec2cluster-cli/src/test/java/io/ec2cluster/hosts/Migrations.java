@@ -26,7 +26,7 @@ final class Migrations {
    * A stack on Debian 12, and one on Debian 13 that is ready to take its data.
    *
    * @param older the one with the usual name
-   * @param newer it has its backups in the same bucket, and has taken the password of {@code app}
+   * @param newer it has its backups in the same bucket, and has taken its users' passwords
    */
   record Pair(Cluster older, Cluster newer) {
     static Pair launch(Vpc vpc, int nodes) throws IOException, InterruptedException {
@@ -55,11 +55,18 @@ final class Migrations {
       Host desk = newer.nodes().get(0);
       desk.runAsOperator(
           """
-          aws secretsmanager put-secret-value --secret-id newdb/app --secret-string \
-            "$(aws secretsmanager get-secret-value --secret-id maindb/app --query SecretString --output text)"
+          for secret in maindb/app ec2cluster/maindb/users/admin; do
+            aws secretsmanager put-secret-value --secret-id "${secret/maindb/newdb}" --secret-string \
+              "$(aws secretsmanager get-secret-value --secret-id $secret --query SecretString --output text)"
+          done
           """);
       admit(newer, "ec2cluster_migration");
       Await.until(() -> serverBehind(desk, newer.primaryName(), 5432));
+      Await.until(
+          () ->
+              desk.run(
+                  "PGPASSWORD=%s psql -X -h %s -U admin -c '' app"
+                      .formatted(Stack.ADMIN_PASSWORD, newer.primaryName())));
       newer.primary().writeSecret(PASSWORD_FILE, PASSWORD);
       return new Pair(older, newer);
     }
@@ -88,7 +95,7 @@ final class Migrations {
       if (cluster.nodes().size() > 1) {
         return cluster.awaitAll();
       }
-      Await.until(() -> cluster.primary().run("ec2cluster status"));
+      Await.until(() -> cluster.primary().run("curl -fsS http://127.0.0.1:8008/primary"));
       return cluster.primary();
     }
   }

@@ -6,6 +6,7 @@ import io.ec2cluster.hosts.Shell.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 
 /** pgbench with 8 clients on a host of its own, through one of the PgBouncers on the members. */
 final class PooledLoad {
@@ -14,16 +15,22 @@ final class PooledLoad {
 
   /** Installs Debian's PgBouncer on each member, and names it in the configuration. */
   PooledLoad(Cluster cluster, Host client) {
+    this(cluster, client, 4);
+  }
+
+  /** The same with a scale of pgbench, each of which is 15 MB. */
+  PooledLoad(Cluster cluster, Host client, int scale) {
     this.client = client;
     this.pgbench =
         "PGDATABASE=app PGPASSWORD=%s pgbench -h %s -p 6432 -U app "
             .formatted(Stack.APPLICATION_PASSWORD, cluster.nodes().get(0).address());
     Await.each(cluster.nodes(), PooledLoad::install);
     client.run("apt-get -qq update; apt-get -qq install postgresql");
-    Await.until(() -> client.run(pgbench + "--initialize --scale=4"));
+    Await.until(() -> client.run(pgbench + "--initialize --scale=" + scale));
   }
 
-  private static void install(Host node) {
+  /** Gives a member its PgBouncer. */
+  static void install(Host node) {
     node.run("apt-get -qq update; apt-get -qq install pgbouncer");
     node.writeSecret("/etc/ec2cluster/pgbouncer.password", "of-the-console\n");
     node.run(
@@ -66,11 +73,26 @@ final class PooledLoad {
     }
     String output = new String(load.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(load.waitFor()).as(output).isZero();
-    // With --rate the third field includes the seventh, how late the transaction began
-    // (pgbench(1)).
+    return longestBetween(Instant.EPOCH, Instant.now());
+  }
+
+  /** How many transactions of the last run were confirmed. */
+  String confirmed() {
+    return client.run("cat /root/pgbench_log.* | wc -l");
+  }
+
+  /** The longest of the last run's transactions that were under way between two moments. */
+  Duration longestBetween(Instant first, Instant last) {
+    // With --rate the third field includes the seventh, how late the transaction began. The fifth
+    // and sixth are its end (pgbench(1)).
     String micros =
         client.run(
-            "awk '$3 - $7 > most { most = $3 - $7 } END { print most }' /root/pgbench_log.*");
+            """
+            awk '{ took = $3 - $7; end = $5 * 1000 + $6 / 1000 }
+              end >= %d && end - took / 1000 <= %d && took > most { most = took }
+              END { print most }' /root/pgbench_log.*
+            """
+                .formatted(first.toEpochMilli(), last.toEpochMilli()));
     return Duration.ofNanos(1000 * Long.parseLong(micros));
   }
 }
