@@ -283,7 +283,9 @@ public final class PoolerReconciler {
                     record ->
                         record.state() == RoleState.PUBLISHED && !record.isOwnedBy(samples.self()))
                 .isPresent();
-    if (clients.isOverdue() || (served && ActionResults.isUnlocked(engine))) {
+    // A command that has just released the lock may have ended its pause before.
+    if (clients.isOverdue()
+        || (served && ActionResults.isUnlocked(engine) && paused.find().isPresent())) {
       log.warn("pause", "its command is gone or late, so the agent resumes the clients");
       clients.endByRecord(context.progress());
       if (paused.find().isEmpty()) {

@@ -217,8 +217,7 @@ public final class LocalSql {
                     new EnvironmentException(
                         "the server of "
                             + layout.dataDirectory()
-                            + " has no Unix socket: remove unix_socket_directories = '' from its"
-                            + " settings, ec2cluster asks it there"));
+                            + " has no Unix socket, where ec2cluster asks it: unless it is just starting, remove unix_socket_directories = '' from its settings"));
     return List.of(
         "-X",
         "-q",
