@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 
-/** The handovers take as long as all the rest, so they have a cluster of their own. */
+/** The primary's side of a handover. It takes long, and so has a cluster of its own. */
 @Tag("ci")
 class PostgresHandoverCrashIT extends PostgresLifeCrashIT {
   @Override

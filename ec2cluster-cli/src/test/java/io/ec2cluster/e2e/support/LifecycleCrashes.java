@@ -7,6 +7,7 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -45,13 +46,18 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
 
   /** The operations that this class tries. */
   public Stream<DynamicTest> operations() {
-    return Stream.concat(handovers(), otherOperations());
+    return Stream.of(handovers(), handoversOnTheCandidate(), otherOperations())
+        .flatMap(Function.identity());
   }
 
   public final Stream<DynamicTest> handovers() {
     return Stream.of(
         test("handover that calls the candidate", this::handoverThatCalls),
-        test("handover to a waiting candidate", this::handoverToAWaitingCandidate),
+        test("handover to a waiting candidate", this::handoverToAWaitingCandidate));
+  }
+
+  public final Stream<DynamicTest> handoversOnTheCandidate() {
+    return Stream.of(
         test("handover that the candidate starts", this::handoverThatTheCandidateStarts),
         test("promote that waits for its offer", this::promoteThatWaits));
   }

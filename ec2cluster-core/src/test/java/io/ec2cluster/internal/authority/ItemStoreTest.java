@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.internal.authority.TwoStores.Call;
+import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -73,6 +74,20 @@ class ItemStoreTest {
     assertThat(item.names().orElseThrow().sets())
         .containsExactlyInAnyOrder(record("i-1", 0), primary(1), member(2));
     assertThat(item.withHeartbeat(second).stored().value()).contains("later=1");
+  }
+
+  @Test
+  void aStoredForwardingStaysReadable() {
+    String fields =
+        "&to=primary.newdb.example.com&to-host=10.0.0.9&to-pool=replica.newdb.example.com&to-port=8008&v=2";
+
+    assertThat(parsed(STORED.replace("&v=2", fields)).names().orElseThrow().forwardsTo())
+        .contains(
+            new ClusterAddress(
+                "primary.newdb.example.com",
+                Optional.of("replica.newdb.example.com"),
+                "10.0.0.9",
+                8008));
   }
 
   @Test
