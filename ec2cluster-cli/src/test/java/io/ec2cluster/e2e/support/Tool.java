@@ -122,7 +122,10 @@ public final class Tool implements AutoCloseable {
   @Override
   public void close() {
     for (Process process : started) {
-      process.destroyForcibly().onExit().join();
+      // onExit goes by the id, which a process that ended long ago may have left to another one.
+      if (process.isAlive()) {
+        process.destroyForcibly().onExit().join();
+      }
     }
     Watchdogs.below(folder).forEach(ProcessHandle::destroyForcibly);
   }
