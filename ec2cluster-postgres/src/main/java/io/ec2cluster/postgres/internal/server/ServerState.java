@@ -16,6 +16,10 @@ import java.util.Optional;
  * @param replayPaused whether it has stopped replaying: somebody paused it, or it has less of
  *     {@link StandbyLimits} than its primary
  * @param sender the primary that it streams from, while it streams
+ * @param streamAccepted whether that primary has not refused the stream. A receiver shows as
+ *     streaming from its login on, before it asks for WAL that may be gone. It starts with equal
+ *     times for its last message (source, {@code WalReceiverMain}). A primary may have nothing to
+ *     send, so a receiver that has lasted a second counts too
  * @param startedMillis when it was started, in milliseconds since 1970
  * @param settingsLoadedMillis when it last read its settings, in milliseconds since 1970
  * @param waitForRestart the changed settings that need a restart
@@ -27,6 +31,7 @@ public record ServerState(
     Optional<Lsn> replayed,
     boolean replayPaused,
     Optional<Sender> sender,
+    boolean streamAccepted,
     long startedMillis,
     long settingsLoadedMillis,
     List<String> waitForRestart,
@@ -41,7 +46,9 @@ public record ServerState(
              floor(extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,
              floor(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint,
              (SELECT string_agg(name, ',' ORDER BY name) FROM pg_settings WHERE pending_restart),
-             current_setting('listen_addresses')
+             current_setting('listen_addresses'),
+             receiver.last_msg_send_time <> receiver.last_msg_receipt_time
+               OR receiver.last_msg_receipt_time < clock_timestamp() - interval '1 s'
       FROM (SELECT 1) AS one
       LEFT JOIN pg_stat_wal_receiver AS receiver ON receiver.status = 'streaming';
       """;
@@ -87,6 +94,7 @@ public record ServerState(
         Optional.of(row.get(2)).filter(text -> !text.isEmpty()).map(Lsn::parse),
         row.get(3).equals("t"),
         port == null ? Optional.empty() : Optional.of(new Sender(row.get(4), port)),
+        row.get(10).equals("t"),
         Long.parseLong(row.get(6)),
         Long.parseLong(row.get(7)),
         names(row.get(8)),

@@ -157,7 +157,7 @@ public final class VerifySteps {
   private boolean follows(ServerState state) {
     return state.inRecovery()
         && state.replayed().isPresent()
-        && (!plan().streams() || state.sender().isPresent());
+        && (!plan().streams() || state.streamAccepted());
   }
 
   private boolean followsName() {

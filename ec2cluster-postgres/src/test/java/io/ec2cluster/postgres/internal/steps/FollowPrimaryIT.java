@@ -123,6 +123,24 @@ class FollowPrimaryIT {
   }
 
   @Test
+  void replicaWhoseStreamIsRefusedAfterEachLoginDoesNotCountAsFollowing() {
+    cluster.sql(third, "ALTER SYSTEM SET wal_retrieve_retry_interval = 1;");
+    cluster.sql(third, "ALTER SYSTEM SET primary_slot_name = 'missing';");
+    cluster.stop(third, "fast");
+    cluster.start(third);
+    Node impatient = cluster.again(third, s -> s.startTimeout(Duration.ofSeconds(1)));
+    Supplier<Assignment> ofFirst = TestCluster.replicaOf(first, Optional.empty());
+
+    // Each receiver shows as streaming only for a moment.
+    for (int attempt = 0; attempt < 15; attempt++) {
+      RunResult result =
+          cluster.run(cluster.engine(impatient).verify(Role.REPLICA, ofFirst).subList(0, 1));
+
+      assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.NOT_REACHED);
+    }
+  }
+
+  @Test
   void slotOfAMemberThatLeftIsDroppedOnceItIsUnused() {
     Supplier<Assignment> ofFirst = TestCluster.replicaOf(first, Optional.empty());
     cluster.stop(third, "fast");
