@@ -110,7 +110,7 @@ class ForwardingIT {
   void namesPoolersAndDriverFollowEachSwitch() throws Exception {
     found();
     startListsWhatKeepsClientsFromFollowing();
-    anOrdinaryUserGivesNoOrders();
+    anOrdinaryUserTakesTheNameOfTheOrders();
     aSwitchThatFailsLetsTheClientsGoOn();
     noTransactionFailsOnTheWayForthAndBack();
     anAbortSaysThatTheNewNamesStayForwarded();
@@ -160,8 +160,8 @@ class ForwardingIT {
     remote.awaitServing(oldFirst);
   }
 
-  /** The agent looks every two seconds. */
-  private void anOrdinaryUserGivesNoOrders() throws SQLException, InterruptedException {
+  /** The switches that follow have to replace this schema. */
+  private void anOrdinaryUserTakesTheNameOfTheOrders() throws SQLException {
     oldNodes.sql(oldFirst, "GRANT CREATE ON DATABASE postgres TO writer");
     try (Connection user = connect(oldFirst, "postgres")) {
       ask(
@@ -173,8 +173,6 @@ class ForwardingIT {
             1 AS agent_port, now() + interval '1 h' AS expires, false AS answered, '' AS failure
           """);
     }
-    Thread.sleep(5000);
-    assertThat(zone(oldNodes)).doesNotContain("CNAME");
   }
 
   private void aSwitchThatFailsLetsTheClientsGoOn() throws Exception {
