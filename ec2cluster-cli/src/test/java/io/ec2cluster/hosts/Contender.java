@@ -43,10 +43,12 @@ record Contender(
   }
 
   /**
-   * Patroni with the shortest {@code ttl} that it allows: Debian's, or the wheel that {@code
-   * ec2cluster.test.patroni} names. Its etcd is on the client.
+   * Debian's Patroni, or the wheel that {@code ec2cluster.test.patroni} names. Its etcd is on the
+   * client.
+   *
+   * @param timeouts keys of its dynamic configuration; empty for its defaults
    */
-  static Contender patroni(Vpc vpc) {
+  static Contender patroni(Vpc vpc, String timeouts) {
     Cluster cluster = launch(vpc, Engine.POSTGRES, "patroni");
     Host client = vpc.launch("patroni-client");
     client.write(
@@ -55,7 +57,7 @@ record Contender(
             .formatted(client.address()));
     client.run(
         "apt-get -qq update; apt-get -qq -o Dpkg::Options::=--force-confold install etcd-server");
-    Await.each(cluster.nodes(), node -> startPatroni(node, client));
+    Await.each(cluster.nodes(), node -> startPatroni(node, client, timeouts));
     String patronictl = "patronictl -c /etc/patroni/config.yml ";
     Supplier<Host> whole =
         () ->
@@ -69,7 +71,7 @@ record Contender(
                 .formatted(PASSWORD));
     proxy(client, cluster, 8008, "option httpchk OPTIONS /primary");
     return new Contender(
-        "Patroni ttl: 20",
+        ("Patroni " + timeouts).strip(),
         cluster,
         client,
         whole,
@@ -77,7 +79,7 @@ record Contender(
         "patroni.service");
   }
 
-  private static void startPatroni(Host node, Host etcd) {
+  private static void startPatroni(Host node, Host etcd, String timeouts) {
     node.run(
         "apt-get -qq update; apt-get -qq install postgresql python3-etcd patroni; pg_dropcluster --stop "
             + Debian.CHOSEN.postgres
@@ -96,7 +98,7 @@ record Contender(
         restapi: {listen: "0.0.0.0:8008", connect_address: "%2$s:8008"}
         etcd3: {host: "%3$s:2379"}
         bootstrap:
-          dcs: {ttl: 20, loop_wait: 5, retry_timeout: 5, postgresql: {use_pg_rewind: true}}
+          dcs: {postgresql: {use_pg_rewind: true}, %5$s}
           initdb: [data-checksums]
         postgresql:
           listen: "0.0.0.0:5432"
@@ -108,15 +110,15 @@ record Contender(
             superuser: {username: postgres, password: of-members}
             replication: {username: replicator, password: of-members}
         """
-            .formatted(node, node.address(), etcd.address(), Debian.CHOSEN.postgres));
+            .formatted(node, node.address(), etcd.address(), Debian.CHOSEN.postgres, timeouts));
     node.run("systemctl enable --now patroni.service");
   }
 
-  /** Debian's Sentinel on each node, which takes a server for dead after 5 s. */
-  static Contender sentinel(Vpc vpc) {
+  /** Debian's Sentinel on each node, which takes a server for dead after so many seconds. */
+  static Contender sentinel(Vpc vpc, int seconds) {
     Cluster cluster = launch(vpc, Engine.REDIS, "sentinel");
     Host first = cluster.nodes().get(0);
-    Await.each(cluster.nodes(), node -> startSentinel(node, first));
+    Await.each(cluster.nodes(), node -> startSentinel(node, first, seconds));
     Host client = vpc.launch("sentinel-client");
     proxy(
         client,
@@ -128,10 +130,11 @@ record Contender(
             awaitPrimary(
                 cluster,
                 "[ $(redis-cli info replication | grep -c state=online) = 2 ]; [ $(redis-cli -p 26379 sentinel replicas maindb | grep -cx slave) = 4 ]; redis-cli -p 26379 sentinel ckquorum maindb | grep 'OK 3'");
-    return new Contender("Sentinel 5 s", cluster, client, whole, "", "redis-sentinel.service");
+    return new Contender(
+        "Sentinel " + seconds + " s", cluster, client, whole, "", "redis-sentinel.service");
   }
 
-  private static void startSentinel(Host node, Host first) {
+  private static void startSentinel(Host node, Host first, int seconds) {
     node.run(
         "apt-get -qq update; apt-get -qq install redis-server redis-sentinel; systemctl stop redis-sentinel");
     String open = "bind 0.0.0.0\nprotected-mode no\n";
@@ -146,9 +149,9 @@ record Contender(
             + """
             dir /var/lib/redis
             sentinel monitor maindb %s 6379 2
-            sentinel down-after-milliseconds maindb 5000
+            sentinel down-after-milliseconds maindb %d
             """
-                .formatted(first.address()));
+                .formatted(first.address(), seconds * 1000));
     node.run(
         """
         cat /root/redis.conf >>/etc/redis/redis.conf

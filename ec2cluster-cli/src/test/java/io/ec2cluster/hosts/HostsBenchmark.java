@@ -69,18 +69,28 @@ class HostsBenchmark {
   }
 
   @Test
-  void deadPostgres() throws IOException, InterruptedException {
-    losePower(List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, "")));
-  }
-
-  @Test
   void deadPostgresBesidePatroni() throws IOException, InterruptedException {
-    losePower(List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, SHORT), Contender.patroni(vpc)));
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, ""), Contender.patroni(vpc, "")));
   }
 
+  /** Patroni allows no shorter {@code ttl}. */
+  @Test
+  void deadPostgresWithShortTimeouts() throws IOException, InterruptedException {
+    losePower(
+        List.of(
+            Contender.ec2cluster(vpc, Engine.POSTGRES, SHORT),
+            Contender.patroni(vpc, "ttl: 20, loop_wait: 5, retry_timeout: 5")));
+  }
+
+  /** 30 s is the default in Redis's sentinel.conf. */
   @Test
   void deadRedisBesideSentinel() throws IOException, InterruptedException {
-    losePower(List.of(Contender.ec2cluster(vpc, Engine.REDIS, SHORT), Contender.sentinel(vpc)));
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.REDIS, ""), Contender.sentinel(vpc, 30)));
+  }
+
+  @Test
+  void deadRedisWithShortTimeouts() throws IOException, InterruptedException {
+    losePower(List.of(Contender.ec2cluster(vpc, Engine.REDIS, SHORT), Contender.sentinel(vpc, 5)));
   }
 
   /** In each round the primaries die one after the other, and then boot together. */
@@ -104,7 +114,7 @@ class HostsBenchmark {
   @Test
   void handoverBesidePatroni() throws IOException, InterruptedException {
     Contender ours = Contender.ec2cluster(vpc, Engine.POSTGRES, "");
-    Contender peer = Contender.patroni(vpc);
+    Contender peer = Contender.patroni(vpc, "");
     try (Application one = ours.write();
         Application other = peer.write()) {
       for (int round = 0; round < ROUNDS; round++) {
@@ -210,7 +220,7 @@ class HostsBenchmark {
     Contender ours = Contender.ec2cluster(vpc, Engine.POSTGRES, "");
     PooledLoad load = new PooledLoad(ours.cluster(), ours.client());
     ours.client().run("systemctl stop haproxy");
-    Contender peer = Contender.patroni(vpc);
+    Contender peer = Contender.patroni(vpc, "");
     try (Application other = peer.write()) {
       for (String how : List.of("", ", fast Route 53", ", fast Route 53, no backups")) {
         if (how.contains("fast")) {
@@ -292,7 +302,7 @@ class HostsBenchmark {
   @Test
   void idleBesidePatroni() throws IOException, InterruptedException {
     List<Contender> both =
-        List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, ""), Contender.patroni(vpc));
+        List.of(Contender.ec2cluster(vpc, Engine.POSTGRES, ""), Contender.patroni(vpc, ""));
     List<Host> primaries = both.stream().map(one -> one.whole().get()).toList();
     both.forEach(one -> one.client().run("systemctl stop haproxy"));
     SECONDS.sleep(Long.getLong("ec2cluster.test.warm-up", 600));
