@@ -1,5 +1,6 @@
 package io.ec2cluster.cli.internal.parser;
 
+import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.cli.internal.parser.CommandCall.Action;
 import io.ec2cluster.spi.Operation;
 import java.util.ArrayList;
@@ -20,6 +21,17 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param whole builds the command with its options and subcommands
  */
 public record LazyCommand(String name, String summary, Supplier<CommandSpec> whole) {
+  /** What the groups of commands are about, which their operations do not declare. */
+  private static final ImmutableMap<String, String> TOPICS =
+      ImmutableMap.of(
+          "lease", "The role record, which says who is the primary",
+          "failover", "Automatic failover; alone, the same as 'failover show'",
+          "pool", "The replicas that clients are sent to",
+          "data", "Old data that was moved aside",
+          "volumes", "The EBS volumes of former nodes",
+          "backup", "The cluster's backups",
+          "coordination", "The DynamoDB table",
+          "migrate", "Upgrade to a new major version, or move in from another Postgres");
 
   /** A command of the program itself, without its own options. */
   public static LazyCommand leaf(String name, String summary, Action action) {
@@ -90,7 +102,8 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
     String names = branches.stream().map(LazyCommand::name).collect(Collectors.joining(", "));
     Optional<Action> alone =
         members.stream().filter(member -> member.id().equals(word)).findFirst().map(action);
-    return group(word, names, alone.orElseGet(CommandSpecs.MissingCommand::new), () -> branches);
+    String summary = TOPICS.containsKey(word) ? TOPICS.get(word) + " (" + names + ")" : names;
+    return group(word, summary, alone.orElseGet(CommandSpecs.MissingCommand::new), () -> branches);
   }
 
   private static LazyCommand operation(
