@@ -107,7 +107,8 @@ public class MigrateIT {
       terminal.type(PAGE, "ec2cluster migrate switch --back");
       shop(source, "INSERT INTO written VALUES ('on the old one', 0)");
       migrate("switch").await().expect(0);
-      terminal.type(PAGE, "ec2cluster migrate finish");
+      assertThat(terminal.type(PAGE, "ec2cluster migrate finish").output())
+          .contains("the migration is finished: take a backup");
     }
 
     assertThat(shop(target, COUNT)).isEqualTo("3");

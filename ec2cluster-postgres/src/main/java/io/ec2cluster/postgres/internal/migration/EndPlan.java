@@ -81,7 +81,15 @@ final class EndPlan {
           "this cluster may lack rows that were written after the switch (--force finishes without them)");
     }
     warnings.addAll(problems.all());
+    sides.server().context().conclude(() -> Optional.of(finished()));
     return plan();
+  }
+
+  private String finished() {
+    return "the migration is finished: take a backup of this cluster"
+        + (before.sourceCluster().isPresent()
+            ? ", and give your applications its names before you shut the old cluster down"
+            : "");
   }
 
   private Plan plan() throws InterruptedException {

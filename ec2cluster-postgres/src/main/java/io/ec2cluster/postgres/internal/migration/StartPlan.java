@@ -290,7 +290,7 @@ final class StartPlan {
         String log = new ServerLog(sides.server().layout()).logTail();
         link.disable();
         throw new EnvironmentException(
-            "copying '%s' fails again and again, so it was stopped. Remove the cause and repeat the command, or run 'ec2cluster migrate abort': the source keeps its log meanwhile%s"
+            "copying '%s' fails again and again, so it was stopped. Remove the cause and repeat the command, or run 'ec2cluster migrate abort': the source keeps its WAL meanwhile%s"
                 .formatted(copy.database(), log));
       }
       if (limit.isOver()) {
