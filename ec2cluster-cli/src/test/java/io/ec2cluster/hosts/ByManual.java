@@ -34,8 +34,8 @@ abstract class ByManual {
   private final Engine engine;
   private final String name;
   private Vpc vpc;
-  private Host home;
   private Block connection;
+  Host home;
   Cluster cluster;
   Application application;
 

@@ -2,6 +2,8 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import io.ec2cluster.documents.Document;
 import io.ec2cluster.hosts.Application.Row;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,34 @@ class PostgresManualIT extends ByManual {
     sql(node, "ANALYZE");
     sql(node, "CHECKPOINT");
     assertThat(sql(node, "SELECT next_oid > 16384 FROM pg_control_checkpoint()")).isEqualTo("t");
+  }
+
+  @Test
+  @Tag("full")
+  void theManualsConnectionStringLeavesASilentPrimaryAndFindsTheNext()
+      throws IOException, InterruptedException {
+    String url =
+        Document.read("connecting.md")
+            .text()
+            .lines()
+            .filter(line -> line.startsWith("postgresql://"))
+            .findFirst()
+            .orElseThrow();
+    String psql = "PGPASSWORD=$(cat /root/app.password) psql -XAt '%s' -c ".formatted(url);
+    Host first = cluster.awaitAll();
+    Process query = home.start(psql + "'SELECT pg_sleep(600)'");
+    String sleeping = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+    Await.until(() -> assertThat(sql(first, sleeping)).isEqualTo("1"));
+    assertThat(query.waitFor(15, TimeUnit.SECONDS)).as("a slow query has ended").isFalse();
+
+    first.cutPower();
+
+    assertThat(query.waitFor(1, TimeUnit.MINUTES)).as("the query has ended").isTrue();
+    Host second = cluster.awaitSuccessorOf(first);
+    Await.until(
+        () -> assertThat(home.run(psql + "'SELECT inet_server_addr()'")).isEqualTo(second.address()));
+    first.boot();
+    cluster.awaitAll();
   }
 
   @Test

@@ -316,8 +316,9 @@ public final class PostgresBackups implements Backups {
         the restored server runs in %1$s
           connect:   %2$spsql -h %1$s -p %3$d DATABASE
           remove it: %2$s%4$s stop -D %1$s && sudo rm -r %1$s
-        to copy a table back, save it if it was dropped, or else its rows if it has a primary key:
+        to get a dropped table back, save it:
           %2$spg_dump -h %1$s -p %3$d -t TABLE DATABASE >restored.sql
+        or, to get deleted rows back into a table with a primary key, save its rows:
           %2$spg_dump -h %1$s -p %3$d -t TABLE --data-only --inserts --on-conflict-do-nothing --exclude-table-data='*_seq' DATABASE >restored.sql
         then add what is missing, on the primary:
           %2$spsql %5$s-p %3$d -1 -v ON_ERROR_STOP=1 -q -f - DATABASE <restored.sql"""

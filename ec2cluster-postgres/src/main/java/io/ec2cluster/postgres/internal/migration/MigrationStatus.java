@@ -152,7 +152,7 @@ public record MigrationStatus(
               database
                   .tables()
                   .map(all -> database.copiedTables().orElse(0) + " of " + all)
-                  .orElse("-"),
+                  .orElse(state == State.SWITCHED ? "all" : "-"),
               database.lagBytes().map(bytes -> bytes + " bytes").orElse("-")));
     }
     StringBuilder text =

@@ -81,10 +81,14 @@ final class SwitchPlan {
     if (isDecided() && before.stage() == Migration.Stage.STEADY) {
       return to.name() + " already takes the writes";
     }
-    return clients.areForwarded()
-        ? "%s takes the writes, and the clients of %s are forwarded to it"
-            .formatted(to.name(), from.name())
-        : to.name() + " takes the writes: point the clients there";
+    String result =
+        clients.areForwarded()
+            ? "%s takes the writes, and the clients of %s are forwarded to it"
+                .formatted(to.name(), from.name())
+            : to.name() + " takes the writes: point the clients there";
+    return options.back()
+        ? result
+        : result + ". When they work, run 'ec2cluster migrate finish'";
   }
 
   private void requirePossible(Migration migration) {
