@@ -142,6 +142,20 @@ class ProgressTextTest {
   }
 
   @Test
+  void aStepIsShownByItsTitle() {
+    ProgressText progress = progress(false, false);
+
+    progress.stepStarted("end the call", "");
+    progress.progress("end the call", "waiting");
+    progress.stepEnded(FakeCore.step("end the call", "", StepOutcome.DONE, ""));
+
+    assertThat(err.toString())
+        .isEqualTo(
+            "collect the other node's result: waiting\ndone: collect the other node's "
+                + "result (1.2 s)\n");
+  }
+
+  @Test
   void theStepThatRunsCanBeAsked() {
     ProgressText progress = progress(false, false);
 

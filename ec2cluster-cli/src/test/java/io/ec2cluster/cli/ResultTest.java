@@ -155,7 +155,7 @@ class ResultTest {
         .isEqualTo(
             """
             failed: wait (1.2 s)
-            failed: end the call (1.2 s): no route
+            failed: collect the other node's result (1.2 s): no route
             ec2cluster: not reached in time: 'wait': nobody published
             """);
   }

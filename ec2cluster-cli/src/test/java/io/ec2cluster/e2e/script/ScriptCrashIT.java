@@ -124,7 +124,9 @@ class ScriptCrashIT {
     }
     assertThat(ended.text("outcome")).isEqualTo("interrupted");
     assertThat(message).contains("': interrupted");
-    return message.contains("; taken back: 'claim the role'") ? "free" : "untouched";
+    return message.contains("; taken back: 'decide whether this node is the primary or a replica'")
+        ? "free"
+        : "untouched";
   }
 
   private static String stateLeftBy(ScriptNodes nodes, Undisturbed undisturbed) throws IOException {

@@ -183,7 +183,8 @@ class ScriptFaultIT {
         .singleElement()
         .asString()
         .matches(
-            "claim the role: Route 53 ChangeResourceRecordSets: throttled, trying again \\(\\d+ s of"
+            "decide whether this node is the primary or a replica: Route 53 "
+                + "ChangeResourceRecordSets: throttled, trying again \\(\\d+ s of"
                 + " 2 min; limit: aws\\.retry-deadline\\)");
   }
 

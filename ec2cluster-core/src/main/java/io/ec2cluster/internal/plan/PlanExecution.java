@@ -4,6 +4,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
+import io.ec2cluster.StepTitles;
 import io.ec2cluster.Time;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Check;
@@ -192,7 +193,10 @@ final class PlanExecution {
                   done + already + left, already, left == 0 ? "" : ", " + left + " not done");
     }
     StringBuilder text = new StringBuilder();
-    text.append("'").append(failedStep).append("': ").append(failure.get().message());
+    text.append("'")
+        .append(StepTitles.of(failedStep))
+        .append("': ")
+        .append(failure.get().message());
     append(text, "taken back", StepOutcome.UNDONE);
     append(text, "NOT taken back", StepOutcome.UNDO_FAILED);
     return text.toString();

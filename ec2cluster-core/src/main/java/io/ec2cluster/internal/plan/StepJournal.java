@@ -3,6 +3,7 @@ package io.ec2cluster.internal.plan;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
+import io.ec2cluster.StepTitles;
 import io.ec2cluster.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class StepJournal {
   String names(StepOutcome outcome) {
     return steps.stream()
         .filter(step -> step.outcome() == outcome)
-        .map(step -> "'" + step.name() + "'")
+        .map(step -> "'" + StepTitles.of(step.name()) + "'")
         .collect(Collectors.joining(", "));
   }
 

@@ -144,7 +144,9 @@ class InitTest {
         .allSatisfy(
             report -> {
               assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
-              assertThat(report.message()).contains("NOT taken back: 'claim the role'");
+              assertThat(report.message())
+                  .contains(
+                      "NOT taken back: 'decide whether this node is the primary or a replica'");
               assertThat(report.steps()).anyMatch(step -> step.detail().contains("left running"));
             });
     assertThat(first.acts).doesNotContain("stop");

@@ -3,6 +3,7 @@ package io.ec2cluster.cli.internal.output;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
+import io.ec2cluster.StepTitles;
 import io.ec2cluster.Time;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -65,10 +66,10 @@ public final class ProgressText implements ProgressListener {
 
   @Override
   public void stepStarted(String name, String description) {
-    running = Optional.of(name);
+    running = Optional.of(StepTitles.of(name));
     lastMessage = "";
     lastShown = time.nanos();
-    printTransientLine(name + " …");
+    printTransientLine(StepTitles.of(name) + " …");
   }
 
   @Override
@@ -93,7 +94,12 @@ public final class ProgressText implements ProgressListener {
     running = Optional.empty();
     clear();
     String detail = step.detail().isBlank() ? "" : ": " + step.detail();
-    line(colours.of(step.outcome(), lead(step)) + " " + step.name() + time(step) + detail);
+    line(
+        colours.of(step.outcome(), lead(step))
+            + " "
+            + StepTitles.of(step.name())
+            + time(step)
+            + detail);
   }
 
   private String lead(StepReport step) {

@@ -5,6 +5,7 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
+import io.ec2cluster.StepTitles;
 import io.ec2cluster.cli.internal.output.GlobalOptions.OutputForm;
 import io.ec2cluster.spi.Query;
 import java.io.PrintWriter;
@@ -148,6 +149,6 @@ public final class ResultPrinter {
     String description = step.description().equals(step.name()) ? "" : ": " + step.description();
     String already = step.outcome() == StepOutcome.ALREADY_SO ? " (already so)" : "";
     String detail = step.detail().isEmpty() ? "" : " (" + step.detail() + ")";
-    return step.name() + description + already + detail;
+    return StepTitles.of(step.name()) + description + already + detail;
   }
 }
