@@ -67,7 +67,8 @@ class LostSlotIT {
     RunResult result = cluster.run(steps);
 
     assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.DONE);
-    assertThat(result.notes()).contains("slot i_12 made anew");
+    assertThat(result.notes())
+        .contains("the replication slot i_12 was created anew on the primary");
     assertThat(cluster.sql(primary, "SELECT wal_status, active FROM pg_replication_slots;"))
         .isEqualTo("reserved|t");
   }

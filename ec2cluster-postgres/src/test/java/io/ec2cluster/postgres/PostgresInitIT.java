@@ -228,8 +228,8 @@ class PostgresInitIT {
 
     assertThat(joined.outcome()).as(joined.message()).isEqualTo(Outcome.DONE);
     assertThat(joined.notes())
-        .anyMatch(note -> note.contains("follows the address 127.0.0.11"))
-        .anyMatch(note -> note.contains("the next init changes to it"));
+        .anyMatch(note -> note.contains("connects to the primary by the address 127.0.0.11"))
+        .anyMatch(note -> note.contains("the next 'ec2cluster init' switches to that name"));
     assertThat(before).isEqualTo("127.0.0.11");
     assertThat(again.outcome()).as(again.message()).isEqualTo(Outcome.DONE);
     cluster.awaitSql(replica, "SELECT sender_host FROM pg_stat_wal_receiver;", "127.0.0.21");

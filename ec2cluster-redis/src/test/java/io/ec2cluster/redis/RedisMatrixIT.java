@@ -215,7 +215,7 @@ class RedisMatrixIT {
       Report kept = cluster.run(third, "leave", leave(false));
 
       expect(kept, REFUSED);
-      assertThat(kept.message()).contains("no fit member");
+      assertThat(kept.message()).contains("no other healthy replica");
       expect(cluster.run(third, "leave", leave(true)), 0);
       assertThat(cluster.isRunning(third)).isFalse();
       writers.finish().assertOnePrimary().assertNothingLost(first);

@@ -128,7 +128,12 @@ public final class PrimaryLink {
     return new EnvironmentException(
         "cannot connect to the primary %s at %s for replication as '%s': %s (SQL state %s); %s"
             .formatted(
-                primary.instanceId(), address, address.user(), failure.getMessage(), state, advice),
+                primary.instanceId(),
+                address,
+                address.user(),
+                SqlFailure.cause(failure),
+                state,
+                advice),
         failure);
   }
 }

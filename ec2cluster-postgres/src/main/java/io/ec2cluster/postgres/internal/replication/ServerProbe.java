@@ -89,7 +89,7 @@ public final class ServerProbe {
             + following
             + (state.replayPaused() ? ", its replay is paused" : "")
             + (lag.isPresent() ? ", " + lag.getAsLong() + " bytes behind" : "")
-            + keptFilesNotice("changes that it had alone", DataDirectory.LOST)
+            + keptFilesNotice("WAL that never reached the new primary", DataDirectory.LOST)
             + keptFilesNotice("its old data", DataDirectory.OLD));
   }
 

@@ -4,7 +4,10 @@ import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.spi.Reply;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 
@@ -30,7 +33,15 @@ final class SqlFailure {
     return isRefusal(failure)
         ? new Reply.Refusal<>(
             who + " runs and does not answer: " + failure.getMessage() + advice(failure))
-        : new Reply.Silence<>(who + " does not answer as a server: " + failure.getMessage());
+        : new Reply.Silence<>(who + " does not answer as a server: " + cause(failure));
+  }
+
+  /** What the network has said, without the driver's advice on host names and the postmaster. */
+  static String cause(SQLException failure) {
+    Throwable root = Throwables.getRootCause(failure);
+    boolean network = root instanceof SocketException || root instanceof SocketTimeoutException;
+    return Objects.requireNonNullElse(
+        network ? root.getMessage() : null, String.valueOf(failure.getMessage()));
   }
 
   private static String advice(SQLException failure) {

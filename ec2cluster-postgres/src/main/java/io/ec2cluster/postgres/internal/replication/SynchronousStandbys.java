@@ -124,10 +124,12 @@ public final class SynchronousStandbys {
       step.notDone(
           "synchronous.replicas is "
               + wanted
-              + ", and there are only "
-              + members.size()
-              + " replicas: commits wait for "
-              + (members.isEmpty() ? strict ? "one to come" : "nobody" : "these"));
+              + (members.isEmpty()
+                  ? ", and no replica is available: "
+                      + (strict
+                          ? "commits block until one is back (synchronous.strict)"
+                          : "commits wait for nobody")
+                  : ", and commits wait only for the " + members.size() + " available"));
     }
   }
 }

@@ -251,9 +251,14 @@ public final class LocalSql {
         .toList();
   }
 
+  /** A server that starts or stops says "the database system is ..." (SQL state 57P03). */
+  static boolean mayBeSetUpWrongly(int exitCode, String error) {
+    return exitCode == NO_CONNECTION && !error.contains("the database system is ");
+  }
+
   private EnvironmentException failed(CommandResult result) {
     String advice =
-        result.exitCode() == NO_CONNECTION
+        mayBeSetUpWrongly(result.exitCode(), result.lastWords(5))
             ? ". ec2cluster needs a free connection, a superuser role of that name, and in"
                 + " pg_hba.conf the line 'local all "
                 + layout.user()

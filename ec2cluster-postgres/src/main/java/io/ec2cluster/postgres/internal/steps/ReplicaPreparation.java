@@ -105,7 +105,7 @@ public final class ReplicaPreparation {
       new StartSteps(server, Role.REPLICA).startStopped(step);
     }
     step.await(
-        "the primary at %s to answer, while this node runs as its replica"
+        "the primary at %s to answer (this node runs as its replica meanwhile)"
             .formatted(assignment.get().primary().address()),
         PRIMARY_BOOT_TIMEOUT,
         () -> !isPrimarySilent());
@@ -274,7 +274,11 @@ public final class ReplicaPreparation {
             () -> connection.dropUnusedSlot(slot.get()));
         newSlot = connection.createSlot(slot.get());
       }
-      step.note("slot " + slot.get() + (found ? newSlot ? " made anew" : " found" : " made"));
+      step.note(
+          "the replication slot "
+              + slot.get()
+              + (found ? newSlot ? " was created anew" : " exists" : " was created")
+              + " on the primary");
     }
   }
 

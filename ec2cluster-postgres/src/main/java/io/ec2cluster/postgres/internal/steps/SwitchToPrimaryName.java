@@ -46,11 +46,11 @@ final class SwitchToPrimaryName {
     Optional<String> name = awaitName(step);
     if (name.isEmpty()) {
       step.notDone(
-          "the replica follows the address "
+          "the replica connects to the primary by the address "
               + assignment.get().primary().address()
-              + ": the name "
+              + " for now, because DNS may still give an old answer for "
               + assignment.get().names().primary()
-              + " is not safe to resolve yet; the next init changes to it, as does a running agent");
+              + "; the agent or the next 'ec2cluster init' switches to that name");
       return;
     }
     if (plan.writtenHost().equals(name)) {

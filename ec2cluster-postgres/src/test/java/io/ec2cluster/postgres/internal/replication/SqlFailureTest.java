@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.spi.Reply;
+import java.net.ConnectException;
 import java.sql.SQLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,18 @@ class SqlFailureTest {
   @CsvSource({"08001", "08006", "''"})
   void nothingThatCameBackProvesNothing(String state) {
     assertThat(SqlFailure.reply(new SQLException("no", state), "i-2").isAlive()).isFalse();
+  }
+
+  @Test
+  void silenceIsReportedWithoutTheDriversAdvice() {
+    SQLException failure =
+        new SQLException(
+            "Connection to 10.0.0.2:5432 refused. Check that the hostname and port are correct",
+            "08001",
+            new ConnectException("Connection refused"));
+
+    assertThat(SqlFailure.reply(failure, "i-2"))
+        .isEqualTo(new Reply.Silence<>("i-2 does not answer as a server: Connection refused"));
   }
 
   @Test

@@ -50,7 +50,7 @@ final class ReplicaLagCheck {
       // -1 if the link has never been up (genRedisInfoString in server.c).
       long down = info.number("master_link_down_since_seconds");
       return Optional.of(
-          "it receives nothing from its primary" + (down < 0 ? "" : ", since " + down + " s"));
+          "it receives nothing from its primary" + (down < 0 ? "" : ", for " + down + " s"));
     }
     long silent = info.number("master_last_io_seconds_ago");
     return silent > server.settings().maxLag().toSeconds()

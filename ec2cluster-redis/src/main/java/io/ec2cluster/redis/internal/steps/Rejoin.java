@@ -99,7 +99,8 @@ public final class Rejoin {
                   .orElse("does not say up to where it goes")
               + ", and is not known to be in the primary's data ("
               + primary.position().text()
-              + "): what it has more would be lost. 'ec2cluster rejoin --reclone' takes a fresh"
+              + "): writes that only this node has would be lost. 'ec2cluster rejoin "
+              + "--reclone' takes a fresh"
               + " copy of the primary and moves the old files aside");
     }
     makeRoom(step);

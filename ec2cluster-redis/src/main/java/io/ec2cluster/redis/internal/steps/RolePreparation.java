@@ -118,7 +118,7 @@ public final class RolePreparation {
     }
     new KeepData(server).keep(step);
     step.await(
-        "the primary at %s:%s to answer, while this node runs as its replica"
+        "the primary at %s:%s to answer (this node runs as its replica meanwhile)"
             .formatted(primary.address(), primary.port()),
         PRIMARY_BOOT_TIMEOUT,
         () -> StartSteps.isAlive(server, primary));
