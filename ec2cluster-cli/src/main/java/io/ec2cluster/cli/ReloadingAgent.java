@@ -67,7 +67,7 @@ final class ReloadingAgent {
     Optional<Configured> next = runUntilChanged(working, adopting(working));
     while (next.isPresent()) {
       Configured changed = next.get();
-      print.accept("the configuration has changed: the agent starts again with it");
+      AgentListener.LOG.info("the configuration has changed: the agent starts again with it");
       try {
         next = runUntilChanged(changed, adopting(changed));
         working = changed;

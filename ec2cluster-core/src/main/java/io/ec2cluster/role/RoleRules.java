@@ -68,8 +68,7 @@ final class RoleRules {
     Optional<String> doubt = doubtOfDeath(record);
     if (doubt.isPresent()) {
       return new Wait(
-          ("%s has claimed the role at %s and not published yet; %s. By hand: 'ec2cluster lease "
-                  + "show', 'ec2cluster lease release --force'")
+          ("%s has claimed the role at %s and not published yet; %s. That is normal while it creates the cluster. Only if it hangs or is gone: 'ec2cluster lease show', 'ec2cluster lease release --force'")
               .formatted(record.owner(), record.claimedAt(), doubt.get()));
     }
     return withoutRecord(view, Grounds.TAKE_OVER, Optional.of(record), now);

@@ -202,7 +202,9 @@ class ClusterConfigIT {
       awaitShown(all, "work_mem", "9MB");
       assertThat(List.of(nodes.sql(first, STARTED), nodes.sql(third, STARTED)))
           .containsExactly(started.get(0), started.get(2));
-      assertThat(agent(second).errors()).content().containsOnlyOnce("request: restart pending");
+      assertThat(agent(second).errors())
+          .content()
+          .containsOnlyOnce("asked to restart the server if a setting needs that");
       writers.finish().assertNothingLost(first);
     }
 

@@ -112,7 +112,8 @@ class PostgresAgentIT {
     talk(first).awaitMetric("ec2cluster_demotions_total", "postgres", 1).await("/health", NO);
     assertThat(nodes.isRunning(first)).isFalse();
     assertThat(Files.readString(agent.errors()))
-        .contains("the role moved on to i-12", "'ec2cluster rejoin' brings this node back");
+        .containsPattern("i-12 \\S+ has replaced this node as the primary")
+        .contains("'ec2cluster rejoin' brings this node back");
     assertThat(nodes.sql(second, "SELECT pg_is_in_recovery()")).isEqualTo("f");
 
     // The agent dies; the next one finds what it has to do.
@@ -133,7 +134,7 @@ class PostgresAgentIT {
         "synchronous: {replicas: 1}\n",
         StandardOpenOption.APPEND);
     ToolRun agent = agentOf(first);
-    agent.awaitOutput("done: note the replicas");
+    agent.awaitOutput("done: record the list of replicas");
     assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).contains("i-12");
 
     nodes.run(second, "pool", "leave", "--allow-empty").expect(0);

@@ -268,7 +268,7 @@ class PostgresFailoverIT {
     talk(third).await("/primary", OK);
     assertThat(Optional.ofNullable(agents.get(second)).orElseThrow().errors())
         .content()
-        .contains("takes over the role");
+        .contains("this node takes over as the primary");
     assertThat(asked.isAlive()).isFalse();
     Files.delete(stalled);
     talk(second).await("/replica", OK);

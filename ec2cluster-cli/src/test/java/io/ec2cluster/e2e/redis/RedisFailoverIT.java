@@ -181,7 +181,7 @@ class RedisFailoverIT {
       assertThat(nodes.ask(both.get(0), "SET", "later", "key")).isEqualTo("OK");
       nodes.awaitSuccess(second, "failover");
       nodes.die(both.get(0), agents.get(0));
-      agents.get(1).awaitOutput("takes over the role");
+      agents.get(1).awaitOutput("this node takes over as the primary");
 
       nodes.die(second, agents.get(1));
       nodes.start(second, "agent").awaitOutput("no longer shows the data that it had");
@@ -276,7 +276,7 @@ class RedisFailoverIT {
       Signals.send("CONT", replica);
 
       if (behind) {
-        agent.awaitOutput("lacks data that the last heartbeat demands");
+        agent.awaitOutput("lacks writes that the primary had at its last heartbeat");
         assertThat(nodes.run(first, "status").toString()).contains("'ec2cluster promote' on i-12");
         assertThat(nodes.run(first, "lease", "show").output()).contains("\"published\"");
       } else {

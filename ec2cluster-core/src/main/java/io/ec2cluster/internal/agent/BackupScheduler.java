@@ -157,7 +157,7 @@ final class BackupScheduler {
     if (done) {
       log.clearWarning(change.id());
     } else if (report.outcome() != Outcome.INTERRUPTED) {
-      log.warn(change.id(), "not done, tried again: " + report.message());
+      log.warn(change.id(), "not done, will be retried: " + report.message());
     }
     int earlier = record.epoch() == epoch ? failures : 0;
     failures = report.outcome() == Outcome.ENVIRONMENT_FAILED ? earlier + 1 : 0;

@@ -32,7 +32,9 @@ final class MirrorLoop {
         log.clearWarning(SUBJECT);
       }
     } catch (EnvironmentException | UsageException failed) {
-      log.warn(SUBJECT, "not copied from the table yet: " + failed.getMessage());
+      log.warn(
+          SUBJECT,
+          "Route 53 may not show the latest change yet, will be retried: " + failed.getMessage());
     }
   }
 

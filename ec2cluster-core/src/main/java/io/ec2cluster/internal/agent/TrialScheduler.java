@@ -74,7 +74,10 @@ final class TrialScheduler {
     try {
       new TrialRestore(BackupRepository.of(engine.engine(), engine.context())).cleanUp();
     } catch (RefusedException | EnvironmentException later) {
-      log.info(SUBJECT + ": leftovers stay until the next trial: " + later.getMessage());
+      log.info(
+          SUBJECT
+              + ": the files of an earlier trial restore stay until the next one: "
+              + later.getMessage());
     }
   }
 
@@ -110,7 +113,7 @@ final class TrialScheduler {
     if (report.outcome() == Outcome.DONE) {
       log.clearWarning(SUBJECT);
     } else if (report.outcome() == Outcome.INTERRUPTED) {
-      log.info(SUBJECT + ": ended early, and repeated later");
+      log.info(SUBJECT + ": the trial restore was interrupted, and will be repeated later");
     } else {
       log.warn(SUBJECT, report.message());
     }

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.agent;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import java.time.Duration;
@@ -90,7 +91,12 @@ final class Worker {
     } catch (InterruptedOperationException end) {
       throw end;
     } catch (RuntimeException failed) {
-      log.warn(thread.getName(), "failed, and goes on: " + failed);
+      // The interrupt that ends the thread may arrive wrapped in any exception.
+      if (!ending) {
+        String why =
+            failed instanceof Ec2ClusterException ? failed.getMessage() : failed.toString();
+        log.warn(thread.getName(), "not done, will be retried: " + why);
+      }
     }
   }
 }

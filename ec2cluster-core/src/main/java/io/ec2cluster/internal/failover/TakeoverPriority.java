@@ -52,7 +52,7 @@ public enum TakeoverPriority {
     }
     if (lease.isBelowFloor(own.position())) {
       return Optional.of(
-          "it lacks data that the primary's last heartbeat demands: %s. Bring the primary back, or accept the loss with 'ec2cluster promote'"
+          "it lacks writes that the primary had at its last heartbeat: %s. Bring the primary back, or accept the loss with 'ec2cluster promote'"
               .formatted(own.description()));
     }
     return Optional.empty();

@@ -39,6 +39,7 @@ public final class NodeLock implements AutoCloseable {
   private static final Map<Path, String> HELD = new ConcurrentHashMap<>();
 
   private static final int LONGEST_HOLDER = 1024;
+  private static final String TAKEN = "another operation on cluster";
 
   private final Path file;
   private final FileChannel channel;
@@ -142,8 +143,16 @@ public final class NodeLock implements AutoCloseable {
   private static RefusedException refused(
       String cluster, String instance, String holder, Path file) {
     return new RefusedException(
-        "another operation on cluster '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
-            .formatted(cluster, instance, holder, file));
+        "%s '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
+            .formatted(TAKEN, cluster, instance, holder, file));
+  }
+
+  /** The holder that a failure names, if it is the refusal of {@link #acquire}. */
+  public static Optional<String> holderNamedBy(String failure) {
+    int end = failure.lastIndexOf(" (lock ");
+    return failure.startsWith(TAKEN) && end >= 0
+        ? Optional.of(failure.substring(failure.indexOf(": ") + 2, end))
+        : Optional.empty();
   }
 
   private static EnvironmentException unusable(Path path, IOException failure) {

@@ -41,7 +41,11 @@ final class FollowSteps {
     context.reportRole(Role.REPLICA, record.epoch());
     if (unfit && node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO) {
       // Waiting for a dead primary would hold this node's lock, and a promotion needs it.
-      plan.step(noteStep(record.owner() + ", the primary, does not answer: nothing to follow yet"));
+      plan.step(
+          noteStep(
+              record.owner()
+                  + ", the primary, does not answer: this replica waits for it, or for a "
+                  + "new primary"));
       plan.steps(node.prepareForReturn());
       return false;
     }

@@ -118,7 +118,7 @@ final class LeavePlan {
       context.conclude(
           () ->
               Optional.of(
-                  "%s is dissolved; %s keeps its data: 'ec2cluster init' there brings it back"
+                  "%s is shut down, and its DNS names are removed; %s keeps its data: 'ec2cluster init' there brings the cluster back"
                       .formatted(context.cluster(), self)));
     } else {
       requireHandover(record);
@@ -309,7 +309,7 @@ final class LeavePlan {
               context.cloud().presence(context.cluster()).engineStopped();
               RoleRecord free = dissolution().dissolve(self, deadMembers());
               step.note(
-                  "the cluster is dissolved: the role record is free, epoch "
+                  "the cluster has no members any more: the role record is free, epoch "
                       + free.epoch()
                       + "; 'ec2cluster init' on this node brings it back with its data");
             });

@@ -111,7 +111,7 @@ final class PoolOperations {
       // A later init has put the node back into the pool, so the note about its removal by hand is
       // obsolete.
       plan.step(returning());
-      plan.step(FollowSteps.noteStep("in the replica pool " + pool.name() + " and fit"));
+      plan.step(FollowSteps.noteStep("in the replica pool " + pool.name() + " and healthy"));
     }
     evict(plan, view, changes, allowEmpty);
     follow(plan, record, unfit.isPresent());
@@ -207,7 +207,9 @@ final class PoolOperations {
                 case LEAVES, ABSENT -> step.note("out of the replica pool: " + why);
                 case LAST ->
                     step.notDone(
-                        "stays in the replica pool, because no fit member would be left: " + why);
+                        "stays in the replica pool, because no other healthy replica "
+                            + "would be left: "
+                            + why);
               }
             });
   }
@@ -222,7 +224,8 @@ final class PoolOperations {
   /** Why this node does not belong in the pool now; empty if it does. */
   private Optional<String> unfit(RoleRecord record) {
     return record.isOwnedBy(self)
-        ? Optional.of("the role record names it as the primary (" + record.state().label() + ")")
+        ? Optional.of(
+            "the role record names this node as the primary (" + record.state().label() + ")")
         : pool.unfit();
   }
 

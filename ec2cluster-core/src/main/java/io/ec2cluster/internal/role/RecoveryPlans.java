@@ -111,7 +111,8 @@ public final class RecoveryPlans {
                 member,
                 standing.position().orElse(ANY),
                 ". It has restarted too: writes that were not on its disk are lost")
-            : FollowSteps.noteStep(member + " lacks data that the last heartbeat demands"));
+            : FollowSteps.noteStep(
+                member + " lacks writes that the primary had at its last heartbeat"));
   }
 
   private static boolean mayTakeOver(OperationContext context, Member member, Standing standing) {

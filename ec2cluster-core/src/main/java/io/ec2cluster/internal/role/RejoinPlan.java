@@ -102,7 +102,8 @@ final class RejoinPlan {
               .action(
                   step -> {
                     if (pool.leave(pool.view(), false) == Departure.Kind.LAST) {
-                      step.notDone("stays in " + pool.name() + ", where no other member is fit");
+                      step.notDone(
+                          "stays in " + pool.name() + ", which has no other healthy replica");
                     }
                   }));
     }

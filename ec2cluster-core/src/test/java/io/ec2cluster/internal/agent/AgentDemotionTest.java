@@ -43,7 +43,9 @@ class AgentDemotionTest {
     assertThat(nodes.samples().counters().readings.get() - before).isEqualTo(2);
     assertThat(nodes.samples().counters().demotions.get()).isEqualTo(1);
     assertThat(nodes.messages)
-        .anyMatch(message -> message.contains("the role moved on to i-2 (10.0.0.2:5432)"))
+        .anyMatch(
+            message ->
+                message.contains("i-2 (10.0.0.2:5432) has replaced this node as the primary"))
         .anyMatch(text -> text.contains("'ec2cluster rejoin' brings this node back"));
     nodes.watchFor30Seconds();
     assertThat(nodes.first.running).isEmpty();

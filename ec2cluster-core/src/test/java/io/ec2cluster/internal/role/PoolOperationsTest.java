@@ -66,7 +66,7 @@ class PoolOperationsTest {
 
     assertThat(report.message()).contains("already so");
     assertThat(report.notes())
-        .containsExactly("in the replica pool replica.maindb.example.com and fit");
+        .containsExactly("in the replica pool replica.maindb.example.com and healthy");
     assertThat(report.role()).contains("replica");
     assertThat(zone.listings() - listings).isEqualTo(2);
     assertThat(zone.batches() - batches).isZero();
@@ -184,7 +184,9 @@ class PoolOperationsTest {
 
     assertThat(stays.outcome()).isEqualTo(Outcome.DONE);
     assertThat(stays.notes())
-        .contains("stays in the replica pool, because no fit member would be left: 20 MiB behind");
+        .contains(
+            "stays in the replica pool, because no other healthy replica would be left: "
+                + "20 MiB behind");
     assertThat(stays.steps())
         .filteredOn(step -> step.name().equals("leave the replica pool"))
         .extracting(Report.StepReport::outcome)
@@ -255,7 +257,7 @@ class PoolOperationsTest {
     Report report = check(first);
     assertThat(first.pool()).containsExactly("i-2", "i-3");
     assertThat(report.notes())
-        .anySatisfy(note -> assertThat(note).contains("names it as the primary"));
+        .anySatisfy(note -> assertThat(note).contains("names this node as the primary"));
   }
 
   @Test
@@ -265,7 +267,7 @@ class PoolOperationsTest {
     assertThat(first.pool()).containsExactly("i-2", "i-3");
     assertThatThrownBy(() -> first.run("pool join", new NoSettings()))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("names it as the primary");
+        .hasMessageContaining("names this node as the primary");
   }
 
   @Test

@@ -35,7 +35,7 @@ final class ActionResults {
     if (result == Result.DONE) {
       log.clearWarning(subject);
     } else if (result != Result.POSTPONED) {
-      log.warn(subject, "not done, tried again: " + report.message());
+      log.warn(subject, "not done, will be retried: " + report.message());
     }
     return result;
   }

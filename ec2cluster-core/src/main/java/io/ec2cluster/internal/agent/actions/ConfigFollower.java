@@ -132,15 +132,8 @@ public final class ConfigFollower {
       config.follow(seen, pointer);
       log.clearWarning(SUBJECT);
     } catch (EnvironmentException | UsageException failed) {
-      log.warn(SUBJECT, "this node keeps its version: " + gist(failed));
+      log.warn(SUBJECT, "this node keeps its version: " + failed.getMessage());
     }
-  }
-
-  /** Without the count of attempts and the request's id, which would be logged as news. */
-  private static String gist(Ec2ClusterException failed) {
-    return String.valueOf(failed.getMessage())
-        .replaceAll("\\b\\d{1,9} attempts", "all attempts")
-        .replaceAll(", request [^)]{0,200}\\)", ")");
   }
 
   private boolean isReady() {
@@ -164,7 +157,7 @@ public final class ConfigFollower {
       nextAttempt =
           Deadline.at(time.nanos()).plus(Backoff.delay(FIRST_RETRY, LAST_RETRY, failures));
       String why = "version " + state.version().number() + ": " + failed.getMessage();
-      log.warn(SUBJECT + ": not done, tried again later: " + why);
+      log.warn(SUBJECT + ": not done, will be retried later: " + why);
       // The first failure is often only a primary that has just changed.
       if (failures > 1) {
         boolean unused = copy.replace(Optional.of(state), state.failed(why, false));

@@ -209,7 +209,8 @@ public final class ForwardingWorker {
         }
         time.sleep(POLL);
       }
-      throw new EnvironmentException("its command is gone or late, so the clients go on");
+      throw new EnvironmentException(
+          "'migrate switch' has died or is late, so the clients are resumed");
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent.actions;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -202,6 +201,18 @@ public final class MaintenanceWorker {
     return Result.DONE;
   }
 
+  private static String task(WorkRequest.Kind kind) {
+    return switch (kind) {
+      case CHECK -> "check the configuration";
+      case REPORT -> "report the server's state";
+      case RELOAD -> "reload the server's settings";
+      case RESTART -> "restart the server";
+      case RESTART_PENDING -> "restart the server if a setting needs that";
+      case HANDOVER -> "hand over to a replica";
+      case CONFIGURE -> "apply a new version of the cluster's configuration";
+    };
+  }
+
   private static UsageException withoutStore() {
     return new UsageException(
         "its file has no 'cluster-config': run 'ec2cluster config move' there, then this again");
@@ -216,7 +227,7 @@ public final class MaintenanceWorker {
             .replace(
                 stored -> !stored.taken() && stored.isLive(time.now()),
                 request.get().renewed(true, time.now()))) {
-      log.info(SUBJECT + ": " + Ascii.toLowerCase(request.get().kind().name()).replace('_', ' '));
+      log.info(SUBJECT + ": the agent is asked to " + task(request.get().kind()));
       running = request;
     }
     return running;

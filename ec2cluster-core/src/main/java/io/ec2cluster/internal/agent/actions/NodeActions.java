@@ -134,7 +134,7 @@ public final class NodeActions {
           engine.id()
               + " is stopped: "
               + (rejoins
-                  ? "'rejoin' follows"
+                  ? "the agent brings it back as a replica"
                   : "'ec2cluster rejoin' brings this node back as a replica"));
     }
     return ActionResults.logged("demotion", report, log);
@@ -153,7 +153,9 @@ public final class NodeActions {
       if (view.record().filter(samples::isPublished).flatMap(RoleRecord::invitation).isEmpty()) {
         return Result.DONE;
       }
-      log.warn("handover: its command is gone, so the invitation is withdrawn");
+      log.warn(
+          "handover: the command that began it has died, so the agent calls it off, and "
+              + "this node stays the primary");
       return ActionResults.rewrite(context, view, samples) ? Result.DONE : Result.FAILED;
     }
   }

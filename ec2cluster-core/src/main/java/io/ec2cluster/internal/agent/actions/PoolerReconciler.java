@@ -249,7 +249,7 @@ public final class PoolerReconciler {
             : pooler.repoint(primary)) {
           moved = true;
           toResume.add(pooler.name());
-          log.info(pooler.name() + " leads to " + primary);
+          log.info(pooler.name() + " now sends its clients to " + primary);
         } else if (toResume.contains(pooler.name()) && !pooler.leadsTo(primary)) {
           // Another member's agent repoints and resumes it.
           toResume.remove(pooler.name());
@@ -267,7 +267,8 @@ public final class PoolerReconciler {
       next = time.nanos() + (moved ? RETRY : AGAIN).toNanos();
       log.clearWarning(SUBJECT);
     } else {
-      log.warn(SUBJECT, "tried again: " + String.join("; ", failures));
+      log.warn(
+          SUBJECT, "not pointed at the primary, will be retried: " + String.join("; ", failures));
     }
   }
 
@@ -286,7 +287,10 @@ public final class PoolerReconciler {
     // A command that has just released the lock may have ended its pause before.
     if (clients.isOverdue()
         || (served && ActionResults.isUnlocked(engine) && paused.find().isPresent())) {
-      log.warn("pause", "its command is gone or late, so the agent resumes the clients");
+      log.warn(
+          "pause",
+          "the command that paused the clients has died or exceeded max-pause, so the "
+              + "agent resumes the clients");
       clients.endByRecord(context.progress());
       if (paused.find().isEmpty()) {
         log.clearWarning("pause");

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class RecoveryActions {
   private static final String REJOIN = "rejoin";
-  private static final String OFFER = "offer";
+  private static final String OFFER = "handover";
 
   private final ManagedEngine engine;
   private final Samples samples;
@@ -85,7 +85,11 @@ final class RecoveryActions {
     Optional<Position> floor =
         samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
     if (floor.isEmpty()) {
-      log.info("no offer", "no heartbeat says how far the server was, so a person has to choose");
+      log.warn(
+          "the cluster has no primary",
+          "the agent cannot tell which replica has all writes, because no heartbeat "
+              + "records this server's position: see 'ec2cluster status', and run 'ec2cluster "
+              + "promote' on the most advanced replica");
       return Result.DONE;
     }
     return run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
@@ -153,7 +157,7 @@ final class RecoveryActions {
         return copy.get();
       }
     }
-    log.info(REJOIN, "waits until another node has its copy");
+    log.info(REJOIN, "waiting until another node has finished copying the primary");
     return Result.POSTPONED;
   }
 

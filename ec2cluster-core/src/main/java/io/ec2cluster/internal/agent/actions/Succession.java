@@ -77,7 +77,9 @@ public final class Succession {
 
     String nonce = asked.get().nonce();
     boolean invited = asked.get().invitation().isPresent();
-    log.info("handover: this node " + (invited ? "is invited to take the role" : "takes the role"));
+    log.info(
+        "handover: this node "
+            + (invited ? "is asked to become the primary" : "becomes the primary"));
     Runnable published =
         () -> {
           last = Map.of(nonce, Health.yes("is the primary"));
@@ -122,6 +124,7 @@ public final class Succession {
     if (invited) {
       return Health.yes(RoleOffer.ACCEPTED);
     }
+    report.notes().forEach(note -> log.info("handover: " + note));
     log.info("handover: " + report.conclusion().orElse("done"));
     return Health.yes("has done its part");
   }

@@ -7,6 +7,7 @@ import io.ec2cluster.agent.Task;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.role.Role;
 import java.time.Duration;
@@ -27,6 +28,9 @@ public final class TaskScheduler {
    * keep sending their requests together.
    */
   private static final int JITTER = 10;
+
+  /** So many runs in a row may find a command at work, as at boot, before that is a warning. */
+  private static final int PATIENCE = 10;
 
   private final ManagedEngine managed;
   private final Predicate<Role> runsAs;
@@ -135,7 +139,13 @@ public final class TaskScheduler {
   private Result run(Entry entry) {
     Report report = managed.run(managed.change(entry.id()), entry.task.options());
     String subject = managed.id() + ", " + entry.id();
-    Result result = ActionResults.logged(subject, report, log);
+    Optional<String> command =
+        NodeLock.holderNamedBy(report.message()).filter(any -> entry.failures < PATIENCE);
+    command.ifPresent(
+        holder ->
+            log.info(subject, "postponed while another command runs on this node: " + holder));
+    Result result =
+        command.isPresent() ? Result.REFUSED : ActionResults.logged(subject, report, log);
     if (result == Result.DONE) {
       entry.failures = 0;
       entry.done.incrementAndGet();

@@ -4,7 +4,9 @@ import com.google.common.base.Ascii;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
+import io.ec2cluster.StepTitles;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ public final class AgentLog {
 
   private final ProgressListener listener;
   private final Map<String, String> lastMessages = new ConcurrentHashMap<>();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   public AgentLog(ProgressListener listener) {
     this.listener = listener;
@@ -49,20 +52,32 @@ public final class AgentLog {
   /** Reports a problem of a subject, unless it was the last message about it. */
   public void warn(String subject, String message) {
     if (remember(subject, message)) {
+      warned.add(subject);
       warn(subject + ": " + message);
     }
   }
 
   /** Reports that a subject is healthy again, if a problem was reported before. */
   public void clearWarning(String subject) {
-    if (lastMessages.remove(subject) != null) {
+    if (forget(subject)) {
       info(subject + ": healthy again");
     }
   }
 
+  /** Ends a subject without a word. Returns whether a problem of it was reported. */
+  public boolean forget(String subject) {
+    lastMessages.remove(subject);
+    return warned.remove(subject);
+  }
+
   /** Remembers the message. Returns whether it differs from the last one about its subject. */
   private boolean remember(String subject, String message) {
-    return !message.equals(lastMessages.put(subject, message));
+    // The number of attempts and the id of an AWS request are no news.
+    String gist =
+        message
+            .replaceAll("\\b\\d{1,9} attempts", "attempts")
+            .replaceAll(", request [^)]{0,200}\\)", ")");
+    return !gist.equals(lastMessages.put(subject, gist));
   }
 
   /** The listener for the agent's plans, which passes on only what they have changed. */
@@ -81,7 +96,7 @@ public final class AgentLog {
       String gist = step + WAITED.matcher(message).replaceFirst("");
       if (!gist.equals(last)) {
         last = gist;
-        info(step + ": " + message);
+        info(StepTitles.of(step) + ": " + message);
       }
     }
 
@@ -97,7 +112,7 @@ public final class AgentLog {
       LOG.info(
           "{}: {} ({} ms){}",
           Ascii.toLowerCase(step.outcome().name()).replace('_', ' '),
-          step.name(),
+          StepTitles.of(step.name()),
           step.elapsed().toMillis(),
           step.detail().isBlank() ? "" : ": " + step.detail());
       listener.stepEnded(step);

@@ -119,7 +119,9 @@ final class CandidateComparison {
     return TakeoverPriority.finalPosition(record)
         .filter(last -> own.position().isEmpty() || !own.position().get().reaches(last))
         .map(
-            last -> "it lacks data of the primary that has offered its role: " + own.description());
+            last ->
+                "it lacks the last writes of the primary that is handing over: "
+                    + own.description());
   }
 
   /** When this node may take over. */

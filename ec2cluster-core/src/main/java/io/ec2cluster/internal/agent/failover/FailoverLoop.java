@@ -21,6 +21,7 @@ import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.PrimaryState;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.failover.TakeoverCause;
 import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.internal.failover.Watchdog;
 import io.ec2cluster.internal.failover.WriteLease;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -211,7 +213,8 @@ public final class FailoverLoop {
     Duration pause = node.round().join();
     seen.problem()
         .ifPresentOrElse(
-            why -> log.warn(HEARTBEAT, "no answer: " + why), () -> log.clearWarning(HEARTBEAT));
+            why -> log.warn(HEARTBEAT, "a request to the coordination table has failed: " + why),
+            () -> log.clearWarning(HEARTBEAT));
     publish();
     if (node.role().isEmpty()) {
       seen.last().ifPresent(readings::checkForNewPrimary);
@@ -328,9 +331,15 @@ public final class FailoverLoop {
             .flatMap(last -> last.heartbeat().holder())
             .orElse(before.owner().instanceId());
     samples.counters().takeovers.incrementAndGet();
+    String cause =
+        seen.lastOfAnother()
+            .map(RecentHeartbeats.SeenHeartbeat::heartbeat)
+            .flatMap(last -> last.cause().or(() -> last.holder().map(any -> TakeoverCause.SILENT)))
+            .map(found -> ", because " + found.description())
+            .orElse("");
     log.warn(
-        "takes over the role of %s, epoch %d: the heartbeat lease of its primary %s is over"
-            .formatted(samples.cluster(), taken.epoch(), old));
+        "this node takes over as the primary of %s (epoch %d) from %s%s"
+            .formatted(samples.cluster(), taken.epoch(), old, cause));
     notes.recordStart(old, taken, seen.lastOfAnother());
   }
 
@@ -347,10 +356,12 @@ public final class FailoverLoop {
       if (lease.hasEnded(clock.nanos()) && !isWatched()) {
         lease.retire();
       }
-      log.clearWarning(WRITES);
+      boolean unused = log.forget(WRITES);
     } else if (state.isPresent() && lease.hasEnded(clock.nanos())) {
       log.warn(
-          WRITES, "over: %s may not accept writes here, and is stopped".formatted(engine.id()));
+          WRITES,
+          "has ended, so %s must not accept writes on this node: the watchdog kills the server if it still runs"
+              .formatted(engine.id()));
     }
   }
 
@@ -509,7 +520,9 @@ public final class FailoverLoop {
     if (samples.term().isPresent() && MachineShutdown.isUnderWay(engine.context())) {
       handOn();
     } else if (!node.pause().join()) {
-      log.warn("the other nodes could not be notified that the agent ends: one may take over");
+      log.warn(
+          "the other nodes could not be notified that this agent ends: unless it is "
+              + "started again at once, a replica may take over");
     } else if (lease.isEndless()) {
       guard.end();
     }
@@ -517,8 +530,14 @@ public final class FailoverLoop {
 
   /** Stops the server in order, and lets a candidate take over at once. */
   private void handOn() {
+    Set<String> successors = isPaused() ? Set.of() : new TreeSet<>(node.candidates());
     log.warn(
-        "the machine is shut down: %s is stopped, and a replica takes over".formatted(engine.id()));
+        "the machine is shutting down: the agent stops %s, %s"
+            .formatted(
+                engine.id(),
+                successors.isEmpty()
+                    ? "and no replica can take over automatically"
+                    : "so that a replica can take over (" + String.join(", ", successors) + ")"));
     CompletableFuture<Boolean> stopped = CompletableFuture.supplyAsync(primary::leave);
     try {
       while (!stopped.isDone()) {

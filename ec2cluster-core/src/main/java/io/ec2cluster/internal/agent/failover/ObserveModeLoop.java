@@ -69,7 +69,11 @@ public final class ObserveModeLoop {
         .problem()
         .ifPresentOrElse(
             why ->
-                log.warn(HEARTBEAT, "no answer (nobody would take over because of this): " + why),
+                log.warn(
+                    HEARTBEAT,
+                    "a request to the coordination table has failed (no replica would "
+                        + "take over because of this): "
+                        + why),
             () -> log.clearWarning(HEARTBEAT));
   }
 

@@ -231,7 +231,7 @@ final class PeerAgents implements Peers {
   }
 
   private void checkReachability(Member member) {
-    if (isYes("candidate " + member.instanceId(), agent(member).checkReachability())) {
+    if (isYes("failover candidate " + member.instanceId(), agent(member).checkReachability())) {
       attended.put(member.instanceId(), time.nanos());
       if (heartbeats.holdsRole() && !zones.containsKey(member.instanceId())) {
         facts(member).ifPresent(told -> zones.put(member.instanceId(), told.zone()));
@@ -285,14 +285,20 @@ final class PeerAgents implements Peers {
   public CompletableFuture<Boolean> promise(String instanceId, Heartbeat lease) {
     return ask(
         instanceId,
-        member -> isYes("promise of " + member, agent(member).promise(heartbeats.nonces())));
+        member ->
+            isYes(
+                "asking " + member + " to put off a takeover",
+                agent(member).promise(heartbeats.nonces())));
   }
 
   @Override
   public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
     return ask(
         instanceId,
-        member -> isYes("waiver of " + member, agent(member).waive(waiver, heartbeats.nonces())));
+        member ->
+            isYes(
+                "asking " + member + " not to take over",
+                agent(member).waive(waiver, heartbeats.nonces())));
   }
 
   @Override
@@ -302,7 +308,7 @@ final class PeerAgents implements Peers {
         instanceId,
         member ->
             isYes(
-                "agreement of " + member,
+                "asking " + member + " to agree to a takeover",
                 AgentClient.of(engine.context(), engine.id(), member).second(lease)));
   }
 

@@ -102,17 +102,20 @@ final class PrimaryServer implements PrimaryEngine {
     samples.term().ifPresent(PrimaryTerm::leave);
     Report report = engine.run(RoleOperations.stop(engine.engine()));
     if (report.outcome() != Outcome.DONE) {
-      log.warn("stop: not done: " + report.message());
+      log.warn("the server could not be stopped cleanly for the shutdown: " + report.message());
     }
     return report.outcome() == Outcome.DONE;
   }
 
   @Override
   public CompletableFuture<Boolean> stopped(TakeoverCause cause) {
+    boolean untouched = promotion.hasFailed() && !promotion.isRequested();
     log.warn(
         cause.description()
-            + ": this node gives the role up, and what is left of the server is killed");
-    boolean untouched = promotion.hasFailed() && !promotion.isRequested();
+            + ": this node resigns as the primary, and "
+            + (untouched
+                ? "its server stays a replica"
+                : "the watchdog kills the server if it still runs"));
     promotion.cancel();
     return CompletableFuture.completedFuture(untouched || Interruptible.ask(this::awaitEnd));
   }

@@ -190,7 +190,7 @@ final class RoleRecordClient implements RoleRecordStore {
       answer = last.record().filter(counts);
       log.clearWarning(SUBJECT);
     } catch (Ec2ClusterException unanswered) {
-      log.warn(SUBJECT, "no answer: " + unanswered.getMessage());
+      log.warn(SUBJECT, "a request has failed: " + unanswered.getMessage());
     }
     return CompletableFuture.completedFuture(answer);
   }
@@ -211,7 +211,7 @@ final class RoleRecordClient implements RoleRecordStore {
       if (verdict instanceof PromotionVerdict.Allowed allowed) {
         return Optional.of(allowed.next());
       }
-      log.warn("takeover", "not allowed: " + verdict);
+      log.warn("takeover", "not allowed: " + verdict.reason());
     } catch (Ec2ClusterException unreadable) {
       log.warn("takeover", "not possible: " + unreadable.getMessage());
     }

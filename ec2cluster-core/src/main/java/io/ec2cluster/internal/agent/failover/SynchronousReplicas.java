@@ -186,7 +186,7 @@ final class SynchronousReplicas implements SynchronousCommits {
   }
 
   private void warn(String failure) {
-    log.warn(TOPIC, "not changed, tried again: " + failure);
+    log.warn(TOPIC, "not changed, will be retried: " + failure);
   }
 
   private synchronized void count(boolean asynchronous) {

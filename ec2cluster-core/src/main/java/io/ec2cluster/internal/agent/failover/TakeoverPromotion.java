@@ -164,12 +164,13 @@ final class TakeoverPromotion {
     if (failure.isEmpty()) {
       finish(taken);
       log.clearWarning(subject);
+      report.notes().forEach(note -> log.info(subject + ": " + note));
       log.info(subject + ": " + report.conclusion().orElse("done"));
       role.promoted().run();
     } else if (report.outcome() == Outcome.INTERRUPTED) {
       log.warn(subject, "cancelled: " + report.message());
     } else {
-      log.warn(subject, "not done, tried again: " + report.message());
+      log.warn(subject, "not done, will be retried: " + report.message());
       if (report.outcome() == Outcome.REFUSED) {
         note(report.message());
       }

@@ -16,7 +16,7 @@ final class WaiverFile implements Waivers {
   /** Only the latest one matters, but the request for an earlier one may arrive after it. */
   private static final int KEPT = 16;
 
-  private static final String SUBJECT = "waiver";
+  private static final String SUBJECT = "promise not to take over";
 
   private final StateFile file;
   private final AgentLog log;
@@ -29,17 +29,21 @@ final class WaiverFile implements Waivers {
   @Override
   public boolean add(Waiver waiver) {
     try {
+      boolean known = lines().anyMatch(waiver.text()::equals);
       file.write(
           Stream.concat(Stream.of(waiver.text()), lines())
               .distinct()
               .limit(KEPT)
               .collect(Collectors.joining("\n", "", "\n")));
-      log.warn(
-          SUBJECT,
-          "the primary cannot write its heartbeats: this node takes nothing over until it can again");
+      if (!known) {
+        log.warn(
+            "the primary cannot write its heartbeats to the coordination table: so that "
+                + "it can keep running, this node will not take over until the heartbeats are "
+                + "back");
+      }
       return true;
     } catch (EnvironmentException unwritten) {
-      log.warn(SUBJECT, "not given: " + unwritten.getMessage());
+      log.warn(SUBJECT, "not given, because it cannot be saved: " + unwritten.getMessage());
       return false;
     }
   }
@@ -52,7 +56,10 @@ final class WaiverFile implements Waivers {
           .flatMap(Optional::stream)
           .anyMatch(waiver -> waiver.covers(lease));
     } catch (EnvironmentException unread) {
-      log.warn(SUBJECT, "this node takes nothing over: " + unread.getMessage());
+      log.warn(
+          SUBJECT,
+          "this node cannot read what it has promised, and so will not take over: "
+              + unread.getMessage());
       return true;
     }
   }

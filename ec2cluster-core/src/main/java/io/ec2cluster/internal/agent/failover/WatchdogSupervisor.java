@@ -35,7 +35,7 @@ final class WatchdogSupervisor {
       if (kill.isEmpty()) {
         log.warn(
             WATCHDOG,
-            "nothing is known that stops %s at once: nobody may take over from here"
+            "the engine %s has no command that kills its server, so no replica may take over from this node"
                 .formatted(engine.id()));
         return false;
       }

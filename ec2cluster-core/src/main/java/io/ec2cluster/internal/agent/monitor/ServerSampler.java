@@ -19,6 +19,7 @@ import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
@@ -61,6 +62,9 @@ public final class ServerSampler {
 
   /** Whether the last round has found the primary and its replicas where they were before. */
   private boolean quiet;
+
+  /** Whether the server has run since it was last found stopped, or without data. */
+  private volatile boolean seenRunning;
 
   public ServerSampler(ManagedEngine engine, Samples samples, Time time, AgentLog log) {
     this.engine = engine;
@@ -223,7 +227,10 @@ public final class ServerSampler {
     } catch (EnvironmentException notAsked) {
       term.updateFollowers(Optional.empty());
       term.moveOn(own.position(), most);
-      log.warn(REPLICAS, "not known, so nothing changes for them: " + notAsked.getMessage());
+      log.warn(
+          REPLICAS,
+          "the primary could not be asked which replicas are connected, so the last answer stands: "
+              + notAsked.getMessage());
     }
   }
 
@@ -304,12 +311,35 @@ public final class ServerSampler {
     if (!samples.recordServer(status, server, Duration.ofNanos(time.nanos() - begun))) {
       return;
     }
+    report(status, state, fenced);
+  }
+
+  private void report(ServerStatus status, ServerState state, boolean fenced) {
+    String found = status.probe().description();
     if (status.probe().running() == Probe.Running.YES) {
+      seenRunning = true;
       log.info(
-          engine.id(), "runs as " + status.role().map(Role::label).orElse("it does not say what"));
+          engine.id(),
+          status
+              .role()
+              .map(role -> "runs as " + role.label())
+              .orElse("runs, and its role is not known"));
+    } else if (state == ServerState.CRASHED && !fenced) {
+      log.warn(
+          engine.id(),
+          found
+              + (seenRunning
+                  ? ": it has crashed"
+                  : ": its data shows no clean shutdown, as after a crash or in a fresh copy"));
+    } else if (state == ServerState.STOPPED
+        && !fenced
+        && PlannedStop.note(engine.context()).exists()) {
+      log.info(engine.id(), found + ": it was stopped for a restart or a handover");
     } else {
-      String crash = state == ServerState.CRASHED && !fenced ? ": it has crashed" : "";
-      log.warn(engine.id(), status.probe().description() + crash);
+      log.warn(engine.id(), found);
+    }
+    if (state == ServerState.STOPPED || state == ServerState.UNREADABLE) {
+      seenRunning = false;
     }
   }
 

@@ -178,7 +178,7 @@ public final class NodeRules {
                 now.history().roles().contains(ServerState.REPLICA) || record.isFormer(now.self()))
         .map(
             record ->
-                "the server runs as a primary here, and %s has the role: it is killed"
+                "the server here runs as a primary, although %s is the primary: the watchdog kills this server"
                     .formatted(record.owner().instanceId()));
   }
 
@@ -197,7 +197,7 @@ public final class NodeRules {
     return now.record()
         .map(
             record ->
-                "the role moved on to %s (%s, epoch %d), and the server runs as the primary here: it is stopped"
+                "%s has replaced this node as the primary (%s, epoch %d), but the server here still runs as one: the agent stops it"
                     .formatted(record.owner(), record.state().label(), record.epoch()));
   }
 
@@ -206,8 +206,8 @@ public final class NodeRules {
         .map(
             record ->
                 record.invitation().isPresent()
-                    ? "handover: this node is invited to take the role"
-                    : "handover: this node takes the role");
+                    ? "handover: this node is asked to become the primary"
+                    : "handover: this node becomes the primary");
   }
 
   /** Failover cannot be armed while an invitation stands, so none may outlive its command. */
@@ -244,7 +244,7 @@ public final class NodeRules {
             && own.get().previous().isPresent();
     return when(
         claimed && now.heals() && left && !now.lease().leads() && isTakeoverOverdue(now),
-        "the promotion of this node was cut off: it is finished now");
+        "the promotion of this node was interrupted: the agent continues it");
   }
 
   private static Optional<String> cannotRejoin(RuleContext now) {
@@ -253,7 +253,8 @@ public final class NodeRules {
         replaced(now).isPresent()
             && now.policy().automatic()
             && (rejoins.last() == Result.REFUSED || rejoins.count() == ATTEMPTS),
-        "the data here cannot follow the primary: it is kept aside for a fresh copy");
+        "this node could not rejoin with its own data: the agent tries again, if need be "
+            + "with a fresh copy of the primary, and keeps the old data aside");
   }
 
   /** The copy notes a demotion, so a fault that is not the data's leads to no second one. */
@@ -281,7 +282,7 @@ public final class NodeRules {
         .filter(record -> record.epoch() > now.history().epoch().orElse(record.epoch()))
         .map(
             record ->
-                "the server has not answered since %s is the primary: it rejoins"
+                "the server here has not answered since %s became the primary: the agent makes it a replica of that node"
                     .formatted(record.owner()));
   }
 
@@ -300,7 +301,8 @@ public final class NodeRules {
     return when(
         primaryDown(now).isPresent()
             && now.memory().attemptsOf(NodeAction.START).last() == Result.REFUSED,
-        "the server must not start from its files: a replica that has more is sought");
+        "the server must not start as the primary from its own files: the agent looks for"
+            + " a replica with newer data");
   }
 
   private static Optional<String> primaryDown(RuleContext now) {
@@ -317,11 +319,13 @@ public final class NodeRules {
                   case FREE ->
                       when(
                           record.token().isPresent() && isOfferOverdue(now),
-                          "the candidate has given the role back: this node takes it again");
+                          "the replica has given the handover up: this node becomes the "
+                              + "primary again");
                   case HANDOVER ->
                       when(
                           isOfferOverdue(now),
-                          "nobody has taken the role that this node offered: it takes it back");
+                          "no replica has completed the handover: this node becomes the "
+                              + "primary again");
                   case CLAIMED, PUBLISHED ->
                       when(
                           isKilled(now) && due,

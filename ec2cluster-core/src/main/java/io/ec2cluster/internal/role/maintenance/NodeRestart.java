@@ -232,19 +232,20 @@ public final class NodeRestart {
               if (pool.unfit().isEmpty()) {
                 pool.rejoin();
               } else {
-                step.notDone("the pool check brings this node back once it is fit");
+                step.notDone("the pool check brings this node back once it is healthy");
               }
             })
         .action(
             step -> {
               if (pool.leave(pool.view(), false) == Departure.Kind.LAST) {
-                step.notDone("it stays in the pool, because no fit member would be left");
+                step.notDone(
+                    "it stays in the pool, because no other healthy replica would be left");
                 return;
               }
               Duration cached = new PoolLeaveTime(context).cached(context.names().replicaTtl());
               boolean unused =
                   await(
-                      "readers to forget this node",
+                      "readers to forget this node, whose DNS record they may have cached",
                       TimeLimit.of(step.time(), cached, "dns.replica-ttl"),
                       () -> false,
                       step);

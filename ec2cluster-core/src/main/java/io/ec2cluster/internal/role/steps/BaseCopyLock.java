@@ -49,7 +49,7 @@ public final class BaseCopyLock implements AutoCloseable {
   private void await(StepContext step) throws InterruptedException {
     try {
       while (!tryTake()) {
-        step.progress("waiting until another node has its copy");
+        step.progress("waiting until another node has finished copying the primary");
       }
     } catch (EnvironmentException notAsked) {
       step.notDone("whether another node copies is not known: " + notAsked.getMessage());

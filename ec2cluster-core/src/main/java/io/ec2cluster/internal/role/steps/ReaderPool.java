@@ -185,7 +185,7 @@ public final class ReaderPool {
 
   public RefusedException last() {
     return new RefusedException(
-        ("no fit member would be left in the replica pool %s: %s stays in it. Give "
+        ("no other healthy replica would be left in the replica pool %s: %s stays in it. Give "
                 + "--allow-empty to take it out anyway")
             .formatted(name, self));
   }

@@ -217,7 +217,7 @@ public final class RoleSteps {
   private void join(ReplicaPool pool, Duration deadline, StepContext step)
       throws InterruptedException {
     step.await(
-        "this replica to be fit for readers",
+        "this replica to be ready for readers",
         deadline,
         "role-deadline",
         () -> node.unfitForReaders().isEmpty());

@@ -33,7 +33,13 @@ final class FinalPosition {
 
   /** The final position of this node's stopped engine, in the form of the role record. */
   String recorded() {
-    return last.or(this::ofStopped).map(Position::recorded).orElse(TakeoverPriority.UNTOLD);
+    last = last.or(this::ofStopped);
+    return last.map(Position::recorded).orElse(TakeoverPriority.UNTOLD);
+  }
+
+  /** The same position in the engine's notation, once it is {@link #recorded}. */
+  Optional<String> shown() {
+    return last.map(Position::text);
   }
 
   /**

@@ -96,7 +96,7 @@ final class HandoverInvitation {
   }
 
   private String instructions() {
-    String goesOn = "this primary goes on until a replica is there to take its role. ";
+    String goesOn = "this primary keeps running until a replica is ready to take over. ";
     return call.isPresent()
         ? goesOn + call.get().described()
         : goesOn
@@ -147,7 +147,7 @@ final class HandoverInvitation {
         RoleOffer.pause(call, step);
       }
     }
-    step.note(chosen + " is there to take the role");
+    step.note(chosen + " is ready to take over");
   }
 
   private static void requireNoTakeover(RoleView before, RoleView now) {

@@ -236,7 +236,10 @@ public final class HandoverPlan {
               RoleView view = invitation.accepted();
               unfinished.begin(view.record().orElseThrow());
               write(view, handover);
-              step.note("offered to " + chosen + " at " + handover.position());
+              step.note(
+                  chosen
+                      + " may take over"
+                      + last.shown().map(at -> "; this primary stopped at " + at).orElse(""));
             });
   }
 

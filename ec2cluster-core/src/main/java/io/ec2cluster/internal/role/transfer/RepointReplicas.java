@@ -119,7 +119,7 @@ final class RepointReplicas {
           step.note(member.instanceId() + " follows " + primary.instanceId());
         } else {
           missing.accept(
-              "%s %s: its agent sees to that, or %s there"
+              "%s %s: its agent sees to that; without an agent, run %s there"
                   .formatted(
                       member.instanceId(),
                       connected.isPresent()

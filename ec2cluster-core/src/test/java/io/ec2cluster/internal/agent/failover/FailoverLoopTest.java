@@ -551,6 +551,69 @@ class FailoverLoopTest {
   }
 
   @Test
+  void aShutdownWithoutCandidatesPromisesNoTakeover() {
+    lead();
+    node.shutsDown = true;
+
+    loop.end();
+
+    assertThat(node.logged)
+        .contains(
+            "the machine is shutting down: the agent stops scripted, and no replica can "
+                + "take over automatically");
+  }
+
+  @Test
+  void aShutdownWithCandidatesNamesThem() {
+    leadWithCandidate();
+    node.shutsDown = true;
+
+    loop.end();
+
+    assertThat(node.logged)
+        .contains(
+            "the machine is shutting down: the agent stops scripted, so that a replica "
+                + "can take over (i-2)");
+  }
+
+  @Test
+  void aLostWriteLeaseIsNotCalledHealthyOnceTheServerIsAReplica() {
+    takeOver(LEASE);
+    node.endWatchdog();
+    node.beforeZone = NodeInMemory.outage();
+    node.pass(9);
+    round();
+    node.pass(1);
+    node.server.running = Optional.of(Role.PRIMARY);
+    node.sampler.sample();
+    runFor(1);
+    node.server.running = Optional.of(Role.REPLICA);
+    node.sampler.sample();
+    runFor(1);
+
+    assertThat(node.logged)
+        .filteredOn(line -> line.startsWith("write lease"))
+        .singleElement()
+        .asString()
+        .endsWith("the watchdog kills the server if it still runs");
+  }
+
+  @Test
+  void eachOutageForWhichAWaiverIsGivenIsLoggedOnce() {
+    follow(LEASE);
+    round();
+
+    for (long version : List.of(1L, 1L, 2L)) {
+      String waiver = new Waiver(LEASE.token(), 0, version).text();
+      assertThat(loop.answers().waive(List.of(waiver, LEASE.nonce()))).isTrue();
+    }
+
+    assertThat(node.logged)
+        .filteredOn(line -> line.contains("the primary cannot write its heartbeats"))
+        .hasSize(2);
+  }
+
+  @Test
   void aPrimaryThatHasOfferedItsRoleLeavesItsCandidatesNamedAndCanPromise() {
     leadWithCandidate();
     Heartbeat last = node.heartbeat();

@@ -126,6 +126,31 @@ class PrimaryServerTest {
   }
 
   @Test
+  void aReplicaThatGoesOnIsNotSaidToBeKilled() {
+    failToPromote(OptionalLong.of(2));
+
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isTrue();
+
+    assertThat(node.logged).last().asString().endsWith("its server stays a replica");
+  }
+
+  @Test
+  void onlyAServerThatWasSeenRunningIsSaidToHaveCrashed() {
+    node.server.crash();
+    node.sampler.sample();
+    node.sampler.sample();
+    assertThat(node.logged).last().isEqualTo("scripted: in memory: it has crashed");
+
+    // A fresh copy of a running primary's data takes the place of the old data.
+    node.server.crashed = false;
+    node.sampler.sample();
+    node.server.crashed = true;
+    node.sampler.sample();
+
+    assertThat(node.logged).last().asString().contains("as after a crash or in a fresh copy");
+  }
+
+  @Test
   void aReplicaThatMayStillPromoteItselfHasToStop() {
     failToPromote(OptionalLong.empty());
 

@@ -37,7 +37,8 @@ class NodeRulesTest {
 
     assertThat(replica.next())
         .isEqualTo(
-            "FENCE after 3 s: the server runs as a primary here, and i-2 has the role: it is killed");
+            "FENCE after 3 s: the server here runs as a primary, although i-2 is the "
+                + "primary: the watchdog kills this server");
   }
 
   @Test
@@ -54,7 +55,8 @@ class NodeRulesTest {
 
     assertThat(primary.decide().action()).isEqualTo(NodeAction.WAIT);
     assertThat(primary.decide(true).action()).isEqualTo(NodeAction.WAIT);
-    assertThat(primary.next()).startsWith("DEMOTE after 1 s: the role moved on to i-2");
+    assertThat(primary.next())
+        .startsWith("DEMOTE after 1 s: i-2 (10.0.0.2:5432) has replaced this node");
   }
 
   @Test
@@ -113,14 +115,14 @@ class NodeRulesTest {
     assertThat(replica.reads(invitedBy("i-2")).next()).startsWith("never");
     assertThat(replica.reads(invitedBy("i-2", Optional.of("i-3"))).next()).startsWith("never");
     assertThat(replica.reads(invitedBy("i-2", Optional.of("i-1"))).next())
-        .isEqualTo("SUCCEED after 1 s: handover: this node is invited to take the role");
+        .isEqualTo("SUCCEED after 1 s: handover: this node is asked to become the primary");
   }
 
   @Test
   void anOfferIsTakenByItsCandidateAlone() {
     assertThat(replica.reads(offered("i-2", "i-3")).next()).startsWith("never");
     assertThat(replica.reads(offered("i-2", "i-1")).next())
-        .isEqualTo("SUCCEED after 1 s: handover: this node takes the role");
+        .isEqualTo("SUCCEED after 1 s: handover: this node becomes the primary");
   }
 
   @Test
@@ -169,7 +171,9 @@ class NodeRulesTest {
     replica.reads(claimedBy("i-1", 2)).is(ServerState.CRASHED).restartAgent();
 
     assertThat(replica.next())
-        .isEqualTo("RESUME after 15 s: the promotion of this node was cut off: it is finished now");
+        .isEqualTo(
+            "RESUME after 15 s: the promotion of this node was interrupted: the agent "
+                + "continues it");
   }
 
   @Test
@@ -180,7 +184,8 @@ class NodeRulesTest {
     primary.ends(Result.FAILED);
     assertThat(primary.next()).startsWith("REJOIN after 5 s");
     primary.ends(Result.REFUSED);
-    assertThat(primary.next()).startsWith("COPY after 10 s: the data here cannot follow");
+    assertThat(primary.next())
+        .startsWith("COPY after 10 s: this node could not rejoin with its own data");
   }
 
   @Test
@@ -200,7 +205,8 @@ class NodeRulesTest {
 
     assertThat(primary.next())
         .isEqualTo(
-            "OFFER after 1 s: the server must not start from its files: a replica that has more is sought");
+            "OFFER after 1 s: the server must not start as the primary from its own "
+                + "files: the agent looks for a replica with newer data");
     primary.ends(Result.DONE);
     assertThat(primary.next()).startsWith("START");
   }
@@ -232,7 +238,8 @@ class NodeRulesTest {
 
     assertThat(primary.next())
         .isEqualTo(
-            "REJOIN after 9 s: the server has not answered since i-3 (10.0.0.3:5432) is the primary: it rejoins");
+            "REJOIN after 9 s: the server here has not answered since i-3 (10.0.0.3:5432)"
+                + " became the primary: the agent makes it a replica of that node");
   }
 
   @Test
@@ -302,7 +309,8 @@ class NodeRulesTest {
     primary.leads = false;
 
     assertThat(primary.reads(offered("i-1", "i-2")).is(ServerState.STOPPED).next())
-        .startsWith("START after 15 s: nobody has taken the role");
+        .startsWith(
+            "START after 15 s: no replica has completed the handover: this node becomes the primary again");
   }
 
   @Test
@@ -322,7 +330,7 @@ class NodeRulesTest {
                 .is(ServerState.STOPPED)
                 .reads(releasedBy("i-1").rewritten("back", OptionalLong.of(2)))
                 .next())
-        .contains("START", "given the role back");
+        .contains("START", "given the handover up");
   }
 
   @Test
