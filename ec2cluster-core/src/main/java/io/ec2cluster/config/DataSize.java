@@ -1,6 +1,7 @@
 package io.ec2cluster.config;
 
 import com.google.common.collect.ImmutableSortedMap;
+import io.ec2cluster.internal.util.Sizes;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +47,11 @@ public record DataSize(long bytes) {
     } catch (ArithmeticException overflow) {
       throw new IllegalArgumentException("'" + text + "' is more than 2^63 bytes", overflow);
     }
+  }
+
+  /** For messages about a measured size, rounded down: {@code 1.5 GiB}, {@code 15 MiB}. */
+  public String rounded() {
+    return Sizes.text(bytes);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ec2cluster.doctor;
 
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.internal.file.TrialWrite;
+import io.ec2cluster.internal.util.Sizes;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
  * @param total the total size in bytes; 0 if the file system does not report it
  */
 public record DiskSpace(long free, long total) {
-  private static final long MIB = 1024 * 1024;
 
   /** The space of the file system that holds a file or folder, which need not exist yet. */
   public static DiskSpace at(Path place) throws IOException {
@@ -43,7 +43,8 @@ public record DiskSpace(long free, long total) {
   /** The finding, given the space that is needed. */
   public Finding judged(Path place, DataSize needed) {
     String found =
-        "%d MiB of %d MiB free for %s".formatted(free / MIB, Math.max(total, free) / MIB, place);
+        "%s of %s free for %s"
+            .formatted(Sizes.text(free), Sizes.text(Math.max(total, free)), place);
     if (total <= 0) {
       return Finding.notChecked("the file system of " + place + " does not report its size");
     }

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.util;
 
 import java.util.List;
 
-/** Formats numbers of bytes for people: {@code 0 B}, {@code 12 KiB}, {@code 3 MiB}. */
+/** Formats numbers of bytes for people: {@code 0 B}, {@code 12 KiB}, {@code 1.5 GiB}. */
 public final class Sizes {
   private static final long KIB = 1024;
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
@@ -17,6 +17,7 @@ public final class Sizes {
       size /= KIB;
       unit++;
     }
-    return size + " " + UNITS.get(unit);
+    long tenths = unit == 0 || size >= 10 ? 0 : (bytes >> (10 * (unit - 1))) % KIB * 10 / KIB;
+    return size + (tenths == 0 ? "" : "." + tenths) + " " + UNITS.get(unit);
   }
 }

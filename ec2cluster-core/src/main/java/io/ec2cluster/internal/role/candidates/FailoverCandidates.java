@@ -5,6 +5,7 @@ import io.ec2cluster.config.DataSize;
 import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.util.Sizes;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
@@ -128,7 +129,7 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
     return lag.getAsLong() <= bound.bytes()
         ? Optional.empty()
         : Optional.of(
-            "%s B behind the primary, more than failover-lag (%s)"
-                .formatted(lag.getAsLong(), bound));
+            "%s behind the primary, more than failover-lag (%s)"
+                .formatted(Sizes.text(lag.getAsLong()), bound));
   }
 }

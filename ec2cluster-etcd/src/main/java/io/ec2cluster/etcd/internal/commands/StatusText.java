@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.internal.commands;
 
 import com.google.common.base.Ascii;
 import io.ec2cluster.TextTable;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
 import io.ec2cluster.etcd.records.RecordsReport;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.stream.Collectors;
 final class StatusText {
   private static final List<String> HEADER =
       List.of("MEMBER", "ID", "STATE", "CLIENT", "VERSION", "DB SIZE", "INDEX", "LAG");
-  private static final long KIB = 1024;
 
   private StatusText() {}
 
@@ -70,7 +70,7 @@ final class StatusText {
         Ascii.toLowerCase(member.state().name()),
         member.clientUrls().isEmpty() ? "-" : String.join(",", member.clientUrls()),
         member.version().orElse("-"),
-        member.databaseBytes().map(bytes -> bytes / KIB + "KiB").orElse("-"),
+        member.databaseBytes().map(bytes -> new DataSize(bytes).rounded()).orElse("-"),
         member.raftIndex().map(String::valueOf).orElse("-"),
         member.lag().map(String::valueOf).orElse("-"));
   }

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
@@ -142,7 +143,12 @@ public final class ConnectedReplicas {
         number(row.get(4)),
         Optional.of(slot)
             .filter(found -> !found.isEmpty())
-            .map(found -> found + ", holds back " + number(row.get(5)).orElse(0) + " bytes"));
+            .map(
+                found ->
+                    found
+                        + ", keeps "
+                        + new DataSize(number(row.get(5)).orElse(0)).rounded()
+                        + " of WAL"));
   }
 
   private static OptionalLong number(String text) {

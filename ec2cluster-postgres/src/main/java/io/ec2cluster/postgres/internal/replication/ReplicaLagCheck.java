@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
@@ -71,8 +72,8 @@ final class ReplicaLagCheck {
     long most = server.settings().maxLag().bytes();
     return lag.getAsLong() > most
         ? Optional.of(
-            "it is %s bytes behind its primary, more than postgres.max-lag, %s"
-                .formatted(lag.getAsLong(), server.settings().maxLag()))
+            "it is %s behind its primary, more than postgres.max-lag, %s"
+                .formatted(new DataSize(lag.getAsLong()).rounded(), server.settings().maxLag()))
         : Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -88,7 +89,7 @@ public final class ServerProbe {
             + role.label()
             + following
             + (state.replayPaused() ? ", its replay is paused" : "")
-            + (lag.isPresent() ? ", " + lag.getAsLong() + " bytes behind" : "")
+            + (lag.isPresent() ? ", " + new DataSize(lag.getAsLong()).rounded() + " behind" : "")
             + keptFilesNotice("changes that it had alone", DataDirectory.LOST)
             + keptFilesNotice("its old data", DataDirectory.OLD));
   }

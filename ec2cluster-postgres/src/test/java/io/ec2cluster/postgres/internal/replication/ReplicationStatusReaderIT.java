@@ -211,7 +211,7 @@ class ReplicationStatusReaderIT {
     assertThat(connected.slot().orElse("")).startsWith("i_12");
     assertThat(connected.lagBytes()).isPresent();
     assertThat(gone.connected()).isFalse();
-    assertThat(gone.slot().orElse("")).matches("i_13, holds back [1-9][0-9]* bytes");
+    assertThat(gone.slot().orElse("")).matches("i_13, keeps [1-9][0-9.]* (B|KiB|MiB) of WAL");
     assertThat(cluster.engine(replica).followers()).isEmpty();
     for (Node node : List.of(primary, replica)) {
       assertThat(cluster.engine(node).absentFollowersOf(member(primary))).containsExactly("i-13");

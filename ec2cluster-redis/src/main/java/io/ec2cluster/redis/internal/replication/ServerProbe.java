@@ -1,6 +1,7 @@
 package io.ec2cluster.redis.internal.replication;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
@@ -75,7 +76,7 @@ public final class ServerProbe {
         : text
             + ", link "
             + info.get("master_link_status")
-            + (lag.isPresent() ? ", " + lag.getAsLong() + " bytes behind" : "")
+            + (lag.isPresent() ? ", " + new DataSize(lag.getAsLong()).rounded() + " behind" : "")
             + MoveAside.kept(server.persistence().directory())
                 .map(files -> ", keeps its old data in " + files)
                 .orElse("");

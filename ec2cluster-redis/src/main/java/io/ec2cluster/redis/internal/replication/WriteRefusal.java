@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.replication;
 
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.role.Role;
 import java.util.Optional;
@@ -31,8 +32,8 @@ final class WriteRefusal {
     long used = used(info);
     return limit > 0 && used - limit > Math.max(limit / 10, LEAST_EXCESS)
         ? Optional.of(
-            "uses %d bytes with a maxmemory of %d, so as the primary it would evict keys or refuse writes: raise maxmemory there"
-                .formatted(used, limit))
+            "uses %s with a maxmemory of %s, so as the primary it would evict keys or refuse writes: raise maxmemory there"
+                .formatted(size(used), size(limit)))
         : Optional.empty();
   }
 
@@ -73,8 +74,12 @@ final class WriteRefusal {
     String policy = info.get("maxmemory_policy");
     return limit > 0 && limit - used < LEAST_HEADROOM && !evicts(policy, info)
         ? Optional.of(
-            "refuses writes that need memory: it uses %d of %d bytes, and may evict no key (%s). Raise maxmemory, or delete keys"
-                .formatted(used, limit, policy))
+            "refuses writes that need memory: it uses %s of %s, and may evict no key (%s). Raise maxmemory, or delete keys"
+                .formatted(size(used), size(limit), policy))
         : Optional.empty();
+  }
+
+  private static String size(long bytes) {
+    return new DataSize(Math.max(0, bytes)).rounded();
   }
 }
