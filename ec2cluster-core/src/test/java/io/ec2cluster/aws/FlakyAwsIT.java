@@ -62,11 +62,11 @@ class FlakyAwsIT {
       run(primary, "init", InitOptions.defaults());
       run(replica, "init", InitOptions.defaults());
       assertThat(replica.ask("memory", "lease show", new NoSettings()).text())
-          .contains("the role is in the table");
+          .contains("the role record is in the DynamoDB table");
       run(replica, "failover pause", new FailoverPauseOptions(Optional.empty()));
 
       assertThat(replica.ask("memory", "status", StatusOptions.once()).text())
-          .contains("that is paused")
+          .contains("failover is paused")
           .doesNotContain("not known", "attempts failed");
       assertThat(replica.ask("memory", "failover", new NoSettings()).text())
           .contains("failover is paused")

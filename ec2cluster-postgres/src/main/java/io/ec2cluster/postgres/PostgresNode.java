@@ -122,7 +122,7 @@ final class PostgresNode implements EngineNode {
         data.path()
             + ", system identifier "
             + control.systemIdentifier()
-            + ", timeline "
+            + ", last checkpoint on timeline "
             + control.timeline()
             + ", prepared for a "
             + madeFor.label(),

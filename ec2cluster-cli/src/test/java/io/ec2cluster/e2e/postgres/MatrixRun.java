@@ -103,7 +103,8 @@ record MatrixRun(MatrixCluster cluster, MatrixTable table) {
     if (cell().isForced()) {
       assertThat(status.expect(CONTRADICTION).toString())
           .contains(
-              first().id() + " runs as a primary, the record names " + primary.id(), "rejoin");
+              first().id() + " runs as a primary, but the role record names " + primary.id(),
+              "rejoin");
     } else {
       status.expect(DEGRADED);
     }

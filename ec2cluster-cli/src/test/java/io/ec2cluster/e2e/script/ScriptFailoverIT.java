@@ -90,7 +90,8 @@ class ScriptFailoverIT {
     assertThat(nodes.node(12).resolve("why")).hasContent("takeover i-11");
     Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("Z/takeover\""));
     assertThat(nodes.role(12).orElseThrow()).startsWith("primary");
-    assertThat(nodes.run(11, "status").toString()).contains("this node's engine does not answer");
+    assertThat(nodes.run(11, "status").toString())
+        .contains("the server on this node does not answer");
   }
 
   @Test

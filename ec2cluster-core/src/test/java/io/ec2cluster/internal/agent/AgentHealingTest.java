@@ -78,7 +78,7 @@ class AgentHealingTest {
     }
 
     assertThat(nodes.status())
-        .contains("the agent cannot bring this node's engine back: its data does not fit");
+        .contains("the agent cannot bring back the server on this node: its data does not fit");
     watch();
     assertThat(nodes.first.steps).containsOnlyOnce("copy");
     assertThat(nodes.first.running).contains(Role.REPLICA);

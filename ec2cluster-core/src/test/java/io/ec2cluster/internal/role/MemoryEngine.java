@@ -70,6 +70,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   long timeline = 1;
   long offset;
 
+  /** What the next probes report as the lag; the last one stays. */
+  final List<Long> lags = new ArrayList<>();
+
   /** Where the other members are asked; a member that is not there does not answer. */
   public Map<String, MemoryEngine> others = Map.of();
 
@@ -120,8 +123,14 @@ public class MemoryEngine implements RoleEngine, EngineNode {
         running,
         data.identity(),
         OptionalLong.empty(),
-        OptionalLong.empty(),
+        nextLag(),
         "in memory");
+  }
+
+  private OptionalLong nextLag() {
+    return lags.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(lags.size() > 1 ? lags.remove(0) : lags.get(0));
   }
 
   @Override

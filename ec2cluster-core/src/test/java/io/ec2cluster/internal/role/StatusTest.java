@@ -12,6 +12,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.OwnerLife;
@@ -67,6 +68,95 @@ class StatusTest {
     }
   }
 
+  /** As when the primary switches to a new WAL segment between the probe's two readings. */
+  @Test
+  void aLagThatIsOverAtOnceIsNotReported() {
+    cluster.engine(2).lags.addAll(List.of(16_776_704L, 0L));
+
+    assertLagOfTheSecondNode(0);
+  }
+
+  /** Its position is that of the primary, because it has received everything. */
+  @Test
+  void whatAReplicaHasNotReplayedIsItsLagInTheTableToo() {
+    cluster.engine(2).lags.add(16_776_704L);
+
+    assertLagOfTheSecondNode(16_776_704);
+  }
+
+  private void assertLagOfTheSecondNode(long bytes) {
+    StatusReport report = (StatusReport) cluster.status(2).value();
+
+    assertThat(report.node().lagBytes()).contains(bytes);
+    assertThat(report.members())
+        .filteredOn(member -> member.instance().equals("i-2"))
+        .singleElement()
+        .satisfies(member -> assertThat(member.lagBytes()).contains(bytes));
+  }
+
+  @Test
+  void aPrimaryThatHasStoppedForAHandoverIsNotReportedAsLost() {
+    cluster.offer(1, "i-2", "1:0");
+
+    for (int node = 1; node <= 3; node++) {
+      Answer answer = cluster.status(node);
+
+      assertThat(answer.exitCode()).as(answer.text()).isEqualTo(11);
+      StatusReport report = (StatusReport) answer.value();
+      assertThat(report.problems()).isEmpty();
+      assertThat(report.verdict()).contains("i-1 is handing over to i-2");
+    }
+  }
+
+  @Test
+  void aNodeThatIsBecomingThePrimaryIsNamed() {
+    List<String> verdicts = new ArrayList<>();
+    cluster.terminate(1);
+    cluster.engine(2).beforePromote =
+        () -> verdicts.add(((StatusReport) cluster.status(3).value()).verdict());
+
+    assertThat(cluster.run(2, "promote", PromoteOptions.plain()).exitCode()).isZero();
+
+    assertThat(verdicts).singleElement().asString().contains("i-2 is becoming the primary");
+  }
+
+  @Test
+  void aPrimaryThatHasResignedIsNotCalledThePrimary() {
+    cluster.engine(1).running = Optional.empty();
+    cluster.run(1, "lease release", new LeaseReleaseOptions(false));
+
+    assertThat(cluster.status(2).text())
+        .doesNotContain("the primary i-1")
+        .contains("i-1 has resigned. Run 'ec2cluster init' there");
+  }
+
+  /** There is no other primary that it could rejoin. */
+  @Test
+  void aPrimaryThatHasResignedAndRunsAgainIsAdvisedToRunInit() {
+    cluster.engine(1).running = Optional.empty();
+    cluster.run(1, "lease release", new LeaseReleaseOptions(false));
+    cluster.engine(1).running = Optional.of(Role.PRIMARY);
+
+    assertThat(((StatusReport) cluster.status(2).value()).contradictions())
+        .singleElement()
+        .asString()
+        .startsWith("i-1 runs as a primary, although it has resigned")
+        .contains("run 'ec2cluster init' there");
+
+    assertThat(cluster.run(1, "init", InitOptions.defaults()).exitCode()).isZero();
+    assertThat(cluster.status(2).exitCode()).isZero();
+  }
+
+  @Test
+  void aReplicaThatHasLeftAnOutdatedPrimaryIsNotSaidToHaveLeftTheNewOne() {
+    cluster.terminate(1);
+    assertThat(cluster.run(2, "promote", PromoteOptions.plain()).exitCode()).isZero();
+    cluster.engine(1).running = Optional.of(Role.PRIMARY);
+    cluster.engine(1).follower("i-3", false);
+
+    assertThat(cluster.status(1).text()).doesNotContain("does not follow");
+  }
+
   @Test
   void aPrimaryThatTheRecordDoesNotNameIsAContradiction() {
     cluster.engine(2).running = Optional.of(Role.PRIMARY);
@@ -76,7 +166,7 @@ class StatusTest {
 
       assertThat(answer.exitCode()).as(answer.text()).isEqualTo(12);
       assertThat(answer.text())
-          .contains("i-2 runs as a primary, the record names i-1", "ec2cluster rejoin");
+          .contains("i-2 runs as a primary, but the role record names i-1", "ec2cluster rejoin");
     }
   }
 
@@ -96,7 +186,8 @@ class StatusTest {
 
     assertThat(answer.exitCode()).isEqualTo(12);
     assertThat(answer.text())
-        .contains("DNS names i-3 as primary, the record says i-1: run 'ec2cluster init' on i-1");
+        .contains(
+            "the primary name points at i-3, but the primary is i-1: run 'ec2cluster init' on i-1");
   }
 
   @Test
@@ -107,6 +198,7 @@ class StatusTest {
     Answer answer = cluster.status(2);
 
     assertThat(answer.exitCode()).isEqualTo(10);
+    assertThat(answer.text()).contains("degraded: the primary does not answer");
     assertThat(((StatusReport) answer.value()).problems())
         .anySatisfy(problem -> assertThat(problem).contains("the primary i-1 does not answer"))
         .anySatisfy(problem -> assertThat(problem).contains("i-3 is in the replica pool"));
@@ -161,8 +253,7 @@ class StatusTest {
 
     for (int node = 1; node <= 3; node++) {
       assertThat(((StatusReport) cluster.status(node).value()).problems())
-          .anyMatch(
-              text -> text.startsWith("i-1 has the role of the primary and runs as a replica"));
+          .anyMatch(text -> text.startsWith("i-1 should be the primary, but runs as a replica"));
     }
   }
 
@@ -226,7 +317,7 @@ class StatusTest {
     Answer answer = cluster.status(1);
 
     assertThat(answer.exitCode()).as(answer.text()).isEqualTo(10);
-    assertThat(answer.text()).contains("this node's engine does not answer");
+    assertThat(answer.text()).contains("the server on this node does not answer");
   }
 
   @Test
@@ -254,7 +345,8 @@ class StatusTest {
 
       assertThat(answer.exitCode()).as(answer.text()).isEqualTo(12);
       assertThat(answer.text())
-          .contains("i-1 runs as a primary, the record names i-2", "'ec2cluster rejoin' there");
+          .contains(
+              "i-1 runs as a primary, but the role record names i-2", "'ec2cluster rejoin' there");
     }
   }
 
@@ -271,7 +363,7 @@ class StatusTest {
     assertThat(((StatusReport) answer.value()).members())
         .extracting(StatusReport.MemberStatus::instance)
         .containsExactly("i-2", "i-3");
-    assertThat(answer.text()).contains("before it", "i-1 (10.0.0.1:5432)");
+    assertThat(answer.text()).contains("former owner", "i-1 (10.0.0.1:5432)");
   }
 
   /** Locally one whose engine has ended counts as dead, and can come back. */
@@ -377,7 +469,7 @@ class StatusTest {
     Answer answer = cluster.status(3);
 
     assertThat(answer.exitCode()).as(answer.text()).isEqualTo(12);
-    assertThat(answer.text()).contains("i-1 runs as a primary, the record names i-3");
+    assertThat(answer.text()).contains("i-1 runs as a primary, but the role record names i-3");
   }
 
   @Test

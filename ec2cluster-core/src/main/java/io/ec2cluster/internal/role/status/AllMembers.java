@@ -248,9 +248,15 @@ final class AllMembers {
         : Ascii.toLowerCase(standing.answer().name());
   }
 
-  /** The lag as the primary reports it, or else compared with the most advanced member. */
+  /**
+   * The lag as the primary or this replica reports it, or else compared with the most advanced
+   * member.
+   */
   private Optional<Long> lag(String id, Map<String, Standing> standings) {
-    OptionalLong reported = follower(id).map(Follower::lagBytes).orElse(OptionalLong.empty());
+    OptionalLong reported =
+        id.equals(self)
+            ? probe.lagBytes()
+            : follower(id).map(Follower::lagBytes).orElse(OptionalLong.empty());
     if (reported.isPresent()) {
       return Optional.of(reported.getAsLong());
     }

@@ -44,7 +44,7 @@ public final class FailoverPause {
     context.conclude(
         () ->
             Optional.of(
-                "the agent of the primary names candidates again within seconds: see 'ec2cluster failover show'"));
+                "replicas can take over again within seconds: see 'ec2cluster failover show'"));
     return plan("resume failover", "End the pause in the heartbeat lease", Optional.empty());
   }
 

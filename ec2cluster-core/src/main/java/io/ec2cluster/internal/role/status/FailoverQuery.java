@@ -13,6 +13,7 @@ import io.ec2cluster.internal.role.candidates.FailoverCandidates;
 import io.ec2cluster.internal.role.steps.MemberCaveats;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.util.Sizes;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
@@ -73,15 +74,16 @@ public final class FailoverQuery {
       return nobody(
           Heartbeat.none(),
           List.of(),
-          "failover is off; 'failover: automatic' in the configuration of every node lets the"
-              + " agents do it, 'observe' only say who would");
+          "failover is off; to turn it on, set 'failover: automatic' in the configuration of every node");
     }
     Heartbeat lease = lease();
     return view.get()
         .record()
         .filter(found -> found.state() == RoleState.PUBLISHED)
         .map(record -> report(lease, record, armed))
-        .orElseGet(() -> nobody(lease, List.of(), "there is no published primary"));
+        .orElseGet(
+            () ->
+                nobody(lease, List.of(), "there is no published primary; see 'ec2cluster status'"));
   }
 
   private Heartbeat lease() {
@@ -94,20 +96,15 @@ public final class FailoverQuery {
 
   private FailoverReport report(
       Heartbeat lease, RoleRecord record, BiFunction<Heartbeat, RoleRecord, FailoverReport> armed) {
+    Optional<String> failure = FailoverReadiness.failure(lease, record);
+    if (failure.isPresent()) {
+      return withoutSuccessor(lease, List.of(), failure.get());
+    }
     if (!lease.isHeldBy(record.owner().instanceId())) {
-      return nobody(
-          lease,
-          List.of(),
-          "%s, the primary, does not hold the heartbeat lease: run 'ec2cluster agent' there, with 'failover: %s'"
-              .formatted(record.owner(), mode()));
+      return nobody(lease, List.of(), FailoverReadiness.unwatched(record, mode()));
     }
     if (lease.isPaused(context.time().now())) {
-      return nobody(
-          lease,
-          List.of(),
-          "failover is paused "
-              + until(lease.paused().orElseThrow())
-              + " ('ec2cluster failover resume' ends that)");
+      return nobody(lease, List.of(), FailoverReadiness.paused(lease));
     }
     if (isAutomatic() && record.token().isEmpty()) {
       return nobody(lease, List.of(), FailoverReadiness.UNARMED);
@@ -149,15 +146,15 @@ public final class FailoverQuery {
           lease,
           members,
           members.isEmpty()
-              ? "the replica pool has no other member"
-              : "no member of the replica pool is fit for it");
+              ? "no replica is in the replica pool; see 'ec2cluster status'"
+              : "no replica in the pool is a candidate, for the reasons listed");
     }
     if (ready.size() < lease.answers()) {
       return nobody(
           lease,
           members,
-          "commits wait for replicas, and only %d of the %d candidates that have to say how much data they have could do it"
-              .formatted(ready.size(), lease.answers()));
+          "with synchronous commits, %d replicas must be candidates so that one of them has the last commit; found %d"
+              .formatted(lease.answers(), ready.size()));
     }
     if (lease.seconded() && ready.size() == 1 && !canBeSeconded(next.get(), candidates, lease)) {
       return nobody(
@@ -192,7 +189,7 @@ public final class FailoverQuery {
                     ? synchronousLoss(caveats)
                     : lag(candidates, next.get()) + " would be lost",
                 context.settings().failover() == FailoverPolicy.OBSERVE
-                    ? "; it is only observed, and nothing is done"
+                    ? "; but with 'failover: observe' the agents only log that"
                     : ""),
         caveats.notices());
   }
@@ -220,7 +217,7 @@ public final class FailoverQuery {
             .findFirst()
             .map(FailoverCandidates.Row::lag)
             .orElse(OptionalLong.empty());
-    return lag.isPresent() ? lag.getAsLong() + " B" : "what it has not received";
+    return lag.isPresent() ? Sizes.text(lag.getAsLong()) : "what it has not received";
   }
 
   /** How long a pause lasts, in words. */
@@ -238,7 +235,7 @@ public final class FailoverQuery {
                 () ->
                     lease.candidates().contains(row.node())
                         ? Optional.empty()
-                        : Optional.of("the primary's agent has not named it yet"));
+                        : Optional.of("the primary's agent has not listed it as a candidate yet"));
     return new FailoverReport.Member(row.node(), why.isEmpty(), why);
   }
 
@@ -254,6 +251,11 @@ public final class FailoverQuery {
 
   private FailoverReport nobody(
       Heartbeat lease, List<FailoverReport.Member> members, String reason) {
+    return withoutSuccessor(lease, members, "nobody would take over: " + reason);
+  }
+
+  private FailoverReport withoutSuccessor(
+      Heartbeat lease, List<FailoverReport.Member> members, String verdict) {
     return new FailoverReport(
         mode(),
         lease.holder(),
@@ -261,7 +263,7 @@ public final class FailoverQuery {
         Optional.empty(),
         members,
         past(),
-        "nobody would take over: " + reason,
+        verdict,
         List.of());
   }
 
@@ -293,7 +295,9 @@ public final class FailoverQuery {
       StatusText.line(
           text,
           "heartbeats",
-          report.holder().get() + report.since().map(since -> ", since " + since).orElse(""));
+          "from "
+              + report.holder().get()
+              + report.since().map(since -> ", since " + since).orElse(""));
     }
     if (!report.members().isEmpty()) {
       List<List<String>> rows = new ArrayList<>();

@@ -8,12 +8,13 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Whether a replica would take over automatically, for {@code status}. */
 final class FailoverReadiness {
   /** For a role record without a token, which nobody may take over. */
   static final String UNARMED =
-      "failover is not armed; 'ec2cluster agent' has to run on the primary, and arms it within seconds, once no command changes the role and it can write the heartbeat lease and the role record";
+      "failover is not armed: start 'ec2cluster agent' on the primary. If it is running, wait until any 'init' or 'handover' has ended; if this lasts, the agent's log says why";
 
   private FailoverReadiness() {}
 
@@ -30,21 +31,43 @@ final class FailoverReadiness {
           "whether a replica would take over automatically is not known: "
               + stored.problem().orElse("no answer"));
     }
-    return reason(context, lease.get(), published.get())
-        .map(why -> "no replica would take over automatically: " + why);
+    return failure(lease.get(), published.get())
+        .or(
+            () ->
+                reason(context, lease.get(), published.get())
+                    .map(why -> "no replica would take over automatically: " + why));
+  }
+
+  /** If the primary's agent has stopped its failed server, and has called for a takeover. */
+  static Optional<String> failure(Heartbeat lease, RoleRecord record) {
+    return lease
+        .givenBackFor()
+        .filter(
+            any ->
+                lease.holder().isEmpty() && record.token().equals(OptionalLong.of(lease.token())))
+        .map(
+            cause ->
+                "the primary %s has failed (%s), and no replica has taken over yet: if that lasts, the logs of the replicas' agents say why"
+                    .formatted(record.owner().instanceId(), cause.description()));
+  }
+
+  static String unwatched(RoleRecord record, String mode) {
+    return "the primary %s sends no heartbeats: run 'ec2cluster agent' there, with 'failover: %s'"
+        .formatted(record.owner().instanceId(), mode);
+  }
+
+  static String paused(Heartbeat lease) {
+    return "failover is paused %s: run 'ec2cluster failover resume'"
+        .formatted(FailoverQuery.until(lease.paused().orElseThrow()));
   }
 
   private static Optional<String> reason(
       OperationContext context, Heartbeat lease, RoleRecord record) {
     if (!lease.isHeldBy(record.owner().instanceId())) {
-      return Optional.of(
-          "run 'ec2cluster agent' on %s, the primary, with 'failover: automatic'"
-              .formatted(record.owner().instanceId()));
+      return Optional.of(unwatched(record, "automatic"));
     }
     if (lease.isPaused(context.time().now())) {
-      return Optional.of(
-          "that is paused %s; 'ec2cluster failover resume' ends the pause"
-              .formatted(FailoverQuery.until(lease.paused().orElseThrow())));
+      return Optional.of(paused(lease));
     }
     if (record.token().isEmpty()) {
       return Optional.of(UNARMED);

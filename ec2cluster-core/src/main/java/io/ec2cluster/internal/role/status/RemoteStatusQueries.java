@@ -166,7 +166,7 @@ public final class RemoteStatusQueries {
             problems,
             code == UNKNOWN
                 ? "not known: a primary is published, and no member could be asked"
-                : StatusQuery.verdict(code));
+                : StatusQuery.verdict(code, view.record(), rows));
     return new Answer(
         report, StatusText.ofOutsider(report, view.record().flatMap(RoleRecord::lastChange)), code);
   }

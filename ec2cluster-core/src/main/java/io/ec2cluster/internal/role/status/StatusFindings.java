@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.status;
 
 import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.role.Owner;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 /** Finds problems for {@code status} and describes each one with the next command to run. */
 final class StatusFindings {
   private final String follow;
+  private final boolean automatic;
   private final Set<String> hosts;
   private final RoleView view;
   private final Map<MemberStatus, Standing> members;
@@ -46,6 +48,7 @@ final class StatusFindings {
       Optional<Role> madeFor,
       Predicate<String> following) {
     this.follow = context.names().replica().isPresent() ? "pool check" : "rejoin";
+    this.automatic = context.settings().failover() == FailoverPolicy.AUTOMATIC;
     this.hosts = new LocalCandidate(context).hosts();
     this.view = view;
     this.members = ImmutableMap.copyOf(members);
@@ -62,15 +65,21 @@ final class StatusFindings {
       boolean entitled =
           view.record().isPresent() && view.record().get().entitles(member.instance());
       if (runsAsPrimary(member) && !entitled && view.record().isPresent()) {
-        found.add(
-            member.instance()
-                + " runs as a primary, the record names "
-                + named()
-                + ": stop its engine, then run 'ec2cluster rejoin' there");
+        found.add(unentitled(member, view.record().get()));
       }
     }
     published().ifPresent(record -> name(record).ifPresent(found::add));
     return found;
+  }
+
+  private static String unentitled(MemberStatus member, RoleRecord record) {
+    String id = member.instance();
+    String state = record.state().label() + ", epoch " + record.epoch();
+    return member.owner()
+        ? "%s runs as a primary, although it has resigned (%s): if that lasts, run 'ec2cluster init' there, which makes it the primary again"
+            .formatted(id, state)
+        : "%s runs as a primary, but the role record names %s (%s): stop the server on %s, then run 'ec2cluster rejoin' there"
+            .formatted(id, record.owner().instanceId(), state, id);
   }
 
   /**
@@ -94,10 +103,8 @@ final class StatusFindings {
     String owner = record.owner().instanceId();
     if (targets.isEmpty()) {
       return Optional.of(
-          "the record says that "
-              + owner
-              + " is published, but the primary name points nowhere: run 'ec2cluster init' on "
-              + owner);
+          "the primary name has no DNS record, although %s is the primary: run 'ec2cluster init' there"
+              .formatted(owner));
     }
     if (isAtOwner(record.owner(), targets)) {
       return Optional.empty();
@@ -108,7 +115,7 @@ final class StatusFindings {
         .findFirst()
         .map(
             member ->
-                "DNS names %s as primary, the record says %s: run 'ec2cluster init' on %s"
+                "the primary name points at %s, but the primary is %s: run 'ec2cluster init' on %s"
                     .formatted(member.instance(), owner, owner));
   }
 
@@ -124,13 +131,13 @@ final class StatusFindings {
   /** Problems that are not contradictions. */
   List<String> problems() {
     List<String> found = new ArrayList<>();
-    if (probe.running() != Probe.Running.YES) {
+    if (probe.running() != Probe.Running.YES && !isHandingOver()) {
       found.add(
-          "this node's engine does not answer ("
-              + probe.description()
-              + "): run 'ec2cluster "
-              + (isFormerPrimary() ? "rejoin" : "init")
-              + "'");
+          "the server on this node does not answer (%s): %srun 'ec2cluster %s' on this node"
+              .formatted(
+                  probe.description(),
+                  probe.running() == Probe.Running.NO ? "" : "if that lasts, read its log and ",
+                  isFormerPrimary() ? "rejoin" : "init"));
     }
     for (MemberStatus member : members.keySet()) {
       if (!member.instance().equals(self)) {
@@ -138,7 +145,7 @@ final class StatusFindings {
       }
       if (isDemotedOwner(member)) {
         found.add(
-            "%s has the role of the primary and runs as a replica, so nobody accepts writes: if that lasts, undo what made it one, as with Redis's REPLICAOF NO ONE"
+            "%s should be the primary, but runs as a replica, so no node accepts writes: if that lasts, undo the change that made it a replica (Redis: run REPLICAOF NO ONE there)"
                 .formatted(member.instance()));
       } else if (!follows(member)) {
         found.add(
@@ -149,6 +156,13 @@ final class StatusFindings {
       hindrance(member).ifPresent(found::add);
     }
     return found;
+  }
+
+  /** Its server is then stopped on purpose, and {@code init} would cancel the handover. */
+  private boolean isHandingOver() {
+    return view.record()
+        .filter(record -> record.isOwnedBy(self) && record.state() == RoleState.HANDOVER)
+        .isPresent();
   }
 
   /** As after Redis's REPLICAOF, typed on the primary. */
@@ -198,17 +212,23 @@ final class StatusFindings {
   private Optional<String> silence(MemberStatus member) {
     boolean silent = member.answers().equals("no");
     if (member.owner() && silent) {
-      return Optional.of(
-          ("the primary %s does not answer (%s): if it is gone, run 'ec2cluster promote' on the "
-                  + "most advanced replica")
-              .formatted(member.instance(), member.description()));
+      // An owner that has resigned has stopped its server. The verdict says what to do.
+      return view.record()
+          .filter(record -> record.entitles(member.instance()))
+          .map(
+              record ->
+                  "the primary %s does not answer (%s): if it is gone%s, run 'ec2cluster promote' on the most advanced replica"
+                      .formatted(
+                          member.instance(),
+                          member.description(),
+                          automatic ? " and no replica takes over" : ""));
     }
     if (member.inPool() && silent) {
       return Optional.of(
           member.instance()
               + " is in the replica pool and does not answer ("
               + member.description()
-              + "): run 'ec2cluster pool check' there or, if it is terminated, here");
+              + "): run 'ec2cluster init' there to start it. If its instance is terminated, 'ec2cluster pool check' on any node takes it out of the pool");
     }
     boolean former = view.record().isPresent() && view.record().get().isFormer(member.instance());
     return silent
@@ -220,18 +240,5 @@ final class StatusFindings {
                     member.description(),
                     former ? "rejoin" : "init"))
         : Optional.empty();
-  }
-
-  private String named() {
-    return view.record()
-        .map(
-            record ->
-                record.owner().instanceId()
-                    + " ("
-                    + record.state().label()
-                    + ", epoch "
-                    + record.epoch()
-                    + ")")
-        .orElse("nobody");
   }
 }

@@ -14,6 +14,7 @@ import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
@@ -87,7 +88,7 @@ public final class StatusQuery {
   }
 
   private StatusSnapshot snapshot(RoleView view, Consumer<String> notes) {
-    Probe probe = node.probe();
+    Probe probe = probe();
     List<RecordSet> pool = Membership.pool(context);
     List<Follower> followers = followers(probe);
     Map<MemberStatus, Standing> received =
@@ -141,7 +142,7 @@ public final class StatusQuery {
             members,
             contradictions,
             problems,
-            verdict(code),
+            verdict(code, view.record(), members),
             backups.last(),
             Streams.concat(
                     WriteFindings.lines(
@@ -162,6 +163,16 @@ public final class StatusQuery {
             .collect(ImmutableSet.toImmutableSet()));
   }
 
+  /**
+   * A replica's lag is the difference of two readings, and what the primary writes between them
+   * counts as lag: a whole WAL segment, if it switches to the next one, as it does for a backup.
+   * The first probe of a process is slow, so a lag is measured again.
+   */
+  private Probe probe() {
+    Probe first = node.probe();
+    return first.lagBytes().orElse(0) > 0 ? node.probe() : first;
+  }
+
   static List<MemberStatus> withVersions(
       Collection<MemberStatus> members, Map<String, MemberFacts> facts) {
     return members.stream()
@@ -173,7 +184,7 @@ public final class StatusQuery {
         .toList();
   }
 
-  /** Why the agent has not brought this node's engine back. */
+  /** Why the agent has not brought this node's server back. */
   private Optional<String> obstacle(Probe probe, RoleView view) {
     boolean claimed =
         view.record().isPresent()
@@ -183,7 +194,7 @@ public final class StatusQuery {
       return claimed || probe.running() != Probe.Running.YES
           ? new StoredRoleState(context)
               .obstacle()
-              .map("the agent cannot bring this node's engine back: %s"::formatted)
+              .map("the agent cannot bring back the server on this node: %s"::formatted)
           : Optional.empty();
     } catch (EnvironmentException unreadable) {
       // Not every user may read the state directory.
@@ -203,15 +214,45 @@ public final class StatusQuery {
     return problems.isEmpty() ? HEALTHY : DEGRADED;
   }
 
-  static String verdict(int code) {
+  static String verdict(int code, Optional<RoleRecord> record, List<MemberStatus> members) {
     return switch (code) {
       case HEALTHY -> "healthy";
-      case DEGRADED -> "degraded: see the problems above";
+      case DEGRADED ->
+          isOwnerSilent(members)
+              ? "degraded: the primary does not answer; see the problems above"
+              : "degraded: see the problems above";
       case NO_PRIMARY ->
-          "no published primary: run 'ec2cluster init' on a node, or 'ec2cluster promote' on a"
-              + " replica";
-      default -> "contradiction: the sources do not agree, see above";
+          "no published primary: "
+              + record
+                  .flatMap(StatusQuery::whyNoPrimary)
+                  .orElse("run 'ec2cluster init' on a node to create the cluster");
+      default ->
+          "contradiction: the servers or DNS disagree about which node is the primary; see above";
     };
+  }
+
+  /** Empty if the cluster has never had a primary, and no node is about to become it. */
+  private static Optional<String> whyNoPrimary(RoleRecord record) {
+    String owner = record.owner().instanceId();
+    if (record.state() == RoleState.CLAIMED) {
+      return Optional.of(
+          "%s is becoming the primary. If that was interrupted, run 'ec2cluster promote' there, or 'ec2cluster init' if it was no replica"
+              .formatted(owner));
+    }
+    if (record.state() == RoleState.HANDOVER) {
+      return Optional.of(
+          "%1$s is handing over to %2$s. If that was interrupted, run 'ec2cluster init' on %1$s to cancel it, or 'ec2cluster promote' on %2$s"
+              .formatted(owner, record.handover().map(Handover::candidate).orElse("a replica")));
+    }
+    return record.everPublished()
+        ? Optional.of(
+            "%s has resigned. Run 'ec2cluster init' there, or 'ec2cluster promote' on a replica"
+                .formatted(owner))
+        : Optional.empty();
+  }
+
+  static boolean isOwnerSilent(List<MemberStatus> members) {
+    return members.stream().anyMatch(member -> member.owner() && member.answers().equals("no"));
   }
 
   private Node here(Probe probe, String data) {
@@ -244,9 +285,14 @@ public final class StatusQuery {
                 .filter(record -> record.state() == RoleState.PUBLISHED)
                 .flatMap(record -> node.followersOf(PoolMembers.of(record.owner())))
             : Optional.empty();
+    // An outdated primary has lost its replicas to the published one.
+    boolean published =
+        view.record()
+            .filter(record -> record.isOwnedBy(self) && record.state() == RoleState.PUBLISHED)
+            .isPresent();
     Set<String> lost =
         followers.stream()
-            .filter(follower -> !follower.connected())
+            .filter(follower -> published && !follower.connected())
             .map(Follower::instanceId)
             .collect(ImmutableSet.toImmutableSet());
     return id -> connected.map(ids -> ids.contains(id)).orElse(!lost.contains(id));

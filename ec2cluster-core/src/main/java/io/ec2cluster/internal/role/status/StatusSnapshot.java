@@ -16,8 +16,16 @@ import java.util.Set;
  */
 public record StatusSnapshot(
     StatusReport report, int exitCode, Optional<RoleRecord> record, Set<String> followers) {
-  /** Copies the followers. */
+  /** Copies the followers. A primary that does not answer is not known to have any. */
   public StatusSnapshot {
-    followers = ImmutableSet.copyOf(followers);
+    followers =
+        StatusQuery.isOwnerSilent(report.members())
+            ? ImmutableSet.of()
+            : ImmutableSet.copyOf(followers);
+  }
+
+  /** Whether the server of the node that the role record names does not answer. */
+  public boolean isOwnerSilent() {
+    return StatusQuery.isOwnerSilent(report.members());
   }
 }

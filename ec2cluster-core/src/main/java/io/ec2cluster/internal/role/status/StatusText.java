@@ -107,15 +107,17 @@ final class StatusText {
 
   static String of(LeaseReport report) {
     StringBuilder text = new StringBuilder();
-    line(text, "record", report.name() + (report.present() ? "" : " (none)"));
-    report.state().ifPresent(value -> line(text, "state", value + forEpoch(report)));
+    line(text, "role record", report.name() + (report.present() ? "" : " (none)"));
+    report
+        .state()
+        .ifPresent(value -> line(text, "state", value + forEpoch(report) + meaning(report, value)));
     report
         .owner()
         .ifPresent(value -> line(text, "owner", value + " at " + report.address().orElse("?")));
-    report.dataIdentity().ifPresent(value -> line(text, "data", value));
+    report.dataIdentity().ifPresent(value -> line(text, "data id", value));
     report.claimedAt().ifPresent(value -> line(text, "claimed", value.toString()));
     report.publishedAt().ifPresent(value -> line(text, "published", value.toString()));
-    report.former().ifPresent(value -> line(text, "before it", value));
+    report.former().ifPresent(value -> line(text, "former owner", value));
     Optional<String> forwardsTo = report.storage().flatMap(StorageReport::forwardsTo);
     List<String> targets = forwardsTo.map(List::of).orElse(report.primaryTargets());
     line(
@@ -134,6 +136,16 @@ final class StatusText {
         .flatMap(StorageStatus::mirror)
         .ifPresent(state -> line(text, "DNS names", state));
     return text.toString();
+  }
+
+  private static String meaning(LeaseReport report, String state) {
+    String owner = report.owner().orElse("?");
+    return switch (state) {
+      case "published" -> ": " + owner + " is the primary";
+      case "claimed" -> ": " + owner + " is becoming the primary";
+      case "handover" -> ": " + owner + " is handing over";
+      default -> ": no node is the primary";
+    };
   }
 
   private static String forEpoch(LeaseReport report) {

@@ -25,14 +25,21 @@ final class StorageStatus {
 
   static String format(StorageReport storage) {
     return storage.format()
-        + ": the role is "
+        + ": the role record is "
         + storage
             .movingTo()
             .map(
                 "being moved to the %1$s; an agent or 'ec2cluster lease move --to %1$s' finishes that"
                     ::formatted)
-            .or(() -> storage.table().map("in the table %s"::formatted))
-            .orElse("in the zone");
+            .or(() -> storage.table().map(StorageStatus::inTable))
+            .orElse("in the DNS zone");
+  }
+
+  /** With {@code cloud: local} there is no DynamoDB, and the table is called "local". */
+  private static String inTable(String table) {
+    return table.equals("local")
+        ? "in the folder that stands in for DynamoDB"
+        : "in the DynamoDB table " + table;
   }
 
   /** How far the names are behind; empty if the zone is no mirror. */
@@ -54,7 +61,7 @@ final class StorageStatus {
                     && settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC)
         .map(
             storage ->
-                "a takeover has to wait for the DNS zone, which holds the role: see 'ec2cluster lease move --to table --dry-run'");
+                "the role record is in Route 53, so an outage of Route 53 would block a failover. To move it to DynamoDB, see 'ec2cluster lease move --to table --dry-run'");
   }
 
   /** Clients of the names may be sent to the wrong node. */
@@ -67,8 +74,8 @@ final class StorageStatus {
             storage ->
                 "the DNS names may be out of date: "
                     + (storage.problem().isPresent()
-                        ? "they follow once the zone can be written"
-                        : "start 'ec2cluster agent', which copies them"));
+                        ? "they are updated once the DNS zone can be written again"
+                        : "start 'ec2cluster agent', which updates them"));
   }
 
   private static Optional<String> behind(StorageReport storage) {
@@ -83,6 +90,6 @@ final class StorageStatus {
                             ? "not checked"
                             : changes + (changes == 1 ? " change behind" : " changes behind"),
                         since.truncatedTo(ChronoUnit.SECONDS),
-                        storage.problem().orElse("no copy has ended yet")));
+                        storage.problem().orElse("no update of the DNS zone has finished yet")));
   }
 }

@@ -52,6 +52,13 @@ class SecondedVerdictTest {
     assertThat(show(LEASE).text()).contains("i-2 would take over");
   }
 
+  @Test
+  void aPrimaryWhoseServerHasCrashedIsNotSaidToLackAnAgent() {
+    assertThat(show(MadeUpHeartbeats.givenBack(LEASE)).text())
+        .contains("the primary i-1 has failed (the server crashed), and no replica has taken over")
+        .doesNotContain("nobody would take over");
+  }
+
   private Query.Answer show(Heartbeat lease) {
     node.write(lease);
     return new FailoverQuery(node.engine.context(), "scripted", node.server).show();

@@ -87,7 +87,9 @@ class MovePlanTest {
           .allMatch(step -> step.outcome() == Report.StepOutcome.ALREADY_SO);
       assertThat(LeaseQueries.show(context()).text())
           .contains(
-              to == Store.TABLE ? "2: the role is in the table" : "1: the role is in the zone");
+              to == Store.TABLE
+                  ? "2: the role record is in the folder that stands in for DynamoDB"
+                  : "1: the role record is in the DNS zone");
     }
   }
 

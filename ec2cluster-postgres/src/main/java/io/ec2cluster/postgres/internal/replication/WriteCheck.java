@@ -98,7 +98,7 @@ public final class WriteCheck {
   private static List<Finding> unknown(String id) {
     return List.of(
         Finding.notChecked(
-            "whether " + id + " accepts writes is not known: it does not let this node ask"));
+            "whether " + id + " accepts writes is not known: it could not be queried"));
   }
 
   private Optional<List<String>> askHere() throws InterruptedException {
