@@ -88,7 +88,7 @@ record ClusterModel(
         .ifPresent(
             status -> {
               problems.addAll(status.report().contradictions());
-              if (!Headline.isMoving(status.record(), times.now())) {
+              if (!Headline.isMoving(status, times.now())) {
                 if (status.exitCode() == StatusQuery.NO_PRIMARY) {
                   problems.add(status.report().verdict());
                 }
@@ -128,7 +128,7 @@ record ClusterModel(
       case RoleChange.INIT -> "started as the primary";
       case RoleChange.HANDOVER -> "handed over by " + former;
       case RoleChange.PROMOTE -> "promoted in place of " + former;
-      case RoleChange.TAKEOVER -> "took over by itself from " + former;
+      case RoleChange.TAKEOVER -> "took over automatically from " + former;
       default -> "after " + former;
     };
   }

@@ -45,7 +45,7 @@ record Headline(Severity level, String text, String detail) {
                             + ".")
                 .orElse("");
     if (known.status().failure().isPresent()) {
-      return new Headline(Severity.UNKNOWN, "The members cannot be asked", detail);
+      return new Headline(Severity.UNKNOWN, "The cluster's state is not known", detail);
     }
     if (status.isEmpty()) {
       return new Headline(Severity.UNKNOWN, "Asking the members", detail);
@@ -55,15 +55,18 @@ record Headline(Severity level, String text, String detail) {
       return new Headline(Severity.GOOD, "Healthy", detail);
     }
     if (code == StatusQuery.CONTRADICTION) {
-      return new Headline(Severity.BAD, "It is in doubt who is the primary", detail);
+      return new Headline(Severity.BAD, "The nodes or DNS disagree about the primary", detail);
     }
-    if (isMoving(record, times.now())) {
-      return new Headline(Severity.WARNING, "The role is moving", detail);
+    if (isMoving(status.get(), times.now())) {
+      return new Headline(
+          Severity.WARNING,
+          isPublished(record) ? "The primary is new" : "The primary is changing",
+          detail);
     }
     if (code == StatusQuery.NO_PRIMARY) {
       return new Headline(Severity.BAD, "No primary", detail);
     }
-    return isSilent(status.get())
+    return status.get().isOwnerSilent()
         ? new Headline(Severity.BAD, "The primary does not answer", detail)
         : new Headline(Severity.WARNING, "Needs attention", detail);
   }
@@ -76,8 +79,11 @@ record Headline(Severity level, String text, String detail) {
    * Whether another node is becoming the primary, or just became it, so that the others are about
    * to follow and nobody has to do anything yet.
    */
-  static boolean isMoving(Optional<RoleRecord> record, Instant now) {
-    Optional<Instant> settled = record.map(Headline::settled);
+  static boolean isMoving(StatusSnapshot status, Instant now) {
+    if (isPublished(status.record()) && status.isOwnerSilent()) {
+      return false;
+    }
+    Optional<Instant> settled = status.record().map(Headline::settled);
     return settled.isPresent() && now.isBefore(settled.get());
   }
 
@@ -91,11 +97,6 @@ record Headline(Severity level, String text, String detail) {
     };
   }
 
-  private static boolean isSilent(StatusSnapshot status) {
-    return status.report().members().stream()
-        .anyMatch(member -> member.owner() && member.answers().equals("no"));
-  }
-
   private static String primary(RoleRecord record, TimeFormat times) {
     String owner = record.owner().instanceId();
     return switch (record.state()) {
@@ -106,7 +107,7 @@ record Headline(Severity level, String text, String detail) {
             .formatted(owner, times.past(since), times.at(since));
       }
       case HANDOVER ->
-          "%s hands its role over to %s."
+          "%s is handing over to %s."
               .formatted(owner, record.handover().map(Handover::candidate).orElse("another node"));
       case CLAIMED ->
           owner
@@ -116,7 +117,7 @@ record Headline(Severity level, String text, String detail) {
                   .map(before -> " in place of " + before.owner().instanceId())
                   .orElse("")
               + ".";
-      case FREE -> "Nobody has the role. " + owner + " had it last.";
+      case FREE -> "No node is the primary: " + owner + " has resigned.";
     };
   }
 

@@ -92,10 +92,10 @@ record MemberModel(
     if (role.equals(Role.PRIMARY.label())) {
       return member.owner()
           ? new State(role, Severity.GOOD)
-          : new State("runs as a primary too", Severity.BAD);
+          : new State("unexpected primary", Severity.BAD);
     }
-    if (role.equals(Role.REPLICA.label()) && !follows) {
-      return new State("replica, follows nobody", Severity.WARNING);
+    if (role.equals(Role.REPLICA.label()) && !follows && !status.isOwnerSilent()) {
+      return new State("replica, not connected", Severity.WARNING);
     }
     boolean left = !member.inPool() && !status.report().pool().isEmpty();
     return new State(left ? role + ", not in the pool" : role, Severity.GOOD);

@@ -69,10 +69,10 @@ class OverviewPageTest {
     "yes, PUBLISHED, 0, good, Healthy",
     "yes, PUBLISHED, 10, warning, Needs attention",
     "no, PUBLISHED, 10, bad, The primary does not answer",
-    "yes, PUBLISHED, 12, bad, It is in doubt who is the primary",
+    "yes, PUBLISHED, 12, bad, The nodes or DNS disagree about the primary",
     "no, FREE, 11, bad, No primary",
-    "no, HANDOVER, 11, warning, The role is moving",
-    "no, CLAIMED, 11, warning, The role is moving"
+    "no, HANDOVER, 11, warning, The primary is changing",
+    "no, CLAIMED, 11, warning, The primary is changing"
   })
   void headlineSaysWhatIsWrong(
       String primary, RoleState state, int exitCode, String level, String headline) {
@@ -82,6 +82,27 @@ class OverviewPageTest {
 
     assertThat(page(cluster))
         .contains("<header class=\"" + level + "\">", "<h1>" + headline + "</h1>");
+  }
+
+  @Test
+  void nobodyIsSaidToFollowAPrimaryThatDoesNotAnswer() {
+    KnownCluster cluster = new KnownCluster("no").replica("i-2", 0).replica("i-3", 0);
+    cluster.exitCode = DEGRADED;
+
+    assertThat(page(cluster))
+        .doesNotContain("follow it", "<path d=\"M172")
+        .contains("aria-label=\"i-1: does not answer; i-2: replica; i-3: replica\"");
+  }
+
+  @Test
+  void aNewPrimaryThatDiesAtOnceIsNotTakenForAChangeInProgress() {
+    KnownCluster cluster = new KnownCluster("no");
+    cluster.exitCode = DEGRADED;
+    cluster.problems.add("the primary i-1 does not answer");
+    cluster.record = Optional.of(KnownCluster.record("i-1", 7, KnownCluster.NOW.minusSeconds(20)));
+
+    assertThat(page(cluster))
+        .contains("<h1>The primary does not answer</h1>", "<li>the primary i-1 does not answer");
   }
 
   @Test
@@ -107,14 +128,16 @@ class OverviewPageTest {
   void nothingIsToBeDoneWhileTheRoleIsMoving() {
     KnownCluster cluster = new KnownCluster("no");
     cluster.exitCode = StatusQuery.NO_PRIMARY;
-    cluster.problems.add("this node's engine does not answer: run 'ec2cluster init'");
+    cluster.problems.add("the server on this node does not answer: run 'ec2cluster init'");
     cluster.record = Optional.of(KnownCluster.record("i-1", 7, RoleState.HANDOVER));
-    assertThat(page(cluster)).contains("i-1 hands its role over to i-2.").doesNotContain("<code>");
+    assertThat(page(cluster)).contains("i-1 is handing over to i-2.").doesNotContain("<code>");
 
-    cluster.exitCode = DEGRADED;
-    cluster.record = Optional.of(KnownCluster.record("i-1", 7, KnownCluster.NOW.minusSeconds(20)));
-    assertThat(page(cluster))
-        .contains("The role is moving", "i-1 has been the primary for 20 s")
+    KnownCluster fresh = new KnownCluster();
+    fresh.exitCode = DEGRADED;
+    fresh.problems.add("i-2 does not follow: run 'ec2cluster pool check' there");
+    fresh.record = Optional.of(KnownCluster.record("i-1", 7, KnownCluster.NOW.minusSeconds(20)));
+    assertThat(page(fresh))
+        .contains("The primary is new", "i-1 has been the primary for 20 s")
         .doesNotContain("<code>");
 
     cluster.exitCode = StatusQuery.NO_PRIMARY;
@@ -151,7 +174,7 @@ class OverviewPageTest {
 
     cluster.failure = Optional.of("the zone does not answer");
     assertThat(page(cluster))
-        .contains("The members cannot be asked", "<li>the zone does not answer</li>")
+        .contains("The cluster&#39;s state is not known", "<li>the zone does not answer</li>")
         .contains("data-refresh=\"5\"")
         .contains("<noscript><meta http-equiv=\"refresh\" content=\"5\"></noscript>");
   }
