@@ -216,11 +216,20 @@ public final class StatusQuery {
     return !findings.isEmpty();
   }
 
+  /** A member without a leader counts as silent too, although it has told its version. */
+  static String silence(Row row) {
+    return row.version().isPresent()
+        ? " answers, but has no leader: it may be cut off from the other members"
+        : " does not answer";
+  }
+
   private void addMissingNodes(List<Row> rows, List<String> findings) {
     if (record.isEmpty()) {
-      findings.add("there is no founding record: run 'etcd run' on the nodes of the group");
+      findings.add(
+          "the cluster has not been created (there is no founding record): run 'ec2cluster etcd run' on the nodes of the group");
     } else if (!record.get().isFormed()) {
-      findings.add("founding %d is not formed yet".formatted(record.get().generation()));
+      findings.add(
+          "the cluster is still being created (founding %d)".formatted(record.get().generation()));
     } else if (own().isEmpty() && sighting.refused().isEmpty()) {
       findings.add("no quorum of cluster %s answers".formatted(record.get().cluster()));
     }
@@ -235,12 +244,12 @@ public final class StatusQuery {
                 .filter(sighting.refusals()::containsKey)
                 .findFirst()
                 .map(url -> name + " is up and refuses to answer: " + sighting.refusals().get(url))
-                .orElse(name + " does not answer"));
+                .orElse(name + silence(row)));
       } else if (row.state() == Row.State.LEARNER) {
-        findings.add(name + " has no vote yet");
+        findings.add(name + " is a learner, and has no vote yet");
       }
       if (!row.inGroup()) {
-        findings.add(name + " is not in the group");
+        findings.add(name + " is an etcd member, but is not in the group of nodes (etcd.group)");
       }
     }
     if (!group.isComplete()) {
@@ -249,7 +258,11 @@ public final class StatusQuery {
     if (own().isPresent()) {
       group.members().stream()
           .filter(node -> own().get().membersOf(node).isEmpty())
-          .forEach(node -> findings.add(node.name() + " is in the group and not a member"));
+          .forEach(
+              node ->
+                  findings.add(
+                      node.name()
+                          + " is in the group of nodes (etcd.group), but is not an etcd member"));
     }
   }
 }
