@@ -33,7 +33,7 @@ class DoctorTest {
 
     assertThat(console.err()).isEmpty();
     assertThat(console.out())
-        .containsPattern("^OF +CHECK +VERDICT +FOUND\n")
+        .containsPattern("^PART +CHECK +VERDICT +FOUND\n")
         .containsPattern("core +configuration +ok +\\S+config.yaml; engines: script\n")
         .containsPattern("core +metadata +ok +i-1, 127.0.0.1\n")
         .containsPattern("core +cluster name +ok +maindb\n")
@@ -119,7 +119,7 @@ class DoctorTest {
     assertThat(console.out())
         .containsPattern("engines: script, .*postgres")
         .containsPattern("postgres +programs +problem +there is no program \\S+/no-bin/postgres")
-        .containsPattern("postgres +port +not checked +what it takes is not known: see programs")
+        .containsPattern("postgres +port +not checked +another check must pass first: see programs")
         .containsPattern("redis +program +problem +\\S+/no-redis cannot be used")
         .containsPattern("etcd +program binary +problem +etcd: binary: found no program at")
         .containsPattern("etcd +data directory +ok +\\S+/etcd is missing and can be made")

@@ -63,13 +63,13 @@ final class AwsClock {
         "%d s %s AWS"
             .formatted(ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead of");
     if (ahead.abs().compareTo(TOLERATED_SKEW) <= 0) {
-      return Finding.ok("as that of AWS, within " + TOLERATED_SKEW.toSeconds() + " s");
+      return Finding.ok("within " + TOLERATED_SKEW.toSeconds() + " s of AWS's clock");
     }
     String fix =
-        "let a time service set it: on EC2 chrony with 169.254.169.123 (Amazon Time Sync Service)";
+        "synchronise the clock: on EC2, use chrony with 169.254.169.123 (Amazon Time Sync Service)";
     return ahead.abs().compareTo(MAX_SKEW) < 0
         ? Finding.warning(found, fix)
-        : Finding.problem(found + "; from 5 minutes on AWS refuses requests", fix);
+        : Finding.problem(found + "; at 5 minutes, AWS refuses requests", fix);
   }
 
   private static @Nullable SdkHttpResponse answer(Supplier<? extends AwsResponse> call) {

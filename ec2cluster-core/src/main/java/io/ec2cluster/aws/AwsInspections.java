@@ -115,7 +115,10 @@ final class AwsInspections {
   private Finding credentials() {
     boolean allowed = instances.isAllowed(DESCRIBE, AwsInspections::describeNobody);
     return Finding.ok(
-        "EC2 in " + clients.region() + " knows them" + (allowed ? "" : ", and allows them little"));
+        "EC2 in "
+            + clients.region()
+            + " accepts them"
+            + (allowed ? "" : ", but denies " + DESCRIBE));
   }
 
   private Finding describe(String instanceId) {
@@ -159,7 +162,7 @@ final class AwsInspections {
     try {
       instanceId = metadata.get().instanceId();
     } catch (Ec2ClusterException unknown) {
-      return Finding.notChecked("which instance this is, is not known: see metadata");
+      return Finding.notChecked("this instance's id is not known: see metadata");
     }
     return check.apply(instanceId);
   }

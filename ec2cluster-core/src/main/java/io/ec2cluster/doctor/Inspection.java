@@ -34,7 +34,7 @@ public record Inspection(String subject, String fix, Look look) {
     return new Inspection(
         "permissions to write",
         "",
-        () -> Finding.notChecked(what + ": writing would change something"));
+        () -> Finding.notChecked(what + ": these cannot be tested without changing something"));
   }
 
   /**
@@ -72,7 +72,7 @@ public record Inspection(String subject, String fix, Look look) {
           } catch (InterruptedOperationException interrupted) {
             throw interrupted;
           } catch (Ec2ClusterException unknown) {
-            return Finding.notChecked("what it takes is not known: see " + teller);
+            return Finding.notChecked("another check must pass first: see " + teller);
           }
           return check.apply(found).look();
         });

@@ -84,7 +84,9 @@ public record ListeningPort(int port, boolean free, List<Long> processes) {
   Finding findingFor(List<Long> own, String setting) {
     if (free) {
       return Finding.ok(
-          port + " is free" + (own.isEmpty() ? "" : ", although the engine runs: at another port"));
+          port
+              + " is free"
+              + (own.isEmpty() ? "" : ", although the server runs: it may use another port"));
     }
     // Nodes that share a machine use the same port on different addresses.
     Optional<Long> engine = processes.stream().filter(pid -> isOf(pid, own)).findFirst();
@@ -95,9 +97,9 @@ public record ListeningPort(int port, boolean free, List<Long> processes) {
             .map(ListeningPort::described)
             .orElse("a process that this user cannot see");
     return ours
-        ? Finding.ok("the engine listens at " + port + ": " + who)
+        ? Finding.ok("the server listens on port " + port + ": " + who)
         : Finding.problem(
-            "another program listens at " + port + ": " + who,
+            "another program listens on port " + port + ": " + who,
             "stop it, or set " + setting + " to a free port");
   }
 

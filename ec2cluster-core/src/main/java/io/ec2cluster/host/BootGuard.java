@@ -146,7 +146,7 @@ public final class BootGuard {
   private Finding check() {
     if (unit.isEmpty() || !machine.systemdRuns()) {
       return Finding.notChecked(
-          "what starts it at boot is not known here (no unit, or no systemd): " + advice);
+          "cannot tell what starts the server at boot (no unit, or no systemd): " + advice);
     }
     if (Files.exists(dropIn()) && !Files.isReadable(dropIn())) {
       return Finding.notChecked("user '" + machine.user() + "' cannot read " + dropIn());
@@ -156,8 +156,9 @@ public final class BootGuard {
     }
     return Finding.warning(
         Files.exists(dropIn())
-            ? dropIn() + " asks by another command than this one would write"
-            : unit.orElseThrow() + " does not ask for the role record before it starts",
+            ? dropIn() + " is out of date: it runs another command than this configuration needs"
+            : unit.orElseThrow()
+                + " could start as a second primary at boot, because it does not check the role record first",
         "run 'ec2cluster init' as root, which writes " + dropIn() + "; until then: " + advice);
   }
 

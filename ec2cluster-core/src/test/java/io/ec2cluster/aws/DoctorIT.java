@@ -68,7 +68,7 @@ class DoctorIT {
     assertThat(found(report, "metadata")).isEqualTo("i-1 in eu-west-1, 10.0.0.1");
     assertThat(found(report, "cluster name")).isEqualTo("maindb");
     assertThat(found(report, "region")).isEqualTo("eu-west-1");
-    assertThat(found(report, "credentials")).isEqualTo("EC2 in eu-west-1 knows them");
+    assertThat(found(report, "credentials")).isEqualTo("EC2 in eu-west-1 accepts them");
     assertThat(found(report, "ec2:DescribeInstances")).contains("i-1 is running");
     assertThat(found(report, "ec2:StopInstances")).startsWith("allowed");
     assertThat(found(report, "zone and role record"))
@@ -135,7 +135,7 @@ class DoctorIT {
 
     assertThat(entry.subject()).isEqualTo("clock");
     assertThat(entry.found()).containsPattern("^1(79|80|81) s behind AWS");
-    assertThat(entry.fix()).contains("time service");
+    assertThat(entry.fix()).contains("synchronise the clock");
   }
 
   @Test
@@ -167,7 +167,8 @@ class DoctorIT {
       Entry follow = onlyProblem(examine(Optional.of("ssm")));
 
       assertThat(allowed.exitCode()).isZero();
-      assertThat(found(allowed, "remote")).startsWith("ssm, a service of aws; there 'ec2cluster'");
+      assertThat(found(allowed, "remote"))
+          .startsWith("ssm, a service of aws; on other nodes it runs 'ec2cluster'");
       assertThat(found(allowed, "ssm:ListCommands")).startsWith("allowed");
       assertThat(found(allowed, "ssm:GetCommandInvocation")).startsWith("allowed");
       assertThat(found(allowed, "permissions to write")).contains("ssm:SendCommand");

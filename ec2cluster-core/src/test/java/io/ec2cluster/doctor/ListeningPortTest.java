@@ -35,10 +35,11 @@ class ListeningPortTest {
       Finding own = check(port, List.of(SELF));
 
       assertThat(others.verdict()).isEqualTo(Verdict.PROBLEM);
-      assertThat(others.found()).contains("another program listens at " + port, "process " + SELF);
+      assertThat(others.found())
+          .contains("another program listens on port " + port, "process " + SELF);
       assertThat(others.fix()).contains("db.port");
       assertThat(own.verdict()).isEqualTo(Verdict.OK);
-      assertThat(own.found()).contains("the engine listens at " + port);
+      assertThat(own.found()).contains("the server listens on port " + port);
     }
   }
 
@@ -57,7 +58,7 @@ class ListeningPortTest {
     Finding own = shared.findingFor(List.of(SELF), "db.port");
 
     assertThat(own.verdict()).isEqualTo(Verdict.OK);
-    assertThat(own.found()).contains("the engine listens at 5432", "process " + SELF);
+    assertThat(own.found()).contains("the server listens on port 5432", "process " + SELF);
     assertThat(shared.findingFor(List.of(), "db.port").verdict()).isEqualTo(Verdict.PROBLEM);
   }
 

@@ -94,7 +94,7 @@ class DoctorIT {
   void leftoversOfARestartPointToRepairWhichRemovesThem() throws Exception {
     try (RealHaproxy haproxy = RealHaproxy.start(folder, SERVERS)) {
       FakeOperationContext context = haproxy(haproxy, "web", "web1");
-      assertThat(inspect(EARLIER, context)).isEqualTo(Finding.ok("nothing is left of one"));
+      assertThat(inspect(EARLIER, context)).isEqualTo(Finding.ok("none is unfinished"));
 
       RestartFactory factory = new RestartFactory(context, false);
       Post post = factory.posts(Optional.empty()).get(0);
@@ -115,7 +115,7 @@ class DoctorIT {
           .contains(haproxy.id("web") + " restarting since 1970-01-01T00:01:00Z");
       assertThat(left.fix()).contains("elb repair");
       assertThat(repair).isEqualTo(Outcome.DONE);
-      assertThat(inspect(EARLIER, context)).isEqualTo(Finding.ok("nothing is left of one"));
+      assertThat(inspect(EARLIER, context)).isEqualTo(Finding.ok("none is unfinished"));
     }
   }
 
@@ -221,7 +221,7 @@ class DoctorIT {
       assertThat(inspect(EARLIER, absent))
           .isEqualTo(
               Finding.notChecked(
-                  "what it takes is not known: see load balancers and coordination"));
+                  "another check must pass first: see load balancers and coordination"));
     }
   }
 

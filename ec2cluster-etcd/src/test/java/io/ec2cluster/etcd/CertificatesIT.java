@@ -88,7 +88,7 @@ class CertificatesIT {
   @Test
   void withoutAnAddressCertificatesAreNotReported() throws InterruptedException {
     assertThat(inspect("none.pem", "node.key", Duration.ZERO, Map.of("instance-id", "i-1")))
-        .isEqualTo(Finding.notChecked("what it takes is not known: see metadata"));
+        .isEqualTo(Finding.notChecked("another check must pass first: see metadata"));
   }
 
   private Finding inspect(String certificate, String key, Duration later)

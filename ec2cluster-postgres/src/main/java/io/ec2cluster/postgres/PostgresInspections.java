@@ -143,7 +143,7 @@ final class PostgresInspections {
     inFiles.putAll(here.settings().settings());
     found.addAll(Durability.weakening(inFiles, context.settings().synchronous()));
     return found.isEmpty()
-        ? Finding.ok("none weakens what the cluster promises")
+        ? Finding.ok("none puts commits or failover at risk")
         : Finding.warning(String.join("; ", found), "correct them, then run 'ec2cluster reload'");
   }
 }

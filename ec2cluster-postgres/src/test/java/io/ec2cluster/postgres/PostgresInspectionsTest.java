@@ -55,7 +55,8 @@ class PostgresInspectionsTest {
       Finding finding = inspect("port");
 
       assertThat(finding.verdict()).isEqualTo(Verdict.PROBLEM);
-      assertThat(finding.found()).contains("another program listens at " + taken.getLocalPort());
+      assertThat(finding.found())
+          .contains("another program listens on port " + taken.getLocalPort());
       assertThat(finding.fix()).contains("postgres.port");
     }
   }
@@ -70,7 +71,7 @@ class PostgresInspectionsTest {
     assertThat(programs.found()).contains("apt-get install postgresql-15");
     for (String subject : List.of("data", "space for data", "port", "start at boot")) {
       assertThat(inspect(subject))
-          .isEqualTo(Finding.notChecked("what it takes is not known: see programs"));
+          .isEqualTo(Finding.notChecked("another check must pass first: see programs"));
     }
   }
 
@@ -101,7 +102,8 @@ class PostgresInspectionsTest {
 
     assertThat(finding.verdict()).isEqualTo(Verdict.WARNING);
     assertThat(finding.found())
-        .isEqualTo("postgresql@15-main.service does not ask for the role record before it starts");
+        .isEqualTo(
+            "postgresql@15-main.service could start as a second primary at boot, because it does not check the role record first");
     assertThat(finding.fix())
         .contains("ec2cluster init", "postgresql@15-main.service.d/ec2cluster.conf");
   }

@@ -134,13 +134,16 @@ final class RedisInspections {
 
   /** A running server is asked, because not every setting is in a file. */
   private Finding settings(Server here) {
+    if (here.isRunning() && here.ask().isEmpty()) {
+      return Finding.notChecked("the running server could not be asked for them");
+    }
     List<String> found =
         here.isRunning()
             ? new WriteSafety(here)
                 .of(new Member("this node", here.serverSettings().ownHost(), here.layout().port()))
             : WriteSafety.warnings(here.settings());
     return found.isEmpty()
-        ? Finding.ok("none weakens what the cluster promises")
+        ? Finding.ok("none puts writes or failover at risk")
         : Finding.warning(
             String.join("; ", found),
             "correct what you did not intend, then run 'ec2cluster reload'");

@@ -62,7 +62,7 @@ class RedisInspectionsTest {
     assertThat(inspect("program", 6379).found()).contains("neither redis-server nor valkey-server");
     for (String subject : List.of("data", "space for data", "port", "start at boot")) {
       assertThat(inspect(subject, 6379))
-          .isEqualTo(Finding.notChecked("what it takes is not known: see program"));
+          .isEqualTo(Finding.notChecked("another check must pass first: see program"));
     }
   }
 
@@ -83,7 +83,7 @@ class RedisInspectionsTest {
 
     assertThat(inspect("password", 6379).found()).contains("redis.password-file", "does not exist");
     assertThat(inspect("data", 6379))
-        .isEqualTo(Finding.notChecked("what it takes is not known: see password"));
+        .isEqualTo(Finding.notChecked("another check must pass first: see password"));
 
     Files.writeString(passwords.get(), "secret");
     Files.setPosixFilePermissions(passwords.get(), PosixFilePermissions.fromString("rw-r--r--"));

@@ -13,6 +13,7 @@ import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.config.TemplateSyntax;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.metadata.InstanceMetadata;
@@ -302,6 +303,25 @@ public final class RedisTestCluster implements AutoCloseable {
       return ((StatusReport) facade.ask(RedisEngine.ID, "status", StatusOptions.once()).value())
           .problems();
     }
+  }
+
+  /** The verdict of one of doctor's checks. */
+  Finding.Verdict verdict(Node node, String subject) throws InterruptedException {
+    FakeOperationContext context =
+        FakeOperationContext.builder()
+            .time(Time.system())
+            .realCommands()
+            .section(node.settings())
+            .metadata(Map.of("instance-id", node.id(), "local-ipv4", node.address()))
+            .stateDirectory(folder.resolve(node.id() + "-state"))
+            .build();
+    return new RedisEngine(PackagedServer.machine())
+        .inspections(context).stream()
+            .filter(one -> one.subject().equals(subject))
+            .findFirst()
+            .orElseThrow()
+            .finding()
+            .verdict();
   }
 
   private Ec2Cluster facade(Node node) {

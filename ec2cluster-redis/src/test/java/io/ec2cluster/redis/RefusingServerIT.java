@@ -4,6 +4,7 @@ import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
@@ -70,6 +71,16 @@ class RefusingServerIT {
 
     cluster.await(primary, "OK", "CONFIG", "SET", "requirepass", "another");
     assertLives("WRONGPASS");
+  }
+
+  @Test
+  void doctorDoesNotApproveOfSettingsThatItCouldNotRead() throws InterruptedException {
+    cluster.start(primary);
+    assertThat(cluster.verdict(primary, "settings")).isEqualTo(Finding.Verdict.OK);
+
+    cluster.ask(primary, "CONFIG", "SET", "requirepass", "another");
+
+    assertThat(cluster.verdict(primary, "settings")).isEqualTo(Finding.Verdict.NOT_CHECKED);
   }
 
   @Test

@@ -107,7 +107,7 @@ public final class CoreInspections implements EngineModule {
       all.add(
           new Inspection(
               "coordination",
-              "make the table by 'ec2cluster coordination create', or check 'coordination' in the"
+              "create the DynamoDB table with 'ec2cluster coordination create', or check 'coordination' in the"
                   + " configuration",
               () -> coordination(context)));
     }
@@ -223,14 +223,15 @@ public final class CoreInspections implements EngineModule {
    */
   private Finding remote(OperationContext context) {
     List<String> vector = context.settings().remote();
-    String there = "; there '" + String.join(" ", context.settings().remoteProgram()) + "' is run";
+    String there =
+        "; on other nodes it runs '" + String.join(" ", context.settings().remoteProgram()) + "'";
     if (OtherNode.isByBackEnd(context)) {
       return Finding.ok(vector.get(0) + ", a service of " + context.cloud().id() + there);
     }
     Finding program = RunnableProgram.look(REMOTE, vector.get(0), machine);
     return program.verdict() == Finding.Verdict.OK
         ? Finding.ok(
-            "%s; %s, whether other nodes let it in is not tried%s"
+            "%s; %s, but no login to another node was tried%s"
                 .formatted(String.join(" ", vector), program.found(), there))
         : program;
   }

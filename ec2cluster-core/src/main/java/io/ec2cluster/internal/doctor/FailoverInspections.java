@@ -21,7 +21,6 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -85,7 +84,7 @@ public final class FailoverInspections {
           "there is no replica pool, whose members could take over", "set dns.replica-name");
     }
     // Fails where there is no such clock.
-    String running = Durations.text(Duration.ofNanos(new BootClock().nanos()));
+    long unused = new BootClock().nanos();
     if (isAutomatic() && isOutOfReach(settings.agent().address().getAddress())) {
       return Finding.problem(
           "the other nodes cannot reach the agent at %s, so this node would never take over"
@@ -93,11 +92,10 @@ public final class FailoverInspections {
           "set agent.listen to 0.0.0.0:8008 or this node's address, with the same port on every node, and agent.open-to-network to true");
     }
     return Finding.ok(
-        "%s, after %s; this machine's clock has run for %s"
+        "%s, after %s without a heartbeat"
             .formatted(
                 isAutomatic() ? "automatic" : "only observed",
-                Durations.text(settings.failoverAfter()),
-                running));
+                Durations.text(settings.failoverAfter())));
   }
 
   /** Nodes that share a machine have a loopback address each. */
@@ -111,7 +109,7 @@ public final class FailoverInspections {
     EngineNode node = engine.node(context);
     Probe probe = node.probe();
     if (probe.running() != Probe.Running.YES) {
-      return Finding.ok("is asked once the engine runs");
+      return Finding.notChecked("the server does not run, or does not answer");
     }
     return ServerStatus.role(node, probe)
         .map(role -> Finding.ok("runs as " + role.label()))
@@ -141,7 +139,7 @@ public final class FailoverInspections {
 
   private Finding heartbeatLease() {
     TableHeartbeatStore.tryWriting(context);
-    return Finding.ok("may be written; tried with a condition that never holds");
+    return Finding.ok("dynamodb:PutItem is allowed; tested without writing");
   }
 
   /** Before the first {@code init} no agent runs, so that is only a warning. */
@@ -159,7 +157,7 @@ public final class FailoverInspections {
     List<String> kill = engine.node(context).killCommand();
     if (kill.isEmpty()) {
       return Finding.problem(
-          "nothing is known that stops %s at once, so nobody may take over from this node"
+          "the watchdog has no command that kills %s, so no replica may take over from this node"
               .formatted(engine.id()),
           "set script.kill, or give an engine of your own killCommand()");
     }
@@ -167,7 +165,7 @@ public final class FailoverInspections {
         Watchdog.PROGRAMS.stream().filter(program -> machine.find(program).isEmpty()).toList();
     if (!missing.isEmpty()) {
       return Finding.problem(
-          "it cannot start without %s, so nobody may take over from this node"
+          "the watchdog cannot start without %s, so no replica may take over from this node"
               .formatted(String.join(" and ", missing)),
           "install util-linux and coreutils, or correct PATH");
     }

@@ -26,10 +26,10 @@ public final class InspectionRunner {
   private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(2);
 
   private static final String FAULT =
-      "report it to whoever gave you the software: doctor itself, or the engine, is at fault";
+      "report this as a bug in ec2cluster, or in the engine's plug-in";
 
   private static final String UNREACHED =
-      "see that what it asks can be reached (network, security groups, proxy)";
+      "check that this node can reach the service (network, security groups, proxy)";
 
   private final Duration longest;
 

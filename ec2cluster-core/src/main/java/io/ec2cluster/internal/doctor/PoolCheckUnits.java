@@ -48,28 +48,30 @@ final class PoolCheckUnits {
     }
     return systemd
         ? Finding.warning(
-            ("neither %s nor %s is enabled, and cron does not run it: unfit and terminated "
+            ("neither %s nor %s is enabled, and cron does not run it: unhealthy and terminated "
                     + "replicas stay in the replica pool")
                 .formatted(AGENT, TIMER),
             "systemctl enable --now " + AGENT + ", or " + TIMER)
         : Finding.notChecked(
-            "what runs it is not known here (no systemd, nothing in cron's files): the agent, or"
-                + " something every minute");
+            "cannot tell what runs it (no systemd, nothing in cron's files): run the agent, or 'ec2cluster pool check' every minute");
   }
 
   private Finding besideAgent(Optional<String> other) {
     if (!agentChecks) {
       return Finding.warning(
           AGENT
-              + " is enabled, and agent.tasks keeps it from 'pool check' (0s)"
-              + other.filter(TIMER::equals).map(timer -> "; it ends " + timer).orElse(""),
+              + " is enabled, but agent.tasks turns its 'pool check' off (0s)"
+              + other
+                  .filter(TIMER::equals)
+                  .map(timer -> "; the agent also stops " + timer)
+                  .orElse(""),
           "leave 'pool check' out of agent.tasks");
     }
     return other
         .map(
             twice ->
                 Finding.warning(
-                    AGENT + " is enabled, and so is what it does by itself: " + twice,
+                    AGENT + " runs 'pool check', and so does " + twice,
                     twice.equals(TIMER)
                         ? "systemctl disable --now " + TIMER
                         : "take 'pool check' out of " + twice))

@@ -86,7 +86,7 @@ class CoreInspectionsTest {
     assertThat(alone.verdict()).isEqualTo(Verdict.WARNING);
     assertThat(alone.found()).contains("agent.tasks").doesNotContain(TIMER);
     assertThat(beside.verdict()).isEqualTo(Verdict.WARNING);
-    assertThat(beside.found()).contains("it ends " + TIMER);
+    assertThat(beside.found()).contains("the agent also stops " + TIMER);
     assertThat(beside.fix()).contains("agent.tasks");
   }
 
@@ -128,7 +128,10 @@ class CoreInspectionsTest {
     assertThat(missing.fix()).contains("correct remote");
     assertThat(there.verdict()).isEqualTo(Verdict.OK);
     assertThat(there.found())
-        .contains("ssh -oBatchMode=yes; ssh can be run", "not tried", "'sudo ec2cluster'");
+        .contains(
+            "ssh -oBatchMode=yes; ssh can be run",
+            "no login to another node was tried",
+            "'sudo ec2cluster'");
     assertThat(find("remote", NO_POOL)).isEmpty();
   }
 

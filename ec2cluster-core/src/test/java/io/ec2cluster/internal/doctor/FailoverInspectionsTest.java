@@ -70,7 +70,7 @@ class FailoverInspectionsTest {
     Finding unknown = check("role", node(POOL));
     Finding untold = check("role", node(POOL, runs));
 
-    assertThat(unknown.verdict()).isEqualTo(Verdict.OK);
+    assertThat(unknown.verdict()).isEqualTo(Verdict.NOT_CHECKED);
     assertThat(untold.verdict()).isEqualTo(Verdict.PROBLEM);
     assertThat(untold.found()).contains("does not report its role");
     assertThat(untold.fix()).contains("probe()");

@@ -83,7 +83,7 @@ class InspectionRunnerTest {
     assertThat(report.findings().get(0))
         .isEqualTo(new Entry("test", "known", Verdict.PROBLEM, "the disk; is gone", "fix known"));
     assertThat(report.findings().get(1).found()).contains("IllegalStateException: oh");
-    assertThat(report.findings().get(1).fix()).contains("report it");
+    assertThat(report.findings().get(1).fix()).contains("report this as a bug");
     assertThat(report.findings().get(2).found()).contains("NoClassDefFoundError");
     assertThat(report.findings().get(3).verdict()).isEqualTo(Verdict.OK);
   }
@@ -109,7 +109,9 @@ class InspectionRunnerTest {
 
     assertThat(report.findings().get(0).verdict()).isEqualTo(Verdict.PROBLEM);
     assertThat(report.findings().get(0).found()).startsWith("no answer within ");
-    assertThat(report.findings().get(0).fix()).contains("can be reached").endsWith("fix hangs");
+    assertThat(report.findings().get(0).fix())
+        .contains("can reach the service")
+        .endsWith("fix hangs");
     assertThat(report.findings().get(1).found()).isEqualTo("at once");
     assertThat(interrupted.await(20, TimeUnit.SECONDS)).isTrue();
   }
@@ -178,7 +180,7 @@ class InspectionRunnerTest {
                 "test",
                 "port",
                 Verdict.NOT_CHECKED,
-                "what it takes is not known: see programs",
+                "another check must pass first: see programs",
                 ""));
   }
 

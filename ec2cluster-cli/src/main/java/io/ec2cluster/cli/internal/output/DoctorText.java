@@ -11,7 +11,7 @@ public final class DoctorText {
   private DoctorText() {}
 
   public static String of(DoctorReport report) {
-    ColumnTable table = new ColumnTable("OF", "CHECK", "VERDICT", "FOUND");
+    ColumnTable table = new ColumnTable("PART", "CHECK", "VERDICT", "FOUND");
     for (Entry entry : report.findings()) {
       String verdict = KebabCase.of(entry.verdict()).replace('-', ' ');
       table.row(entry.part(), entry.subject(), verdict, entry.found());

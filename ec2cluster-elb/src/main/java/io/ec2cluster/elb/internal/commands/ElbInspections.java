@@ -57,7 +57,7 @@ public final class ElbInspections {
             this::knownPosts,
             BALANCERS + " and " + COORDINATION,
             posts -> () -> earlier(posts)));
-    all.add(new Inspection("flag file", "let this user search that folder", this::holdFile));
+    all.add(new Inspection("flag file", "give this user access to that folder", this::holdFile));
     all.add(
         new Inspection(
             "service manager", "start it, or set elb.service-manager", this::serviceManager));
@@ -125,7 +125,7 @@ public final class ElbInspections {
     long atLeast = factory.fleet();
     return Finding.ok(
         atLeast == 0
-            ? "neither an Auto Scaling group nor tags give its size: the load balancers alone do"
+            ? "no Auto Scaling group and no tags give the fleet's size, so the load balancers' targets are counted"
             : atLeast + " instances by its Auto Scaling group or tags");
   }
 
@@ -134,13 +134,16 @@ public final class ElbInspections {
       return factory
           .replacementWarning()
           .map(found -> Finding.warning(found, "set elb.auto-scaling: standby"))
-          .orElseGet(() -> Finding.ok("not needed: no group replaces what is out"));
+          .orElseGet(
+              () ->
+                  Finding.ok(
+                      "not needed: no Auto Scaling group would replace this instance during a restart"));
     }
     return Finding.ok(
         factory
             .standbyGroup()
             .map(group -> "in the Auto Scaling group " + group)
-            .orElse("in service in no Auto Scaling group: a restart puts it into no standby"));
+            .orElse("not used: this instance is not in service in an Auto Scaling group"));
   }
 
   /** Reads the ledgers. If they say nothing, the record of what to put back counts. */
@@ -162,15 +165,15 @@ public final class ElbInspections {
     }
     Intent intent = factory.intents().read();
     if (unfinished.isEmpty() && kept.isEmpty() && !intent.equals(Intent.NOTHING)) {
-      unfinished.add("what is to be put back is noted of " + noted(intent));
+      unfinished.add("this instance has yet to be put back: " + noted(intent));
     }
     if (!unfinished.isEmpty()) {
       return Finding.warning(
-          String.join("; ", unfinished) + ": a restart is at work, or one has ended early",
-          "if none is at work here, run 'ec2cluster elb repair'");
+          String.join("; ", unfinished) + ": a restart is running, or was interrupted",
+          "if none is running here, run 'ec2cluster elb repair'");
     }
     return kept.isEmpty()
-        ? Finding.ok("nothing is left of one")
+        ? Finding.ok("none is unfinished")
         : Finding.warning(
             String.join("; ", kept), "when it is to serve again, run 'ec2cluster elb register'");
   }
@@ -199,7 +202,7 @@ public final class ElbInspections {
     }
     if (settings.serviceManager().equals(List.of("systemd"))) {
       return machine.systemdRuns()
-          ? Finding.ok("systemd runs; which unit is restarted, the command says")
+          ? Finding.ok("systemd runs")
           : Finding.problem("systemd does not run here", "set elb.service-manager");
     }
     return name.equals("systemd")

@@ -99,7 +99,7 @@ public final class UsersAndDatabases {
    */
   public Finding finding(boolean asks) throws InterruptedException {
     if (entries.isEmpty()) {
-      return Finding.ok("the settings name none");
+      return Finding.ok("none are configured");
     }
     Optional<RoleAndDatabaseCatalog> catalog =
         asks ? RoleAndDatabaseCatalog.find(server) : Optional.empty();
