@@ -20,6 +20,7 @@ public record Document(String text) {
       Pattern.compile("(?ms)^<!-- run by the build -->\\n```sh\\n(.*?)^```$");
   private static final Pattern JAVA = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
   private static final Pattern YAML = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
+  private static final Pattern TEXT = Pattern.compile("(?ms)^```text\\n(.*?)^```$");
 
   /** One of the project's, by its name. */
   public static Document read(String name) throws IOException {
@@ -36,6 +37,11 @@ public record Document(String text) {
   /** The commands that the build runs. */
   public List<String> commands() {
     return RUN.matcher(text).results().map(found -> found.group(1)).toList();
+  }
+
+  /** All samples of output. */
+  List<String> samples() {
+    return TEXT.matcher(text).results().map(found -> found.group(1)).toList();
   }
 
   /** All Java. */

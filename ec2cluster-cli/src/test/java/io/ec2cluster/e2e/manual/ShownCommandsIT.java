@@ -1,5 +1,6 @@
 package io.ec2cluster.e2e.manual;
 
+import static io.ec2cluster.documents.ShownOutput.assertPrinted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
@@ -203,11 +204,14 @@ class ShownCommandsIT {
       nodes.assertReplicates(first, List.of(second));
       assertHealthy(one.type(STARTING, "sudo ec2cluster status"));
       assertHealthy(two.type(CORE, "ec2cluster status"));
-      assertNoProblems(two.type("docs/install.md", "ec2cluster doctor"));
+      ToolResult doctor = two.type("docs/install.md", "ec2cluster doctor");
+      assertNoProblems(doctor);
+      assertPrinted("troubleshooting.md", "VERDICT", doctor.output());
 
       one.type(CORE, "ec2cluster handover");
       nodes.assertReplicates(second, List.of(first));
       nodes.kill(second);
+      assertPrinted("troubleshooting.md", "POSITION", status(nodes, first));
       one.type(TROUBLESHOOTING, "ec2cluster promote");
       assertThat(nodes.isPrimary(first)).isTrue();
       two.type(TROUBLESHOOTING, "ec2cluster rejoin");
@@ -252,8 +256,10 @@ class ShownCommandsIT {
         assertThat(two.type(BACKUPS, "ec2cluster backup list").output())
             .contains("can be restored from");
         nodes.awaitSuccess(first, "failover");
-        assertThat(one.type("docs/failover.md", "ec2cluster failover").output())
-            .contains(second.id() + " would take over");
+        String failover = one.type("docs/failover.md", "ec2cluster failover").output();
+        assertThat(failover).contains(second.id() + " would take over");
+        assertPrinted("getting-started.md", "TAKES OVER", failover);
+        assertPrinted("core.md", "POSITION", status(nodes, first));
         assertHealthy(two.type(README, "ec2cluster status"));
         assertThat(one.type(MAINTENANCE, "ec2cluster restart --all --pending").toString())
             .contains("none of these waits for a restart");
@@ -602,6 +608,10 @@ class ShownCommandsIT {
         .filter(id -> id.startsWith("cluster1"))
         .sorted()
         .toList();
+  }
+
+  private static String status(PostgresNodes nodes, PostgresNodes.Node node) {
+    return nodes.startWithText(node, "status").await().output();
   }
 
   private static void assertNoProblems(ToolResult doctor) {

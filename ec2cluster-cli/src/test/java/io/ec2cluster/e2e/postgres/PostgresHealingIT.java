@@ -1,5 +1,6 @@
 package io.ec2cluster.e2e.postgres;
 
+import static io.ec2cluster.documents.ShownOutput.assertPrinted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
@@ -69,6 +70,8 @@ class PostgresHealingIT {
     assertThat(nodes.awaitSuccess(first, "failover").output())
         .contains("\"cause\" : \"silent\"", "\"lostCommits\" : 2")
         .containsPattern("\"tookMillis\" : \\d{5}");
+    assertPrinted(
+        "failover.md", "TAKEOVER", nodes.startWithText(first, "failover").await().output());
     assertThat(agent(second).errors())
         .content()
         .containsPattern(

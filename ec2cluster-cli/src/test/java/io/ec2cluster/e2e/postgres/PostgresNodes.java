@@ -256,7 +256,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   }
 
   /** Like {@link #start}, with the output that a user reads. */
-  ToolRun startWithText(Node node, String... command) {
+  public ToolRun startWithText(Node node, String... command) {
     List<String> arguments = new ArrayList<>(arguments(node, command));
     arguments.set(arguments.indexOf("json"), "text");
     return tool.start(Tool.launcher(), arguments, Map.of());
