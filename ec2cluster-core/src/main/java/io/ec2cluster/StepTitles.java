@@ -39,6 +39,9 @@ public final class StepTitles {
           .put("note the stop", "record that the stop is planned")
           .put("close the handover", "record that the handover is complete")
           .put("close the restart", "record that the restart is complete")
+          .put(
+              "report what waits for a restart",
+              "tell the other nodes whether a restart is still needed")
           .put("close the roll", "record that the rolling restart is complete")
           .put("note the data's epoch", "record which primary the data comes from")
           .put("note the replicas", "record the list of replicas")
@@ -52,7 +55,7 @@ public final class StepTitles {
               "wait for the agents to read their configuration files")
           .put("leave the role record", "remove this node from the role record")
           .put("leave the members", "remove this node from the list of members")
-          .put("dissolve the cluster", "shut the cluster down and remove its DNS names")
+          .put("dissolve the cluster", "shut the cluster down")
           .put(
               "shut out older data",
               "keep nodes with data from before the restore from becoming the primary")

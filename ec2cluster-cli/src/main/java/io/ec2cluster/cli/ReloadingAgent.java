@@ -102,7 +102,7 @@ final class ReloadingAgent {
       throw new IllegalStateException(failed);
     } catch (InterruptedException signal) {
       interrupted = true;
-      throw new InterruptedOperationException("'agent' was interrupted", signal);
+      throw new InterruptedOperationException("the agent was asked to stop, and has ended", signal);
     } finally {
       thread.interrupt();
       Uninterruptibles.joinUninterruptibly(thread);

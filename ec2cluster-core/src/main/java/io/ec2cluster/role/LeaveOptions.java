@@ -7,14 +7,14 @@ import java.util.Optional;
 /** The options of {@code leave}. */
 public record LeaveOptions(
     @Setting(
-            value = "on the primary, once it is the only member: dissolve the cluster",
+            value = "on the primary, once it is the only member: shut the cluster down",
             defaultValue = "false")
         boolean last,
     @Setting(
             value = "on the primary: hand its role over to the most advanced replica first",
             defaultValue = "false")
         boolean handover,
-    @Setting(value = "even if no fit member is left in the pool", defaultValue = "false")
+    @Setting(value = "even if no healthy replica is left in the pool", defaultValue = "false")
         boolean allowEmpty,
     @Setting("longest wait for the readers; by default the TTL of the replica name")
         Optional<Duration> deadline) {}

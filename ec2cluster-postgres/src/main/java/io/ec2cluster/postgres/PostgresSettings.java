@@ -72,8 +72,8 @@ public record PostgresSettings(
         Duration cloneTimeout,
     @Setting(
             value =
-                "how long a replica waits until its primary's name is safe to resolve; then, with"
-                    + " 0s at once, it keeps the address until the next init",
+                "how long a new replica waits for DNS to spread the primary's name; after that it"
+                    + " connects by address until the next init",
             defaultValue = "90s")
         Duration nameTimeout,
     @Setting(

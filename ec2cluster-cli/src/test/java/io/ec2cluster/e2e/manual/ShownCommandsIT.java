@@ -262,7 +262,7 @@ class ShownCommandsIT {
         assertPrinted("core.md", "POSITION", status(nodes, first));
         assertHealthy(two.type(README, "ec2cluster status"));
         assertThat(one.type(MAINTENANCE, "ec2cluster restart --all --pending").toString())
-            .contains("none of these waits for a restart");
+            .contains("no restart is pending on");
 
         one.type(README, "ec2cluster handover");
         nodes.assertReplicates(second, List.of(first));

@@ -111,11 +111,13 @@ class ForwardingIT {
     found();
     startListsWhatKeepsClientsFromFollowing();
     anOrdinaryUserTakesTheNameOfTheOrders();
+    theSubscriberIsNoMemberOfTheSource();
     aSwitchThatFailsLetsTheClientsGoOn();
     noTransactionFailsOnTheWayForthAndBack();
     anAbortSaysThatTheNewNamesStayForwarded();
     aKilledSwitchIsCompleted();
     theOldClusterFollowsAHandoverAndOutlivesItsOwn();
+    theOldNamesOutlastAShutdown();
     theOldClusterReclaimsItsClients();
   }
 
@@ -173,6 +175,16 @@ class ForwardingIT {
             1 AS agent_port, now() + interval '1 h' AS expires, false AS answered, '' AS failure
           """);
     }
+  }
+
+  private void theSubscriberIsNoMemberOfTheSource() {
+    oldNodes.awaitSql(
+        oldFirst,
+        "SELECT count(*) FROM pg_replication_slots WHERE active AND database = 'shop'",
+        "1");
+    assertThat(oldNodes.start(oldFirst, "status").await().output())
+        .contains(oldSecond.id())
+        .doesNotContain("ec2cluster_migration");
   }
 
   private void aSwitchThatFailsLetsTheClientsGoOn() throws Exception {
@@ -264,6 +276,17 @@ class ForwardingIT {
                 .expect(3)
                 .text("message"))
         .contains("lease reclaim");
+  }
+
+  private void theOldNamesOutlastAShutdown() {
+    oldNodes.start(oldFirst, "leave", "--allow-empty", "--deadline", "0s").await().expect(0);
+
+    assertThat(oldNodes.start(oldSecond, "leave", "--last").await().expect(0).toString())
+        .contains("its DNS names go on forwarding to " + NEW_NAME);
+
+    assertForwards(oldNodes, OLD_NAME, NEW_NAME);
+    oldNodes.init(oldSecond).expect(0);
+    oldNodes.init(oldFirst).expect(0);
   }
 
   private void theOldClusterReclaimsItsClients() throws IOException {

@@ -121,7 +121,7 @@ class ScriptFailoverIT {
     startCluster("observe");
     String before = nodes.zone();
     assertThat(nodes.run(12, "failover", "show").expect(NOBODY).toString())
-        .contains("run 'ec2cluster agent' there");
+        .contains("sends no heartbeats: its agent has to run");
     ToolRun primary = nodes.start(11, "agent");
     ToolRun replica = nodes.start(12, "agent");
     awaitSuccessor(12);

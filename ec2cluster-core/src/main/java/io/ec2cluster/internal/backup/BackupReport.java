@@ -96,7 +96,8 @@ public record BackupReport(
     return text.append(
             verified
                 .map("a trial restore last worked at %s\n"::formatted)
-                .orElse("no trial restore has worked yet: see 'ec2cluster backup verify'\n"))
+                .orElse(
+                    "the backups have yet to pass a trial restore: 'ec2cluster backup verify' runs one now\n"))
         .toString();
   }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** When a candidate may take over from a primary whose lease is over. */
 public enum TakeoverPriority {
@@ -78,6 +79,31 @@ public enum TakeoverPriority {
     if (whyNot(lease, own).isPresent() || (old != null && old.isPrimary())) {
       return NEVER;
     }
+    Map<String, Position> positions = positions(lease, answers);
+    Comparator<String> ties =
+        Comparator.<String, Boolean>comparing(outdated::contains).thenComparing(id -> id);
+    TakeoverPriority priority = byPosition(lease, self, own.position(), positions, ties);
+    // A running replica is promoted sooner than a stopped server starts.
+    return priority == FIRST && own.isPrimary() && !positions.isEmpty() ? LATER : priority;
+  }
+
+  /** For the log: with synchronous commits, whose silence keeps this node from taking over. */
+  public static Optional<String> shortage(
+      Heartbeat lease, String self, Map<String, Standing> answers) {
+    Map<String, Position> positions = positions(lease, answers);
+    if (countResponses(lease, self, positions) >= lease.answers()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "with synchronous commits, the last one may exist only on %s, which does not answer: start it, or see 'ec2cluster promote --dry-run'"
+            .formatted(
+                lease.candidates().stream()
+                    .filter(id -> !id.equals(self) && !positions.containsKey(id))
+                    .sorted()
+                    .collect(Collectors.joining(" or "))));
+  }
+
+  private static Map<String, Position> positions(Heartbeat lease, Map<String, Standing> answers) {
     Map<String, Position> positions = new HashMap<>();
     answers.forEach(
         (id, answer) -> {
@@ -85,11 +111,7 @@ public enum TakeoverPriority {
             answer.position().ifPresent(position -> positions.put(id, position));
           }
         });
-    Comparator<String> ties =
-        Comparator.<String, Boolean>comparing(outdated::contains).thenComparing(id -> id);
-    TakeoverPriority priority = byPosition(lease, self, own.position(), positions, ties);
-    // A running replica is promoted sooner than a stopped server starts.
-    return priority == FIRST && own.isPrimary() && !positions.isEmpty() ? LATER : priority;
+    return positions;
   }
 
   /** The priority of a node that could not ask the others. */

@@ -7,6 +7,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -115,11 +116,7 @@ final class LeavePlan {
       context.conclude(() -> Optional.of(left(record)));
     } else if (options.last()) {
       planLastMember(plan, record);
-      context.conclude(
-          () ->
-              Optional.of(
-                  "%s is shut down, and its DNS names are removed; %s keeps its data: 'ec2cluster init' there brings the cluster back"
-                      .formatted(context.cluster(), self)));
+      context.conclude(() -> Optional.of(shutDown()));
     } else {
       requireHandover(record);
       Plan handedOver = handover.apply(this::planForget);
@@ -133,6 +130,17 @@ final class LeavePlan {
   /** Whether the primary keeps something for this node, which may have lost all its files. */
   private boolean isAwaited(RoleRecord record) {
     return node.absentFollowersOf(PoolMembers.of(record.owner())).contains(self);
+  }
+
+  private String shutDown() {
+    return "%s is shut down, and its DNS names %s; %s keeps its data: 'ec2cluster init' there brings the cluster back"
+        .formatted(
+            context.cluster(),
+            RoleStorage.of(context)
+                .forwardsTo()
+                .map(other -> "go on forwarding to " + other.primaryName())
+                .orElse("are removed"),
+            self);
   }
 
   private String left(RoleRecord record) {
@@ -262,7 +270,7 @@ final class LeavePlan {
           "this node is the primary ("
               + record.state().label()
               + ") and no other member is known:"
-              + " give --last to dissolve the cluster");
+              + " give --last to shut the cluster down");
     }
     if (!options.handover()) {
       throw new RefusedException(
@@ -308,10 +316,7 @@ final class LeavePlan {
               }
               context.cloud().presence(context.cluster()).engineStopped();
               RoleRecord free = dissolution().dissolve(self, deadMembers());
-              step.note(
-                  "the cluster has no members any more: the role record is free, epoch "
-                      + free.epoch()
-                      + "; 'ec2cluster init' on this node brings it back with its data");
+              step.note("the role record names no primary any more (epoch " + free.epoch() + ")");
             });
   }
 
@@ -328,7 +333,7 @@ final class LeavePlan {
     Set<String> others = others();
     if (!others.isEmpty()) {
       throw new RefusedException(
-          "--last dissolves the cluster, but it has other members: "
+          "--last shuts the cluster down, but it has other members: "
               + named(others)
               + ". Run 'ec2cluster leave' on each of them first; nothing overrides this");
     }

@@ -227,7 +227,7 @@ public final class RoleOperations {
             .onOtherNodes(),
         byHand(
             "leave",
-            "Take this node out of the cluster; with --last dissolve the cluster",
+            "Take this node out of the cluster; with --last shut the cluster down",
             LeaveOptions.class,
             (context, options) -> leave(engine, context, options)));
   }

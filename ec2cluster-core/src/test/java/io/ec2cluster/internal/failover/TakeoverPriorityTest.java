@@ -53,6 +53,16 @@ class TakeoverPriorityTest {
   }
 
   @Test
+  void theCandidatesWhoseAnswersAreMissingAreNamed() {
+    Map<String, Standing> silent = Map.of("i-1", Standing.silent("down"));
+
+    assertThat(TakeoverPriority.shortage(TWO_ANSWERS, "i-2", silent))
+        .hasValueSatisfying(why -> assertThat(why).contains("only on i-1 or i-3,"));
+    assertThat(TakeoverPriority.shortage(TWO_ANSWERS, "i-2", Map.of("i-3", OWN))).isEmpty();
+    assertThat(TakeoverPriority.shortage(ASYNCHRONOUS, "i-2", silent)).isEmpty();
+  }
+
+  @Test
   void nobodyTakesOverFromAPrimaryThatStillAnswersAsOne() {
     assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-0", Standings.primaryAt(1))))
         .isEqualTo(TakeoverPriority.NEVER);

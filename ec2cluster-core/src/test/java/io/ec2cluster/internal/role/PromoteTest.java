@@ -55,7 +55,8 @@ class PromoteTest {
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.notes())
-        .contains("connect to primary.maindb.example.com, port 5432: that is i-2 (10.0.0.2)")
+        .contains(
+            "i-2 (10.0.0.2) is the primary now: connect to primary.maindb.example.com, port 5432")
         .anyMatch(
             note ->
                 note.startsWith("i-3 does not follow i-2 yet")

@@ -68,6 +68,18 @@ class StatusTest {
     }
   }
 
+  /** As when the primary writes on after it was asked. */
+  @Test
+  void thePrimaryIsNeverBehindItsReplica() {
+    cluster.engine(1).offset = 100;
+    cluster.engine(2).offset = 276;
+
+    assertThat(((StatusReport) cluster.status(2).value()).members())
+        .filteredOn(StatusReport.MemberStatus::owner)
+        .singleElement()
+        .satisfies(owner -> assertThat(owner.lagBytes()).contains(0L));
+  }
+
   /** As when the primary switches to a new WAL segment between the probe's two readings. */
   @Test
   void aLagThatIsOverAtOnceIsNotReported() {

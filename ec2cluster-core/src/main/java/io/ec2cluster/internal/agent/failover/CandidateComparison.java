@@ -202,6 +202,7 @@ final class CandidateComparison {
     try {
       Member old = PoolMembers.of(record.owner());
       Map<String, Standing> answers = ask(node, othersThan(old.instanceId(), free), old);
+      TakeoverPriority.shortage(free, self, answers).ifPresent(why -> log.warn(STAYS_OUT, why));
       return TakeoverPriority.of(free, self, own, old.instanceId(), answers, outdated);
     } catch (Ec2ClusterException unknown) {
       return TakeoverPriority.withoutAnswers(free);

@@ -177,8 +177,7 @@ public final class RollingRestart {
     context.conclude(
         () ->
             Optional.of(
-                "none of these waits for a restart: "
-                    + String.join(", ", new TreeSet<>(facts.keySet()))));
+                "no restart is pending on " + String.join(", ", new TreeSet<>(facts.keySet()))));
     return Plan.builder()
         .step(
             Step.named("let the agents read their files")

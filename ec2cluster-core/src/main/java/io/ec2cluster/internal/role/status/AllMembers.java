@@ -228,7 +228,9 @@ final class AllMembers {
         id,
         known.getOrDefault(id, Optional.empty()).map(Member::host),
         (id.equals(self) ? probe.role() : standing.role()).map(Role::label),
-        Optional.ofNullable(instances.get(id)).map(InstanceState::word),
+        id.equals(self)
+            ? Optional.of("running")
+            : Optional.ofNullable(instances.get(id)).map(InstanceState::word),
         answers(id, standing),
         standing.position().map(Position::text),
         lag(id, standings),
@@ -260,11 +262,18 @@ final class AllMembers {
     if (reported.isPresent()) {
       return Optional.of(reported.getAsLong());
     }
+    Optional<Standing> standing = Optional.ofNullable(standings.get(id));
+    // The members are not asked at the same instant, so a replica can seem ahead of its primary.
+    if (standing.filter(Standing::isPrimary).isPresent()
+        && record.filter(found -> found.isOwnedBy(id)).isPresent()
+        && standing.get().position().isPresent()) {
+      return Optional.of(0L);
+    }
     Optional<Position> best =
         standings.values().stream()
-            .flatMap(standing -> standing.position().stream())
+            .flatMap(other -> other.position().stream())
             .max(Position::compareTo);
-    Optional<Position> own = Optional.ofNullable(standings.get(id)).flatMap(Standing::position);
+    Optional<Position> own = standing.flatMap(Standing::position);
     OptionalLong behind =
         own.isPresent() && best.isPresent() ? own.get().behind(best.get()) : OptionalLong.empty();
     return behind.isPresent() ? Optional.of(behind.getAsLong()) : Optional.empty();

@@ -318,6 +318,10 @@ public final class FailoverQuery {
     if (!report.takeovers().isEmpty()) {
       text.append('\n').append(TextTable.of(takeovers(report.takeovers())));
     }
+    if (report.takeovers().stream().anyMatch(takeover -> takeover.lost().isEmpty())) {
+      text.append(
+          "\nLOST is not known: only the old primary can have lost writes. With Postgres, they are counted when it rejoins\n");
+    }
     return text.toString();
   }
 

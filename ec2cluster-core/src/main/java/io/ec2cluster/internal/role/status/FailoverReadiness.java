@@ -52,7 +52,7 @@ final class FailoverReadiness {
   }
 
   static String unwatched(RoleRecord record, String mode) {
-    return "the primary %s sends no heartbeats: run 'ec2cluster agent' there, with 'failover: %s'"
+    return "the primary %s sends no heartbeats: its agent has to run, with 'failover: %s'. If it has just started, wait a few seconds"
         .formatted(record.owner().instanceId(), mode);
   }
 

@@ -60,17 +60,17 @@ public final class MovePlan {
 
   Plan plan(LeaseMoveOptions options) {
     if (options.to() == LeaseMoveOptions.Store.TABLE) {
-      conclude("in the table (format 2), and the zone is its mirror");
+      conclude("in the DynamoDB table (format 2); the DNS zone keeps a copy");
       return toTable();
     }
-    conclude("in the zone (format 1)");
+    conclude("in the DNS zone (format 1)");
     Optional<Move.Rescue> rescue =
         options.force() ? move.rescue(context.random()) : Optional.empty();
     return rescue.map(this::forced).orElseGet(() -> toZone(options.force()));
   }
 
   private void conclude(String where) {
-    context.conclude(() -> Optional.of("the role of " + context.cluster() + " is " + where));
+    context.conclude(() -> Optional.of("the role record of " + context.cluster() + " is " + where));
   }
 
   private Plan toTable() {
@@ -88,7 +88,7 @@ public final class MovePlan {
       context
           .progress()
           .progress(
-              "earlier releases of ec2cluster refuse a cluster in the table, also as an application's library, and whoever reads the role needs dynamodb:GetItem. 'ec2cluster lease move --to zone' goes back");
+              "other machines that run ec2cluster or its library for this cluster will need this release, and dynamodb:GetItem on the table. 'ec2cluster lease move --to zone' goes back");
     }
     return Plan.builder()
         .step(

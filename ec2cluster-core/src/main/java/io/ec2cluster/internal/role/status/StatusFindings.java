@@ -233,12 +233,13 @@ final class StatusFindings {
     boolean former = view.record().isPresent() && view.record().get().isFormer(member.instance());
     return silent
         ? Optional.of(
-            "%s, %s, does not answer (%s): start it, and unless its agent brings it back, run 'ec2cluster %s' there. If it is not to come back, run 'ec2cluster leave' there or terminate its instance"
+            "%s, %s, does not answer (%s): start its machine. If its agent does not bring the server back, run 'ec2cluster %s' there. To give the node up%s, terminate its instance or run 'ec2cluster leave' there"
                 .formatted(
                     member.instance(),
                     former ? "the former primary" : "which has not left the cluster",
                     member.description(),
-                    former ? "rejoin" : "init"))
+                    former ? "rejoin" : "init",
+                    former ? ", with any writes that only it has" : ""))
         : Optional.empty();
   }
 }

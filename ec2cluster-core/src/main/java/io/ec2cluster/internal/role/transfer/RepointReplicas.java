@@ -105,12 +105,12 @@ final class RepointReplicas {
       StepContext step,
       Consumer<String> missing) {
     step.note(
-        "connect to %s, port %d: that is %s (%s)"
+        "%s (%s) is the primary now: connect to %s, port %d"
             .formatted(
-                context.names().primary(),
-                primary.port(),
                 primary.instanceId(),
-                primary.address()));
+                primary.address(),
+                context.names().primary(),
+                primary.port()));
     try {
       List<Member> others = others(primary, returning);
       Optional<Set<String>> connected = connected(primary);

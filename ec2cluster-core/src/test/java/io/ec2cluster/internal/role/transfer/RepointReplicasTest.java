@@ -55,7 +55,7 @@ class RepointReplicasTest {
         .containsExactly(List.of("ssh", "10.0.0.4", "ec2cluster", "pool", "check"));
     assertThat(report.notes())
         .containsExactly(
-            "connect to primary.maindb.example.com, port 5432: that is i-2 (10.0.0.2)",
+            "i-2 (10.0.0.2) is the primary now: connect to primary.maindb.example.com, port 5432",
             "i-3 follows i-2",
             "i-4 follows i-2");
     assertThat(outcomes(report)).containsExactly(StepOutcome.DONE);

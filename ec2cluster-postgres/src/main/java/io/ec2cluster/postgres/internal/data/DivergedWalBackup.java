@@ -76,8 +76,13 @@ final class DivergedWalBackup {
     }
     for (Stretch stretch : own) {
       step.note(
-          "changes that only this node had are kept in %s: 'pg_waldump --path %s --start %s --timeline %d' lists them. Delete it when it is not needed any more"
-              .formatted(place, place, stretch.start(), stretch.timeline()));
+          "the WAL that never reached the new primary is kept in %s. '%s --path %s --start %s --timeline %d' lists it, and always ends with an error; only its COMMIT lines are lost transactions. Delete the folder when you no longer need it"
+              .formatted(
+                  place,
+                  server.layout().binDirectory().resolve("pg_waldump"),
+                  place,
+                  stretch.start(),
+                  stretch.timeline()));
     }
     if (server.data().preparedRole() == Role.PRIMARY) {
       List<OptionalLong> counts = new ArrayList<>();

@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * The replicas as the running primary sees them: those that are connected, and those of which only
- * a slot is left. Copies by pg_basebackup and our own queries do not count.
+ * a slot is left. Copies by pg_basebackup, logical subscribers and our own queries do not count.
  */
 public final class ConnectedReplicas {
   private static final String QUESTION =
@@ -34,7 +34,9 @@ public final class ConnectedReplicas {
       FROM (SELECT pg_current_wal_lsn() AS lsn WHERE NOT pg_is_in_recovery()) AS now
       CROSS JOIN (
         (SELECT * FROM pg_stat_replication
-         WHERE state <> 'backup' AND application_name NOT IN ('ec2cluster', 'pg_basebackup'))
+         WHERE state <> 'backup' AND application_name NOT IN ('ec2cluster', 'pg_basebackup')
+           AND NOT EXISTS (SELECT FROM pg_replication_slots
+                           WHERE active_pid = pid AND slot_type = 'logical'))
         AS replica
         FULL JOIN
         (SELECT * FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)

@@ -50,7 +50,7 @@ final class SwitchToPrimaryName {
               + assignment.get().primary().address()
               + " for now, because DNS may still give an old answer for "
               + assignment.get().names().primary()
-              + "; the agent or the next 'ec2cluster init' switches to that name");
+              + "; you need do nothing: the agent or the next 'ec2cluster init' switches to that name");
       return;
     }
     if (plan.writtenHost().equals(name)) {
@@ -93,7 +93,7 @@ final class SwitchToPrimaryName {
     }
     try {
       step.await(
-          "the primary's name to be safe to resolve",
+          "DNS to spread the primary's name, which takes about a minute",
           timeout,
           "postgres.name-timeout",
           () -> plan.safeName(assignment.get()).isPresent());

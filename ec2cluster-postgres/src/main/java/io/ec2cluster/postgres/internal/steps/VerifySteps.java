@@ -85,7 +85,7 @@ public final class VerifySteps {
 
   private Step followName() {
     return Step.named("follow the primary's name")
-        .description("Let primary_conninfo name the primary's name once that is safe to resolve")
+        .description("Let primary_conninfo name the primary's name once DNS has spread it")
         .check(step -> followsName() ? Check.State.DONE : Check.State.NEEDED)
         .action(new SwitchToPrimaryName(server, assignment)::follow);
   }

@@ -84,7 +84,7 @@ class RejoinIT {
     assertThat(siblings("rewinding", "old")).isEmpty();
     List<Path> lost = siblings("lost");
     assertThat(lost).hasSize(1);
-    assertThat(result.notes()).anyMatch(note -> note.contains("pg_waldump --path " + lost.get(0)));
+    assertThat(result.notes()).anyMatch(note -> note.contains("/pg_waldump --path " + lost.get(0)));
     assertThat(cluster.engine(former).probe().description())
         .contains("WAL that never reached the new primary in " + lost.get(0));
   }
