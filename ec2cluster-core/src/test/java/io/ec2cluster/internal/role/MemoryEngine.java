@@ -71,7 +71,7 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   long offset;
 
   /** What the next probes report as the lag; the last one stays. */
-  final List<Long> lags = new ArrayList<>();
+  final List<OptionalLong> lags = new ArrayList<>();
 
   /** Where the other members are asked; a member that is not there does not answer. */
   public Map<String, MemoryEngine> others = Map.of();
@@ -128,9 +128,7 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   }
 
   private OptionalLong nextLag() {
-    return lags.isEmpty()
-        ? OptionalLong.empty()
-        : OptionalLong.of(lags.size() > 1 ? lags.remove(0) : lags.get(0));
+    return lags.isEmpty() ? OptionalLong.empty() : lags.size() > 1 ? lags.remove(0) : lags.get(0);
   }
 
   @Override

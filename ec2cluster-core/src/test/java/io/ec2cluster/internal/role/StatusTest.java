@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ class StatusTest {
   /** As when the primary switches to a new WAL segment between the probe's two readings. */
   @Test
   void aLagThatIsOverAtOnceIsNotReported() {
-    cluster.engine(2).lags.addAll(List.of(16_776_704L, 0L));
+    cluster.engine(2).lags.addAll(List.of(OptionalLong.of(16_776_704), OptionalLong.of(0)));
 
     assertLagOfTheSecondNode(0);
   }
@@ -91,9 +92,16 @@ class StatusTest {
   /** Its position is that of the primary, because it has received everything. */
   @Test
   void whatAReplicaHasNotReplayedIsItsLagInTheTableToo() {
-    cluster.engine(2).lags.add(16_776_704L);
+    cluster.engine(2).lags.add(OptionalLong.of(16_776_704));
 
     assertLagOfTheSecondNode(16_776_704);
+  }
+
+  @Test
+  void aLagThatTheFirstProbeCouldNotMeasureIsNotTakenForZero() {
+    cluster.engine(2).lags.addAll(List.of(OptionalLong.empty(), OptionalLong.of(4096)));
+
+    assertLagOfTheSecondNode(4096);
   }
 
   private void assertLagOfTheSecondNode(long bytes) {

@@ -166,11 +166,14 @@ public final class StatusQuery {
   /**
    * A replica's lag is the difference of two readings, and what the primary writes between them
    * counts as lag: a whole WAL segment, if it switches to the next one, as it does for a backup.
-   * The first probe of a process is slow, so a lag is measured again.
+   * The first probe of a process is slow, and may even time out at the primary, so unless a replica
+   * has found no lag, it measures again.
    */
   private Probe probe() {
     Probe first = node.probe();
-    return first.lagBytes().orElse(0) > 0 ? node.probe() : first;
+    boolean replica =
+        first.running() == Probe.Running.YES && first.role().equals(Optional.of(Role.REPLICA));
+    return replica && !first.lagBytes().equals(OptionalLong.of(0)) ? node.probe() : first;
   }
 
   static List<MemberStatus> withVersions(
