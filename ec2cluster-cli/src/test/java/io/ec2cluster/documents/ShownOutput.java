@@ -40,7 +40,7 @@ public final class ShownOutput {
     return line.strip()
         .replaceAll("\\s+", " ")
         .replaceAll("\\b(node|i[-_])\\d+", "NODE")
-        .replaceAll("\\d[\\w./:-]*", "#")
+        .replaceAll("\\b\\d[\\w./:-]*", "#")
         .replaceAll("# (B|[KMG]iB)\\b", "# B")
         .replaceAll("# (ms|s|min)\\b", "# s")
         .replaceAll("# (warning|commit)s", "# $1");

@@ -210,6 +210,7 @@ class ShownCommandsIT {
 
       one.type(CORE, "ec2cluster handover");
       nodes.assertReplicates(second, List.of(first));
+      nodes.run(second, "pool", "check").expect(0);
       nodes.kill(second);
       assertPrinted("troubleshooting.md", "POSITION", status(nodes, first));
       one.type(TROUBLESHOOTING, "ec2cluster promote");
