@@ -48,7 +48,7 @@ record LagChart(String replica, String most, String area) {
     String when = most.minutesAgo() == 0 ? "now" : most.minutesAgo() + " min ago";
     return new LagChart(
         replica,
-        most.bytes() == 0 ? "no lag seen" : "at most " + Sizes.text(most.bytes()) + ", " + when,
+        most.bytes() == 0 ? "never behind" : "at most " + Sizes.text(most.bytes()) + ", " + when,
         area(lags, scale));
   }
 
