@@ -14,6 +14,8 @@ import java.util.random.RandomGenerator;
  * again.
  */
 public final class RoleLease {
+  private static final int ATTEMPTS = 5;
+
   private final HostedZone zone;
   private final RoleNames names;
   private final OwnerLiveness liveness;
@@ -130,10 +132,23 @@ public final class RoleLease {
    * primary. The record keeps its nonce, by which its owner recognises it, and its token, so that
    * failover stays armed.
    *
-   * @throws io.ec2cluster.EnvironmentException if the record has changed since it was read, or the
-   *     zone failed
+   * @throws io.ec2cluster.EnvironmentException if the record keeps changing, or the zone failed
    */
   public void forget(String instanceId) {
+    // Right after a handover, the new primary's agent writes the record too.
+    for (int attempt = 1; ; attempt++) {
+      try {
+        forgetOnce(instanceId);
+        return;
+      } catch (ChangeConflictException changed) {
+        if (attempt == ATTEMPTS) {
+          throw changed;
+        }
+      }
+    }
+  }
+
+  private void forgetOnce(String instanceId) {
     RoleView view = view();
     view.record()
         .filter(record -> record.isFormer(instanceId))

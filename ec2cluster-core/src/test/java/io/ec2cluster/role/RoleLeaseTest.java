@@ -37,18 +37,32 @@ class RoleLeaseTest {
     assertThat(zone.primary()).containsExactly(name(host(1)));
   }
 
+  private static RoleRecord ofSuccessor(OptionalLong token) {
+    RoleRecord before = record(RoleState.PUBLISHED, true);
+    return before
+        .change()
+        .nextEpoch()
+        .owner(owner(2))
+        .previous(Optional.of(new Previous(before.owner(), before.epoch(), before.state())))
+        .published(before.claimedAt())
+        .token(token)
+        .build();
+  }
+
+  @Test
+  void aFormerPrimaryLeavesEvenWhileItsSuccessorArmsFailover() {
+    zone.put(stored(ofSuccessor(OptionalLong.empty())));
+    zone.before(() -> zone.put(stored(ofSuccessor(OptionalLong.of(7)))));
+
+    lease(NOT_ASKED).forget("i-1");
+
+    assertThat(zone.record().isFormer("i-1")).isFalse();
+    assertThat(zone.record().token()).hasValue(7);
+  }
+
   @Test
   void aFormerPrimaryThatLeavesDoesNotDisarmFailover() {
-    RoleRecord before = record(RoleState.PUBLISHED, true);
-    RoleRecord armed =
-        before
-            .change()
-            .nextEpoch()
-            .owner(owner(2))
-            .previous(Optional.of(new Previous(before.owner(), before.epoch(), before.state())))
-            .published(before.claimedAt())
-            .token(OptionalLong.of(7))
-            .build();
+    RoleRecord armed = ofSuccessor(OptionalLong.of(7));
     assertThat(armed.isFormer("i-1")).isTrue();
     zone.put(stored(armed));
 

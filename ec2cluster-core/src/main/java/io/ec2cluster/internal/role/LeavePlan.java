@@ -181,7 +181,7 @@ final class LeavePlan {
                 RoleSteps.lease(context).forget(self);
               } catch (EnvironmentException notNow) {
                 step.notDone(
-                    "the role record still names this node as the primary before, so that 'ec2cluster status' looks for it: running 'ec2cluster leave' again ends that ("
+                    "the role record still lists this node as the former primary, so 'ec2cluster status' will miss it: run 'ec2cluster leave' again ("
                         + notNow.getMessage()
                         + ")");
               }
