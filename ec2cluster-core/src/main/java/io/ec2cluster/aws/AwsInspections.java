@@ -84,8 +84,8 @@ final class AwsInspections {
     remote.ifPresent(ssm -> all.addAll(ofRemote(ssm)));
     all.add(
         Inspection.ofWrites(
-            "route53:ChangeResourceRecordSets, and where coordination"
-                + " is used dynamodb:PutItem and DeleteItem"
+            "route53:ChangeResourceRecordSets; dynamodb:PutItem where the table is used, unless"
+                + " checked below; dynamodb:DeleteItem for load balancers"
                 + (remote.isPresent() ? ", ssm:SendCommand and CancelCommand" : "")));
     return all;
   }

@@ -68,7 +68,7 @@ final class RoleRules {
     Optional<String> doubt = doubtOfDeath(record);
     if (doubt.isPresent()) {
       return new Wait(
-          ("%s has claimed the role at %s and not published yet; %s. That is normal while it creates the cluster. Only if it hangs or is gone: 'ec2cluster lease show', 'ec2cluster lease release --force'")
+          "%s has claimed the role at %s and not published yet; %s. That is normal while it creates the cluster, so this node waits. Only if it hangs or is gone, see 'ec2cluster lease show' and 'ec2cluster lease release --force'"
               .formatted(record.owner(), record.claimedAt(), doubt.get()));
     }
     return withoutRecord(view, Grounds.TAKE_OVER, Optional.of(record), now);
@@ -319,7 +319,7 @@ final class RoleRules {
 
   private static String reason(Grounds grounds) {
     return switch (grounds) {
-      case FOUND -> "no cluster was ever published under this name";
+      case FOUND -> "this cluster does not exist yet";
       case TAKE_OVER -> "the claimant before is proven dead and never published";
       case RESUME -> "this node's own claim from an earlier run";
       case RETURN -> "this node is the published primary";

@@ -180,7 +180,7 @@ class PostgresMaintenanceIT {
     assertThat(inText("status").output())
         .contains(
             "i-11 waits for a restart: shared_buffers",
-            "shared_preload_libraries differs in the configurations: i-11, i-12 | i-13")
+            "shared_preload_libraries differs in the configurations: one value on i-11, i-12 | another on i-13")
         .doesNotContain("i-12 waits");
     assertThat(nodes.run(second, "status").output())
         .contains("\"notices\"", "i-11 waits for a restart: shared_buffers");

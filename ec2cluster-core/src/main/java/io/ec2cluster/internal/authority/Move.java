@@ -44,7 +44,7 @@ public final class Move {
               .orElseThrow(
                   () ->
                       new RefusedException(
-                          "the table %s has no heartbeat lease of %s: start the primary's agent, and wait until 'ec2cluster failover show' shows one"
+                          "the table %s has no heartbeat lease of %s: start the primary's agent, and wait until 'ec2cluster failover' shows one"
                               .formatted(stores.table(), stores.cluster())));
       // Never sent twice: a late copy could bring back a move that has ended.
       if (item.names().isPresent()

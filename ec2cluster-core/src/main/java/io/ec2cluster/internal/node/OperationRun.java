@@ -181,11 +181,13 @@ public final class OperationRun implements NodeContext.PlanExecution {
         }
         if (!reported) {
           reported = true;
+          String why = String.valueOf(held.getMessage());
           inputs
               .listener()
               .progress(
                   operation,
-                  "waits up to %d s: %s".formatted(timeout.toSeconds(), held.getMessage()));
+                  "waits up to %d s: another operation runs on this node: %s"
+                      .formatted(timeout.toSeconds(), NodeLock.holderNamedBy(why).orElse(why)));
         }
       }
       time.sleep(LOCK_PAUSE);

@@ -207,8 +207,7 @@ final class PoolOperations {
                 case LEAVES, ABSENT -> step.note("out of the replica pool: " + why);
                 case LAST ->
                     step.notDone(
-                        "stays in the replica pool, because no other healthy replica "
-                            + "would be left: "
+                        "goes on serving readers until a healthy replica is in the pool, although "
                             + why);
               }
             });
@@ -224,8 +223,7 @@ final class PoolOperations {
   /** Why this node does not belong in the pool now; empty if it does. */
   private Optional<String> unfit(RoleRecord record) {
     return record.isOwnedBy(self)
-        ? Optional.of(
-            "the role record names this node as the primary (" + record.state().label() + ")")
+        ? Optional.of("the role record names this node as the primary")
         : pool.unfit();
   }
 

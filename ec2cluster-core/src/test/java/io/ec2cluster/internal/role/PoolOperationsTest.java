@@ -185,7 +185,7 @@ class PoolOperationsTest {
     assertThat(stays.outcome()).isEqualTo(Outcome.DONE);
     assertThat(stays.notes())
         .contains(
-            "stays in the replica pool, because no other healthy replica would be left: "
+            "goes on serving readers until a healthy replica is in the pool, although "
                 + "20 MiB behind");
     assertThat(stays.steps())
         .filteredOn(step -> step.name().equals("leave the replica pool"))

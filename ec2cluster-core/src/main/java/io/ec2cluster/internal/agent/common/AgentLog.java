@@ -89,6 +89,7 @@ public final class AgentLog {
   private final class StepLog implements ProgressListener {
     private volatile boolean cleansUp;
     private volatile String last = "";
+    private final Set<String> notDone = ConcurrentHashMap.newKeySet();
 
     @Override
     public void progress(String step, String message) {
@@ -104,11 +105,14 @@ public final class AgentLog {
     public void stepEnded(Report.StepReport step) {
       boolean finalizer = cleansUp && step.outcome() == StepOutcome.DONE;
       // A task that cannot do its step says so once.
-      boolean repeated = step.outcome() == StepOutcome.NOT_DONE && step.name().equals(last);
+      boolean repeated = step.outcome() == StepOutcome.NOT_DONE && !notDone.add(step.name());
+      if (step.outcome() != StepOutcome.NOT_DONE) {
+        notDone.remove(step.name());
+      }
       if (step.outcome() == StepOutcome.ALREADY_SO || finalizer || repeated) {
         return;
       }
-      last = step.outcome() == StepOutcome.NOT_DONE ? step.name() : "";
+      last = "";
       LOG.info(
           "{}: {} ({} ms){}",
           Ascii.toLowerCase(step.outcome().name()).replace('_', ' '),

@@ -114,7 +114,8 @@ public record ConfigOperations(
                           .coordination()
                           .records()
                           .read(TableHeartbeatStore.key(context, "request"));
-                  return Finding.ok("the table that brings them to the agent can be read");
+                  return Finding.ok(
+                      "the DynamoDB table, through which 'config apply' reaches the agent, can be read");
                 }));
   }
 

@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * What a member says about its server's settings. Where agents take requests it is stored as a
@@ -359,14 +358,12 @@ public record MemberFacts(
     all.forEach(
         (id, facts) ->
             groups.computeIfAbsent(value.apply(facts), any -> new ArrayList<>()).add(id));
-    return groups.size() < 2
-        ? Optional.empty()
-        : Optional.of(
-            groups.entrySet().stream()
-                .map(
-                    group ->
-                        (shown ? group.getKey() + " on " : "")
-                            + String.join(", ", group.getValue()))
-                .collect(Collectors.joining(" | ")));
+    List<String> parts = new ArrayList<>();
+    groups.forEach(
+        (found, ids) -> {
+          String unnamed = parts.isEmpty() ? "one value" : "another";
+          parts.add((shown ? found : unnamed) + " on " + String.join(", ", ids));
+        });
+    return parts.size() < 2 ? Optional.empty() : Optional.of(String.join(" | ", parts));
   }
 }

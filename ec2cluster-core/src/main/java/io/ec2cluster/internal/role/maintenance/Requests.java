@@ -187,7 +187,7 @@ public final class Requests {
       }
       step.progress(
           last.taken()
-              ? last.member() + " is at work"
+              ? "the agent of " + last.member() + " is working on it"
               : "waiting for the agent of " + last.member());
       step.time().sleep(PAUSE);
       WorkRequest now =

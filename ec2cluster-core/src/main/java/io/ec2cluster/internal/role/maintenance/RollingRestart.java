@@ -323,6 +323,10 @@ public final class RollingRestart {
         .check(step -> due.getAsBoolean() ? Check.State.NEEDED : Check.State.DONE)
         .action(
             step -> {
+              known(member)
+                  .map(MemberFacts::pending)
+                  .filter(pending -> !pending.isEmpty())
+                  .ifPresent(pending -> step.progress("needed for " + String.join(", ", pending)));
               if (!member.equals(primary)) {
                 awaitCandidate(member, step);
               }

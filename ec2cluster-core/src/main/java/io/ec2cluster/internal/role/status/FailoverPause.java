@@ -43,8 +43,7 @@ public final class FailoverPause {
   public Plan resume() {
     context.conclude(
         () ->
-            Optional.of(
-                "replicas can take over again within seconds: see 'ec2cluster failover show'"));
+            Optional.of("replicas can take over again within seconds: see 'ec2cluster failover'"));
     return plan("resume failover", "End the pause in the heartbeat lease", Optional.empty());
   }
 

@@ -146,7 +146,7 @@ public final class FailoverQuery {
           lease,
           members,
           members.isEmpty()
-              ? "no replica is in the replica pool; see 'ec2cluster status'"
+              ? "the primary has no replica in the pool; see 'ec2cluster status'"
               : "no replica in the pool is a candidate, for the reasons listed");
     }
     if (ready.size() < lease.answers()) {
@@ -320,7 +320,7 @@ public final class FailoverQuery {
     }
     if (report.takeovers().stream().anyMatch(takeover -> takeover.lost().isEmpty())) {
       text.append(
-          "\nLOST is not known: only the old primary can have lost writes. With Postgres, they are counted when it rejoins\n");
+          "\nLOST is not known: writes may have been lost, and only the old primary can tell. With Postgres, it counts them when it rejoins\n");
     }
     return text.toString();
   }

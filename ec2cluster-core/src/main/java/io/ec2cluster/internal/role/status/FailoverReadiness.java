@@ -78,7 +78,7 @@ final class FailoverReadiness {
             ? "without synchronous.strict, the primary confirms commits alone while no replica is connected; "
             : "";
     return lease.candidates().isEmpty()
-        ? Optional.of(alone + "'ec2cluster failover show' says why")
+        ? Optional.of(alone + "'ec2cluster failover' says why")
         : Optional.empty();
   }
 }

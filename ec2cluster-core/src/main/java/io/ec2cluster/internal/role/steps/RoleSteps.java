@@ -159,6 +159,9 @@ public final class RoleSteps {
   }
 
   private void reportLoss(StepContext step) {
+    step.note(
+        "commits that only this node had, as the former primary: "
+            + node.lostCommits().orElseThrow());
     try {
       TakeoverHistory.of(context)
           .addLoss(

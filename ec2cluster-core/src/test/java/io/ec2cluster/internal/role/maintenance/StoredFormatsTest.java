@@ -47,7 +47,7 @@ class StoredFormatsTest {
         .containsExactly(
             "i-1 waits for a restart: upgrade",
             "the versions differ: 15.8 on i-1 | 15.9 on i-2, i-3",
-            "work_mem differs in the configurations: i-1 | i-2, i-3");
+            "work_mem differs in the configurations: one value on i-1 | another on i-2, i-3");
     assertThat(MemberFacts.notices(Map.of("i-2", fresh, "i-3", fresh))).isEmpty();
   }
 
@@ -60,7 +60,7 @@ class StoredFormatsTest {
 
     assertThat(MemberFacts.problems(all)).isEmpty();
     assertThat(MemberFacts.notices(all))
-        .containsExactly("users differs in the configurations: i-1 | i-2");
+        .containsExactly("users differs in the configurations: one value on i-1 | another on i-2");
   }
 
   @Test
@@ -72,7 +72,7 @@ class StoredFormatsTest {
     assertThat(MemberFacts.problems(ImmutableMap.of("i-1", one, "i-2", other)))
         .singleElement()
         .asString()
-        .startsWith("hba differs in the configurations: i-1 | i-2.");
+        .startsWith("hba differs in the configurations: one value on i-1 | another on i-2.");
     assertThat(MemberFacts.problems(Map.of("i-1", one, "i-2", MemberFacts.parse("")))).isEmpty();
     assertThat(MemberFacts.problems(Map.of("i-1", one, "i-2", next))).isEmpty();
     assertThat(MemberFacts.notices(ImmutableMap.of("i-1", one, "i-2", next)))

@@ -153,7 +153,10 @@ public final class Rewind {
       OwnedFiles.rename(place, data);
       OwnedFiles.deleteTree(complete);
       OwnedFiles.deleteTree(begunWith);
-      step.note("rewound " + data + "; its configuration files are the primary's now");
+      step.note(
+          "rewound "
+              + data
+              + "; configuration files in that folder are now copies of the primary's");
     }
     return gone;
   }

@@ -68,7 +68,9 @@ public final class LeftoverSlots {
                   + " active AND slot_name IN ('"
                   + String.join("', '", slots)
                   + "');");
-      step.note("dropped the slots of a former primary: " + String.join(", ", slots));
+      step.note(
+          "dropped the slots that this node kept for its replicas while it was the primary: "
+              + String.join(", ", slots));
     }
   }
 

@@ -177,7 +177,7 @@ public final class Rejoin {
           || connection.hasLog(local.timeline(), local.checkpoint())) {
         step.note(
             server.data().path()
-                + " ends before the primary's timeline begins: nothing has to be rewound");
+                + " has nothing that the primary lacks: nothing has to be rewound");
         return Optional.empty();
       }
     }
