@@ -335,6 +335,8 @@ public final class ServerSampler {
         && !fenced
         && PlannedStop.note(engine.context()).exists()) {
       log.info(engine.id(), found + ": it was stopped for a restart or a handover");
+    } else if (!state.isDown() && !fenced && PlannedStop.note(engine.context()).exists()) {
+      log.info(engine.id(), found + ": a restart or a handover is under way");
     } else {
       log.warn(engine.id(), found);
     }

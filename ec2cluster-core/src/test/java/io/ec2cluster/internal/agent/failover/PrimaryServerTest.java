@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.internal.failover.TakeoverCause;
+import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -148,6 +149,16 @@ class PrimaryServerTest {
     node.sampler.sample();
 
     assertThat(node.logged).last().asString().contains("as after a crash or in a fresh copy");
+  }
+
+  @Test
+  void aSilentServerIsNoWarningDuringAPlannedStop() {
+    PlannedStop.note(node.engine.context()).write("");
+    node.server.hangs = true;
+
+    node.sampler.sample();
+
+    assertThat(node.logged).last().asString().endsWith("a restart or a handover is under way");
   }
 
   @Test

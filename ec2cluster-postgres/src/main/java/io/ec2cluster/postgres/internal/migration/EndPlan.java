@@ -88,7 +88,7 @@ final class EndPlan {
   private String finished() {
     return "the migration is finished: take a backup of this cluster"
         + (before.sourceCluster().isPresent()
-            ? ", and give your applications its names before you shut the old cluster down"
+            ? ", and give your applications its names. The old names only forward to them"
             : "");
   }
 

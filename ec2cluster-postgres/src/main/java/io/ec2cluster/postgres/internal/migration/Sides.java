@@ -120,7 +120,7 @@ final class Sides {
                     }))
         .steps(steps)
         .finalizer(
-            "disconnect",
+            "close this command's sessions",
             step -> {
               source.close();
               lock.release();

@@ -64,7 +64,14 @@ public final class ServerProbe {
                     Optional.empty(),
                     pid,
                     OptionalLong.empty(),
-                    "processes " + server.processes().all() + " of a server that does not answer"));
+                    silence()));
+  }
+
+  private String silence() {
+    var left = server.processes().all();
+    return left.isEmpty()
+        ? "the server has ended while it was being asked"
+        : "processes " + left + " of a server that does not answer";
   }
 
   private Probe ofReply(ServerState state, OptionalLong pid) {
@@ -90,7 +97,7 @@ public final class ServerProbe {
             + following
             + (state.replayPaused() ? ", its replay is paused" : "")
             + (lag.isPresent() ? ", " + new DataSize(lag.getAsLong()).rounded() + " behind" : "")
-            + keptFilesNotice("WAL that never reached the new primary", DataDirectory.LOST)
+            + keptFilesNotice("WAL from before a failover", DataDirectory.LOST)
             + keptFilesNotice("its old data", DataDirectory.OLD));
   }
 

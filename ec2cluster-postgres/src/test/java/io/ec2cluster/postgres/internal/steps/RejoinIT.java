@@ -86,7 +86,7 @@ class RejoinIT {
     assertThat(lost).hasSize(1);
     assertThat(result.notes()).anyMatch(note -> note.contains("/pg_waldump --path " + lost.get(0)));
     assertThat(cluster.engine(former).probe().description())
-        .contains("WAL that never reached the new primary in " + lost.get(0));
+        .contains("WAL from before a failover in " + lost.get(0));
   }
 
   @Test
