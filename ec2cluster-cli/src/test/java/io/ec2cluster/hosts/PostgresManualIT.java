@@ -2,9 +2,9 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.hosts.Application.Row;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
@@ -54,7 +54,8 @@ class PostgresManualIT extends ByManual {
     assertThat(query.waitFor(1, TimeUnit.MINUTES)).as("the query has ended").isTrue();
     Host second = cluster.awaitSuccessorOf(first);
     Await.until(
-        () -> assertThat(home.run(psql + "'SELECT inet_server_addr()'")).isEqualTo(second.address()));
+        () ->
+            assertThat(home.run(psql + "'SELECT inet_server_addr()'")).isEqualTo(second.address()));
     first.boot();
     cluster.awaitAll();
   }

@@ -193,7 +193,7 @@ final class PoolOperations {
   private Step comingBack(RoleRecord record) {
     Step joining = pool.joining();
     return Step.named("come back to the replica pool")
-        .description(joining.description() + " if this node is fit now")
+        .description(joining.description() + " if this node is healthy now")
         .check(step -> unfit(record).isPresent() ? Check.State.DONE : Check.State.NEEDED)
         .action(joining.action());
   }

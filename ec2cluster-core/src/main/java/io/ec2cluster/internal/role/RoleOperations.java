@@ -209,7 +209,7 @@ public final class RoleOperations {
                 new PoolOperations(context, engine.node(context)).leave(options.allowEmpty())),
         new Change<>(
             POOL_CHECK,
-            "Keep this node in the replica pool while it is fit, and terminated members out; for a"
+            "Keep this node in the replica pool while it is healthy, and terminated members out; for a"
                 + " timer",
             PoolCheckOptions.class,
             (context, options) ->

@@ -195,7 +195,7 @@ public final class NodeRestart {
     stopAndStart(plan);
     plan.step(
         Step.named("catch up")
-            .description("Wait until the replica follows its primary and is fit for readers")
+            .description("Wait until the replica follows its primary and is ready for readers")
             .action(this::catchUp));
     plan.step(closing());
     pool.ifPresent(

@@ -86,9 +86,7 @@ final class SwitchPlan {
             ? "%s takes the writes, and the clients of %s are forwarded to it"
                 .formatted(to.name(), from.name())
             : to.name() + " takes the writes: point the clients there";
-    return options.back()
-        ? result
-        : result + ". When they work, run 'ec2cluster migrate finish'";
+    return options.back() ? result : result + ". When they work, run 'ec2cluster migrate finish'";
   }
 
   private void requirePossible(Migration migration) {
