@@ -23,7 +23,7 @@ class HelpTest {
         .startsWith("Usage: ec2cluster [OPTIONS] [COMMAND]")
         .contains("--config=FILE", "--dry-run", "--verbose", "--debug", "--version")
         .containsPattern("init +the summary of init")
-        .containsPattern("lease +show, check")
+        .containsPattern("lease +The role record, [^(]*\\(show,\\s+check")
         .containsPattern("box +boxes, 100% of them")
         .containsPattern("postgres +the database postgres");
   }
