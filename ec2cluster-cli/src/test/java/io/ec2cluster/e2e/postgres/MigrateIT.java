@@ -107,7 +107,7 @@ public class MigrateIT {
       terminal.type(PAGE, "ec2cluster migrate switch --back");
       shop(source, "INSERT INTO written VALUES ('on the old one', 0)");
       migrate("switch").await().expect(0);
-      assertThat(terminal.type(PAGE, "ec2cluster migrate finish").output())
+      assertThat(terminal.type(PAGE, "ec2cluster migrate finish").errors())
           .contains("the migration is finished: take a backup");
     }
 
