@@ -7,6 +7,7 @@ import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.Waivers;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.spi.OperationContext;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,13 +30,13 @@ final class WaiverFile implements Waivers {
   @Override
   public boolean add(Waiver waiver) {
     try {
-      boolean known = lines().anyMatch(waiver.text()::equals);
+      List<String> earlier = lines().toList();
       file.write(
-          Stream.concat(Stream.of(waiver.text()), lines())
+          Stream.concat(Stream.of(waiver.text()), earlier.stream())
               .distinct()
               .limit(KEPT)
               .collect(Collectors.joining("\n", "", "\n")));
-      if (!known) {
+      if (!earlier.contains(waiver.text())) {
         log.warn(
             "the primary cannot write its heartbeats to the coordination table: so that "
                 + "it can keep running, this node will not take over until the heartbeats are "

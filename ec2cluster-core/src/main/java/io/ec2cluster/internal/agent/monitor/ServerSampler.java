@@ -331,12 +331,12 @@ public final class ServerSampler {
               + (seenRunning
                   ? ": it has crashed"
                   : ": its data shows no clean shutdown, as after a crash or in a fresh copy"));
-    } else if (state == ServerState.STOPPED
-        && !fenced
-        && PlannedStop.note(engine.context()).exists()) {
-      log.info(engine.id(), found + ": it was stopped for a restart or a handover");
-    } else if (!state.isDown() && !fenced && PlannedStop.note(engine.context()).exists()) {
-      log.info(engine.id(), found + ": a restart or a handover is under way");
+    } else if (!state.hasFailed() && !fenced && PlannedStop.note(engine.context()).exists()) {
+      String why =
+          state == ServerState.STOPPED
+              ? "it was stopped for a restart or a handover"
+              : "a restart or a handover is under way";
+      log.info(engine.id(), found + ": " + why);
     } else {
       log.warn(engine.id(), found);
     }
