@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ public final class Watchdog {
   private static final String SCRIPT =
       """
       trap '' HUP INT
+      exec >/dev/null 2>&1
       { echo -1000 >/proc/self/oom_score_adj; } 2>/dev/null
       read -r boot </proc/sys/kernel/random/boot_id
       lease=$1 home=$2
@@ -78,7 +81,7 @@ public final class Watchdog {
   }
 
   /**
-   * Starts it, unless it runs.
+   * Starts it, unless it runs. Afterwards other processes find it too.
    *
    * @throws EnvironmentException if it cannot be started
    */
@@ -100,15 +103,18 @@ public final class Watchdog {
             .addAll(kill)
             .build();
     try {
-      process =
-          Optional.of(
-              new ProcessBuilder(command)
-                  .directory(new File("/"))
-                  .redirectErrorStream(true)
-                  .redirectInput(new File("/dev/null"))
-                  .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                  .start()
-                  .toHandle());
+      Process started =
+          new ProcessBuilder(command)
+              .directory(new File("/"))
+              .redirectErrorStream(true)
+              .redirectInput(new File("/dev/null"))
+              .start();
+      process = Optional.of(started.toHandle());
+      // While setsid turns into the shell, the process has an empty command line (Linux,
+      // fs/proc/base.c, get_mm_cmdline), and nobody could find it. The shell closes its output.
+      try (InputStream output = started.getInputStream()) {
+        output.transferTo(OutputStream.nullOutputStream());
+      }
     } catch (IOException failure) {
       throw new EnvironmentException(
           "cannot start the watchdog, without which nobody may take over from this node: "
