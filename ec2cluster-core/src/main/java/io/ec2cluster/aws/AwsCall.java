@@ -45,7 +45,7 @@ public record AwsCall(String what, String action, boolean changes) {
     }
     return open
         ? "It is not known whether the change was applied, because an attempt was not answered:"
-            + " read it back before you rely on either. Running the same command again is safe."
+            + " read it back before you rely on either. Trying again is safe."
         : "Nothing was changed: every attempt was refused before it was applied.";
   }
 }

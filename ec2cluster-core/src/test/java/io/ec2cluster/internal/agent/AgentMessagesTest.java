@@ -1,10 +1,15 @@
 package io.ec2cluster.internal.agent;
 
+import static io.ec2cluster.Report.StepOutcome.ALREADY_SO;
+import static io.ec2cluster.Report.StepOutcome.DONE;
+import static io.ec2cluster.Report.StepOutcome.NOT_DONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.ProgressListener;
+import io.ec2cluster.Report.StepOutcome;
+import io.ec2cluster.Report.StepReport;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
@@ -25,12 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the agent's log says about work that has not succeeded. */
 class AgentMessagesTest {
   private final List<String> logged = new CopyOnWriteArrayList<>();
+  private final List<StepOutcome> ended = new CopyOnWriteArrayList<>();
   private final AgentLog log =
       new AgentLog(
           new ProgressListener() {
             @Override
             public void progress(String step, String message) {
               logged.add(message);
+            }
+
+            @Override
+            public void stepEnded(StepReport step) {
+              ended.add(step.outcome());
             }
           });
 
@@ -64,6 +75,17 @@ class AgentMessagesTest {
     log.warn("table", "8 attempts failed, the last with Internal (HTTP 500, request C3)");
 
     assertThat(logged).hasSize(2).first().asString().endsWith("request A1)");
+  }
+
+  @Test
+  void aStepThatIsNotDoneIsReportedOnceUntilItHasSucceeded() {
+    ProgressListener steps = log.steps();
+
+    for (StepOutcome outcome : List.of(NOT_DONE, NOT_DONE, ALREADY_SO, NOT_DONE, DONE)) {
+      steps.stepEnded(new StepReport("publish", "", outcome, Duration.ZERO, "", Optional.empty()));
+    }
+
+    assertThat(ended).containsExactly(NOT_DONE, NOT_DONE, DONE);
   }
 
   @Test

@@ -23,8 +23,8 @@ public final class AbandonRules {
   private static Optional<String> againstRestore(FoundingRecord record, String self, Instant now) {
     if (!record.isFormed()) {
       return Optional.of(
-          "founding %d is in progress, of %s: let it form"
-              .formatted(record.generation(), record.founders().keySet()));
+          "the cluster is being created by %s: wait until it is up"
+              .formatted(record.founders().keySet()));
     }
     return record
         .note()
@@ -39,7 +39,7 @@ public final class AbandonRules {
   static Optional<String> againstRefound(
       Optional<FoundingRecord> record, ProbeResults sighting, String self, Instant now) {
     if (record.isEmpty() && sighting.clusters().isEmpty()) {
-      return Optional.of("there is no founding record: 'etcd run' on the nodes founds");
+      return Optional.of("no cluster has been created yet: run 'ec2cluster etcd run' on the nodes");
     }
     return againstRestore(record, sighting, self, now)
         .map(message -> message.replace("is restored over it", "is founded over it"));

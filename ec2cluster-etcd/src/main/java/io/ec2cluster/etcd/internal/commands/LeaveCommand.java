@@ -69,8 +69,7 @@ public final class LeaveCommand {
   private void requirePossible() throws InterruptedException {
     Optional<FoundingRecord> record = node.foundingStore().read().filter(FoundingRecord::isFormed);
     if (record.isEmpty()) {
-      throw new RefusedException(
-          "there is no cluster to leave: the founding record says of none that it is formed");
+      throw new RefusedException("there is no cluster to leave, because none has been created yet");
     }
     GracefulLeave departure = new GracefulLeave(node, message -> {});
     LeaveRules.Act act =

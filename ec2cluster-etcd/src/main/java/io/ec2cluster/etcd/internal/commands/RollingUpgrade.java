@@ -40,7 +40,7 @@ final class RollingUpgrade {
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        "the founding record says of no cluster that it is formed"));
+                        "there is no cluster to upgrade, because none has been created yet"));
     ClusterView cluster =
         new ClusterProbe(factory.access())
             .probe(urls)

@@ -364,7 +364,7 @@ public final class NodeAgent {
       reporter.accept("adopting cluster " + adoption.cluster());
       node.foundingStore().create(FoundingRecord.adopted(adoption.cluster()));
     } else if (action instanceof RunningAction.FoundAnew anew) {
-      reporter.accept("the founding has not formed: founding anew");
+      reporter.accept("the cluster has not come up: creating it again");
       found(record, anew.founders());
     } else if (action instanceof RunningAction.Stop lost) {
       reporter.accept("stopping etcd: " + lost.reason());

@@ -27,7 +27,7 @@ public sealed interface StartAction {
 
     @Override
     public String message() {
-      return "founding with "
+      return "creating the cluster with "
           + founders.stream().limit(FoundingRecord.MOST_FOUNDERS).map(GroupMember::name).toList();
     }
   }

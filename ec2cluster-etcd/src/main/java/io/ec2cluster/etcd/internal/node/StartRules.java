@@ -156,8 +156,7 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
     if (hopeless && situation.recordUnchanged().compareTo(formingTimeout) >= 0) {
       return found(situation, Duration.ZERO);
     }
-    return new StartAction.Wait(
-        "founding %d is forming: %s".formatted(record.generation(), record.founders().keySet()));
+    return new StartAction.Wait("the cluster is being created by " + record.founders().keySet());
   }
 
   private static StartAction found(Situation situation, Duration timeout) {

@@ -109,7 +109,7 @@ class AbandonRulesTest {
     FoundingRecord forming = FoundingRecord.first(List.of(A, B, C), "one");
 
     assertThat(againstRestore(forming, ProbeResults.none(), "i-1", Duration.ZERO))
-        .hasValueSatisfying(message -> assertThat(message).contains("in progress"));
+        .hasValueSatisfying(message -> assertThat(message).contains("is being created by"));
     assertThat(AbandonRules.againstRefound(Optional.of(forming), ProbeResults.none(), "i-1", NOW))
         .isPresent();
   }

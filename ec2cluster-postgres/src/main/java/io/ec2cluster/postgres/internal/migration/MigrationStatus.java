@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.TextTable;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.spi.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +154,10 @@ public record MigrationStatus(
                   .tables()
                   .map(all -> database.copiedTables().orElse(0) + " of " + all)
                   .orElse(state == State.SWITCHED ? "all" : "-"),
-              database.lagBytes().map(bytes -> bytes + " bytes").orElse("-")));
+              database
+                  .lagBytes()
+                  .map(bytes -> new DataSize(Math.max(0, bytes)).rounded())
+                  .orElse("-")));
     }
     StringBuilder text =
         new StringBuilder(headline()).append("\n\n").append(TextTable.of(rows)).append('\n');

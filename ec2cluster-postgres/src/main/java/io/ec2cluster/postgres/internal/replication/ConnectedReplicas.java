@@ -23,6 +23,14 @@ import java.util.Set;
  * a slot is left. Copies by pg_basebackup, logical subscribers and our own queries do not count.
  */
 public final class ConnectedReplicas {
+  /** The rows of pg_stat_replication that are replicas. Every user may read these columns. */
+  private static final String IS_REPLICA =
+      """
+      application_name NOT IN ('ec2cluster', 'pg_basebackup')
+      AND NOT EXISTS (SELECT FROM pg_replication_slots
+                      WHERE active_pid = pid AND slot_type = 'logical')
+      """;
+
   private static final String QUESTION =
       """
       SELECT coalesce(replica.application_name, ''),
@@ -33,26 +41,21 @@ public final class ConnectedReplicas {
              greatest(0, pg_wal_lsn_diff(now.lsn, slot.restart_lsn))
       FROM (SELECT pg_current_wal_lsn() AS lsn WHERE NOT pg_is_in_recovery()) AS now
       CROSS JOIN (
-        (SELECT * FROM pg_stat_replication
-         WHERE state <> 'backup' AND application_name NOT IN ('ec2cluster', 'pg_basebackup')
-           AND NOT EXISTS (SELECT FROM pg_replication_slots
-                           WHERE active_pid = pid AND slot_type = 'logical'))
-        AS replica
+        (SELECT * FROM pg_stat_replication WHERE state <> 'backup' AND %s) AS replica
         FULL JOIN
         (SELECT * FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
         AS slot ON slot.active_pid = replica.pid)
       ORDER BY 1, 2;
-      """;
+      """
+          .formatted(IS_REPLICA);
 
   /**
    * All these sessions belong to the replication user. So it sees their names, but not their states
    * (documentation of PostgreSQL, "The Cumulative Statistics System").
    */
   private static final String NAMES =
-      """
-      SELECT coalesce(string_agg(application_name, ' '), '') FROM pg_stat_replication
-      WHERE application_name NOT IN ('ec2cluster', 'pg_basebackup')
-      """;
+      "SELECT coalesce(string_agg(application_name, ' '), '') FROM pg_stat_replication WHERE "
+          + IS_REPLICA;
 
   /** Every user may read this view. */
   private static final String SLOTS =
