@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,13 @@ public final class EtcdRunNodes implements AutoCloseable {
       time.sleep(PAUSE);
       status = start(ALL.get(0), "status").await();
     }
+  }
+
+  /** The text of {@code etcd status} for a healthy cluster. */
+  String status() {
+    List<String> arguments = new ArrayList<>(Tool.arguments(home(ALL.get(0)), "etcd", "status"));
+    arguments.removeAll(List.of("--output", "json"));
+    return tool.start(arguments).await().expect(0).output();
   }
 
   private boolean allVote() throws InterruptedException {

@@ -493,7 +493,7 @@ class ShownCommandsIT {
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01", "cluster1s02");
       anywhere.type(RDS, "ec2cluster rds create-cluster cluster1 --max-replicas 1");
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01");
-      anywhere.type(RDS, "ec2cluster rds status");
+      assertPrinted("rds.md", "ENDPOINT", anywhere.type(RDS, "ec2cluster rds status").output());
       assertThat(anywhere.type(RDS, "ec2cluster rds schedule cluster1 --format systemd").output())
           .contains("OnCalendar=", "rds", "create-cluster");
 
@@ -520,7 +520,7 @@ class ShownCommandsIT {
       Terminal one = terminal.on(folder.resolve("fleet/node1"));
 
       assertNoProblems(one.type(ELB, "sudo ec2cluster doctor elb"));
-      assertThat(one.type(ELB, "sudo ec2cluster elb count").output()).contains("may leave");
+      assertPrinted("elb.md", "may leave", one.type(ELB, "sudo ec2cluster elb count").output());
       one.type(ELB, "sudo ec2cluster elb restart web --dry-run", web);
       assertThat(fleet.starts(1)).isEqualTo(1);
       one.type(ELB, "sudo ec2cluster elb restart web", web);

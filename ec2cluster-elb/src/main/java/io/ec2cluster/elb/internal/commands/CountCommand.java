@@ -13,7 +13,8 @@ import java.util.Optional;
 /** {@code elb count}: shows who is in service, and whether this instance may leave. */
 public final class CountCommand {
   private static final int NO = 10;
-  private static final List<String> HEAD = List.of("INSTANCE", "MEMBER", "STATE", "LEDGER", "SAYS");
+  private static final List<String> HEAD =
+      List.of("INSTANCE", "MEMBER", "STATE", "RESTART", "DETAIL");
 
   private CountCommand() {}
 

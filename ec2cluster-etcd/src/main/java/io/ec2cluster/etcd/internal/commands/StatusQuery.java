@@ -228,8 +228,7 @@ public final class StatusQuery {
       findings.add(
           "the cluster has not been created (there is no founding record): run 'ec2cluster etcd run' on the nodes of the group");
     } else if (!record.get().isFormed()) {
-      findings.add(
-          "the cluster is still being created (founding %d)".formatted(record.get().generation()));
+      findings.add("the cluster is still being created");
     } else if (own().isEmpty() && sighting.refused().isEmpty()) {
       findings.add("no quorum of cluster %s answers".formatted(record.get().cluster()));
     }

@@ -25,20 +25,11 @@ final class StatusText {
   }
 
   static String of(ClusterStatus report) {
-    String founding =
-        report
-            .founding()
-            .map(
-                state ->
-                    "cluster %s, founding %d %s"
-                        .formatted(
-                            report.clusterId().orElse("-"), report.generation().orElse(0), state))
-            .orElse("not founded");
-    return "%s: %s; %s; %d of %d nodes present\n"
+    return "%s: %s; %s%d of %d nodes present\n"
             .formatted(
                 report.cluster(),
                 Ascii.toLowerCase(report.state().name()),
-                founding,
+                report.clusterId().map(id -> "cluster " + id + "; ").orElse(""),
                 report.present().size(),
                 report.size())
         + table(report.members())

@@ -1,0 +1,26 @@
+package io.ec2cluster.e2e.etcd;
+
+import static io.ec2cluster.documents.ShownOutput.assertPrinted;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code etcd status} prints on three real members. */
+@Tag("ci")
+@Tag("full")
+@Timeout(300)
+class EtcdStatusIT {
+  @Test
+  void aHealthyClusterLooksAsInTheManual(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    try (EtcdRunNodes nodes = new EtcdRunNodes(folder)) {
+      nodes.awaitHealthy();
+
+      assertPrinted("etcd.md", "nodes present", nodes.status());
+    }
+  }
+}
