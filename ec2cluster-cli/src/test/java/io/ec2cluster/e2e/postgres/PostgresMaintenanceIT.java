@@ -14,6 +14,7 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
+import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -604,8 +606,19 @@ class PostgresMaintenanceIT {
     for (Node node : all) {
       edit(List.of(node), old, text);
       nodes.run(node, "reload").expect(0);
-      nodes.awaitSuccess(second, "status");
+      Eventually.holds(
+          () -> assertThat(problems(second)).allMatch(line -> line.startsWith("hba differs")));
       awaitCandidates(first);
     }
+    nodes.awaitSuccess(second, "status");
+  }
+
+  private List<String> problems(Node node) {
+    JsonTree answer =
+        JsonTree.parse(nodes.run(node, "status").output()).find("answer").orElseThrow();
+    return Stream.of("problems", "contradictions")
+        .flatMap(key -> ((JsonTree.Items) answer.find(key).orElseThrow()).items().stream())
+        .map(line -> line.scalar().orElseThrow())
+        .toList();
   }
 }

@@ -6,6 +6,8 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.PlannedWorkDeaths;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Deaths during planned work, with real Postgres servers. */
 class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
   private final PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort));
+  private String connectTimeout = "20s";
 
   PostgresPlannedDeathIT() throws IOException {}
 
@@ -24,6 +27,15 @@ class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
     assertThat(nodes.sql(primary, "SELECT pg_walfile_name(pg_current_wal_lsn())"))
         .as("timeline 2 was the successor's")
         .startsWith("00000003");
+  }
+
+  /** The waiting command holds the node's lock, which the takeover needs. */
+  @Test
+  @Tag("full")
+  void theHandoverStopsWaitingForASuccessorThatIsReplaced() throws IOException {
+    connectTimeout = "10m";
+
+    successorDies(2, "after-publish", "");
   }
 
   @ParameterizedTest
@@ -47,7 +59,14 @@ class PostgresPlannedDeathIT extends PlannedWorkDeaths<Node> {
 
   @Override
   protected Node node(int number) throws IOException {
-    return nodes.node(number);
+    Node node = nodes.node(number);
+    Path file = node.folder().resolve("config.yaml");
+    String settings = "  settings: {";
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace(settings, "  connect-timeout: " + connectTimeout + "\n" + settings));
+    return node;
   }
 
   @Override

@@ -68,7 +68,8 @@ public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
     awaitHeld(1);
     die(1);
     N primary = assertHealsWithout(1);
-    assertThat(handover.await().exitCode()).as("the role is not where it was to go").isNotZero();
+    ToolResult result = handover.await();
+    assertThat(result.exitCode()).as("the role is not where it was to go: %s", result).isNotZero();
     return primary;
   }
 

@@ -64,6 +64,23 @@ class HandoverTest {
   }
 
   @Test
+  void aSuccessorThatIsReplacedBeforeTheEndIsNoSuccess() {
+    promoteAfter(2, Duration.ofSeconds(3));
+    cluster.engine(1).beforeVerify =
+        () -> {
+          cluster.terminate(2);
+          promotions.add(cluster.run(3, "promote", PromoteOptions.plain()));
+        };
+
+    Report report = handover(Optional.of("i-2"));
+
+    assertThat(promotions).extracting(Report::outcome).containsExactly(Outcome.DONE, Outcome.DONE);
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.NOT_REACHED);
+    assertThat(report.message()).contains("i-2 became the primary, but i-3 has replaced it since");
+    assertThat(cluster.engine(1).running).contains(Role.REPLICA);
+  }
+
+  @Test
   void theRestOfTheStopComesAfterThePromotion() {
     cluster.engine(1).lingers = true;
     cluster.engine(2).beforePromote = () -> cluster.engine(1).acts.add("(promoted)");

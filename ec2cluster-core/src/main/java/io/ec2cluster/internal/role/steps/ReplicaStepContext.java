@@ -21,8 +21,6 @@ final class ReplicaStepContext extends NestedStepContext {
   /** Waiting nodes share the request limit of Route 53. */
   private static final Duration READ_EVERY = Duration.ofSeconds(5);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
   private final OperationContext context;
   private final Supplier<Assignment> assignment;
   private long read;
@@ -62,25 +60,17 @@ final class ReplicaStepContext extends NestedStepContext {
     if (condition.getAsBoolean()) {
       return true;
     }
-    Optional<RoleRecord> later = readIfDue().filter(now -> now.epoch() > assignment.get().epoch());
+    if (time().nanos() - read < READ_EVERY.toNanos()) {
+      return false;
+    }
+    read = time().nanos();
+    Optional<RoleRecord> later = RoleSteps.recordAfter(context, assignment.get());
     if (later.isPresent()) {
       throw new EnvironmentException(
           "the primary %s was replaced meanwhile by %s: run this again, or let the agent follow it"
               .formatted(assignment.get().primary().instanceId(), later.get().owner()));
     }
     return false;
-  }
-
-  private Optional<RoleRecord> readIfDue() {
-    if (time().nanos() - read < READ_EVERY.toNanos()) {
-      return Optional.empty();
-    }
-    read = time().nanos();
-    try {
-      return RoleSteps.lease(context, TIMEOUT).view().record();
-    } catch (EnvironmentException unread) {
-      return Optional.empty();
-    }
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
@@ -95,6 +96,18 @@ public final class RoleSteps {
   /** The same, whose requests to the zone fail after a timeout instead of being repeated. */
   public static RoleLease lease(OperationContext context, Duration timeout) {
     return lease(context, context.cloud().zone().answeringWithin(timeout));
+  }
+
+  /** The role record, if it is known to name a later primary than an assignment does. */
+  public static Optional<RoleRecord> recordAfter(OperationContext context, Assignment assignment) {
+    try {
+      return lease(context, Duration.ofSeconds(2))
+          .view()
+          .record()
+          .filter(now -> now.epoch() > assignment.epoch());
+    } catch (EnvironmentException unread) {
+      return Optional.empty();
+    }
   }
 
   private static RoleLease lease(OperationContext context, HostedZone zone) {

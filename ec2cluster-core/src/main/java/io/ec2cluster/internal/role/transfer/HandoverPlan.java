@@ -353,10 +353,20 @@ public final class HandoverPlan {
   }
 
   private void requireIntended(String intended) {
-    if (closed && !intended.equals(replica().primary().instanceId())) {
+    if (!closed) {
+      return;
+    }
+    if (!intended.equals(replica().primary().instanceId())) {
       throw new DeadlineException(
           "%s has not become the primary in time, and %s has taken over: this node is its replica. See 'ec2cluster status'"
               .formatted(intended, replica().primary().instanceId()));
+    }
+    Optional<RoleRecord> later =
+        RoleSteps.recordAfter(context, replica()).filter(now -> !now.isOwnedBy(intended));
+    if (later.isPresent()) {
+      throw new DeadlineException(
+          "%s became the primary, but %s has replaced it since. See 'ec2cluster status'"
+              .formatted(intended, later.get().owner().instanceId()));
     }
   }
 

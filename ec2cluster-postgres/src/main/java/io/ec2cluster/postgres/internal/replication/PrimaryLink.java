@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.PasswordRotations;
@@ -9,7 +10,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 
 /** A replica's connection to its primary. */
@@ -17,7 +17,6 @@ public final class PrimaryLink {
   private static final String CONNECTION_CLASS = "08";
   private static final String CANNOT_CONNECT_NOW = "57P03";
   private static final String TOO_MANY_CONNECTIONS = "53300";
-  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final Server server;
 
@@ -36,21 +35,45 @@ public final class PrimaryLink {
       new PasswordRotations(server.context()).awaitAnnouncement(this::newestPassword, step);
     }
     ReplicationConnection.Address address = server.address(primary.address(), primary.port());
-    long deadline = step.time().nanos() + server.settings().connectTimeout().toNanos();
-    while (true) {
+    Attempts attempts = new Attempts(address);
+    try {
+      // Unlike a loop of our own, this ends when the primary is replaced.
+      step.await(
+          "the primary at " + address + " to answer",
+          server.settings().connectTimeout(),
+          "postgres.connect-timeout",
+          attempts::isAnswered);
+    } catch (DeadlineException late) {
+      throw explained(primary, address, attempts.failure.orElseThrow(() -> late));
+    }
+    if (attempts.connection.isPresent()) {
+      return attempts.connection.get();
+    }
+    SQLException failure = attempts.failure.orElseThrow();
+    if (isRefusal(failure) && server.login().rotates() && changesLogin(address, newestPassword())) {
+      return open(primary, step);
+    }
+    throw explained(primary, address, failure);
+  }
+
+  /** What came of the last attempt to connect. */
+  private final class Attempts {
+    private final ReplicationConnection.Address address;
+    private Optional<ReplicationConnection> connection = Optional.empty();
+    private Optional<SQLException> failure = Optional.empty();
+
+    Attempts(ReplicationConnection.Address address) {
+      this.address = address;
+    }
+
+    /** Tries once more. A refusal is an answer too. */
+    boolean isAnswered() {
       try {
-        return server.tryOpen(address);
-      } catch (SQLException failure) {
-        if (isRefusal(failure)
-            && server.login().rotates()
-            && changesLogin(address, newestPassword())) {
-          return open(primary, step);
-        }
-        if (!isTransient(failure) || step.time().nanos() - deadline >= 0) {
-          throw explained(primary, address, failure);
-        }
-        step.progress("the primary at " + address + " does not answer yet");
-        step.time().sleep(RETRY_DELAY);
+        connection = Optional.of(server.tryOpen(address));
+        return true;
+      } catch (SQLException failed) {
+        failure = Optional.of(failed);
+        return !isTransient(failed);
       }
     }
   }
