@@ -83,6 +83,8 @@ class CandidateIT {
   }
 
   private void fullDataDisk(PostgresNodes nodes, Node primary, Node replica) throws Exception {
+    // The copy ends with its WAL file, so the first write takes 16 MiB of the room.
+    nodes.assertReplicates(primary, List.of(replica));
     String room = "$(($(stat -f -c '%a * %S' \"$0\") - 30000000))";
     assertThat(shell("fallocate -l " + room + " \"$0/rest\"", replica.data())).isTrue();
     agent(replica).awaitMetric("ec2cluster_disk_low", replica.data().toString(), 1);
