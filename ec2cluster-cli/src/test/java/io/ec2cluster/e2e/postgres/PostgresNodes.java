@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +47,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   private final String user;
   private final Tool tool;
   private final BackEnd backEnd;
+  private final AtomicInteger writers = new AtomicInteger();
   private final List<Path> dataDirectories = new ArrayList<>();
   private final Map<String, Map<String, String>> environments = new ConcurrentHashMap<>();
   private final Map<String, Path> launchers = new ConcurrentHashMap<>();
@@ -302,7 +304,8 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
 
   /** Whom the servers let in from 127.0.0.1, as initdb leaves it. */
   public SqlWriter writer(String name, Supplier<Optional<String>> address) {
-    return new SqlWriter(name, address, port);
+    // Each counts from zero, so the rows of an earlier one of that name would hide a loss.
+    return new SqlWriter(name + " " + writers.incrementAndGet(), address, port);
   }
 
   /** One that looks the primary's address up in the zone before every connection. */
