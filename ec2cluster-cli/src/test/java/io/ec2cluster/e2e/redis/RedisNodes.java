@@ -212,8 +212,13 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
 
   /** Starts an empty server on a node that has never run {@code init}. */
   Process startAsItsPackage(Node node) throws IOException {
+    Path configuration =
+        Files.writeString(
+            node.folder().resolve("packaged.conf"),
+            "requirepass '%s'\n".formatted(Files.readString(folder.resolve("password")).strip()));
     return new ProcessBuilder(
             PackagedServer.REDIS.folder().resolve("redis-server").toString(),
+            configuration.toString(),
             "--bind",
             node.address(),
             "--port",
@@ -221,9 +226,7 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
             "--save",
             "",
             "--dir",
-            Files.createDirectories(node.data()).toString(),
-            "--requirepass",
-            Files.readString(folder.resolve("password")).strip())
+            Files.createDirectories(node.data()).toString())
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .start();
