@@ -108,7 +108,7 @@ class EtcdRunSoakIT {
 
   private static void freeze(ProcessHandle process, FaultSchedule<Fault> schedule)
       throws IOException, InterruptedException {
-    Signals.send("STOP", process);
+    Signals.freeze(process);
     schedule.await();
     Signals.send("CONT", process);
   }

@@ -212,7 +212,7 @@ class RedisFailoverIT {
       successor.awaitOutput("done: promote redis");
       talk(second).awaitGrowth("ec2cluster_heartbeats_total", "done", 1);
 
-      Signals.send("STOP", successor.process().toHandle());
+      Signals.freeze(successor.process().toHandle());
       // Longer than a write lease.
       TimeUnit.SECONDS.sleep(11);
       Signals.send("CONT", successor.process().toHandle());

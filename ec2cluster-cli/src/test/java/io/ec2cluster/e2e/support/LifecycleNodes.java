@@ -79,7 +79,7 @@ public interface LifecycleNodes<N extends LifecycleNodes.Member> extends AutoClo
   /** Freezes everything on a machine: the server, its agent and the agent's watchdog. */
   default void freeze(N node, ToolRun agent) throws IOException, InterruptedException {
     freeze(node);
-    Signals.send("STOP", besideServer(node, agent));
+    Signals.freeze(besideServer(node, agent));
   }
 
   /** Lets everything on a frozen machine go on. */
