@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -82,21 +83,19 @@ class FoundingIT {
       for (Map.Entry<String, String> node : nodes.entrySet()) {
         fixture.run(node.getKey(), node.getValue());
       }
-      Eventually.holds(
+      fixture.await(
           "a founding is on record",
-          NodeFixture.TIMEOUT,
           () -> Files.exists(fixture.data("i-3")) || Files.exists(fixture.data("i-1")));
-      fixture.signal("i-3", "STOP");
-      Eventually.holds(
+      fixture.freeze("i-3");
+      fixture.await(
           "the others have formed",
-          NodeFixture.TIMEOUT,
           () -> {
             fixture.api("127.76.0.1").confirm();
             fixture.api("127.76.0.2").confirm();
             return true;
           });
       fixture.api("127.76.0.1").put("key", "value");
-      fixture.signal("i-3", "CONT");
+      fixture.thaw("i-3");
 
       EtcdId cluster = fixture.awaitMembers(nodes);
 
@@ -113,14 +112,39 @@ class FoundingIT {
       for (Map.Entry<String, String> node : nodes.entrySet()) {
         fixture.run(node.getKey(), node.getValue());
       }
-      Eventually.holds(
-          "the first has begun", NodeFixture.TIMEOUT, () -> Files.exists(fixture.data("i-1")));
+      fixture.await("the first has begun", () -> Files.exists(fixture.data("i-1")));
       fixture.kill("i-1");
       OwnedFiles.deleteTree(fixture.data("i-1"));
       fixture.run("i-4", "127.76.0.4");
 
       Map<String, String> left =
           Map.of("i-2", "127.76.0.2", "i-3", "127.76.0.3", "i-4", "127.76.0.4");
+      EtcdId cluster = fixture.awaitMembers(left);
+
+      assertThat(clustersOnDisk(fixture, left.keySet())).containsExactly(cluster);
+    }
+  }
+
+  /** Its etcd never has a quorum, and so never answers which cluster it belongs to. */
+  @Test
+  void theOnlyFounderThatIsLeftFormsAClusterWithTheReplacements(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 3\n  forming-deadline: 3s")) {
+      fixture.run("i-2", "127.76.0.2");
+      fixture.run("i-3", "127.76.0.3");
+      for (String node : List.of("i-2", "i-3")) {
+        fixture.await(node + " waits", () -> fixture.logText(node).contains("2 of 3 nodes"));
+        fixture.freeze(node);
+      }
+      fixture.run("i-1", "127.76.0.1");
+      fixture.await("i-1 has data", () -> !clustersOnDisk(fixture, Set.of("i-1")).isEmpty());
+      fixture.kill("i-2");
+      fixture.kill("i-3");
+      fixture.run("i-4", "127.76.0.4");
+      fixture.run("i-5", "127.76.0.5");
+
+      Map<String, String> left =
+          Map.of("i-1", "127.76.0.1", "i-4", "127.76.0.4", "i-5", "127.76.0.5");
       EtcdId cluster = fixture.awaitMembers(left);
 
       assertThat(clustersOnDisk(fixture, left.keySet())).containsExactly(cluster);

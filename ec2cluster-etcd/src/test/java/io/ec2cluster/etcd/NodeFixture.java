@@ -215,11 +215,27 @@ public final class NodeFixture implements AutoCloseable {
     return scheme + "://" + address + ":" + peer;
   }
 
+  /** Waits for a condition. A failure shows what each service said last. */
+  void await(String what, Eventually.Question question) throws InterruptedException {
+    try {
+      Eventually.holds(what, TIMEOUT, question);
+    } catch (AssertionError late) {
+      StringBuilder text = new StringBuilder(String.valueOf(late.getMessage()));
+      for (String node : supervisors.keySet()) {
+        List<String> own =
+            logText(node).lines().filter(line -> line.matches("[a-z ]+: .*")).toList();
+        for (String line : own.subList(Math.max(0, own.size() - 5), own.size())) {
+          text.append('\n').append(node).append(' ').append(line);
+        }
+      }
+      throw new AssertionError(text.toString(), late);
+    }
+  }
+
   /** Waits until all of these vote in one cluster, and nobody else is in it. */
   public EtcdId awaitMembers(Map<String, String> nodes) throws InterruptedException {
-    Eventually.holds(
+    await(
         "the members are " + nodes.keySet(),
-        TIMEOUT,
         () -> {
           for (String address : nodes.values()) {
             api(address).confirm();
@@ -256,12 +272,21 @@ public final class NodeFixture implements AutoCloseable {
     supervisor(node).destroyForcibly().waitFor();
   }
 
-  /** A signal to the service and its etcd. */
-  void signal(String node, String signal) throws IOException, InterruptedException {
+  /** Stops the service and its etcd where they stand. */
+  void freeze(String node) throws IOException, InterruptedException {
+    // The service first, so that it starts no further process.
+    Signals.freeze(supervisor(node).toHandle());
+    Signals.send("STOP", processes(node));
+  }
+
+  void thaw(String node) throws IOException, InterruptedException {
+    Signals.send("CONT", processes(node));
+  }
+
+  /** The service comes last, because a child that has ended disappears as soon as it runs. */
+  private ProcessHandle[] processes(String node) {
     ProcessHandle service = supervisor(node).toHandle();
-    Signals.send(
-        signal,
-        Stream.concat(Stream.of(service), service.descendants()).toArray(ProcessHandle[]::new));
+    return Stream.concat(service.descendants(), Stream.of(service)).toArray(ProcessHandle[]::new);
   }
 
   /** Ends etcd, and overwrites a part of its log with zeros before its service notices. */
@@ -269,7 +294,7 @@ public final class NodeFixture implements AutoCloseable {
     ProcessHandle service = supervisor(node).toHandle();
     ProcessHandle etcd = service.children().findFirst().orElseThrow();
     Path state = Path.of("/proc", String.valueOf(etcd.pid()), "stat");
-    Signals.send("STOP", service);
+    Signals.freeze(service);
     etcd.destroyForcibly();
     Eventually.holds("etcd has ended", TIMEOUT, () -> OwnedFiles.read(state).contains(") Z"));
     Path log = data(node).resolve("member/wal/0000000000000000-0000000000000000.wal");

@@ -203,6 +203,31 @@ class RestoreIT {
     }
   }
 
+  /** Started without a quorum, its etcd does not even answer which cluster it belongs to. */
+  @Test
+  @Tag("full")
+  void aSurvivorThatWasRestartedJoinsTheRestoredCluster() throws IOException, InterruptedException {
+    String snapshot = directory.resolve("first.snapshot").toString();
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 3")) {
+      found(fixture);
+      assertThat(fixture.ask("snapshot", "i-2", B, snapshot).exitCode()).isZero();
+      lose(fixture, "i-1");
+      lose(fixture, "i-3");
+      fixture.kill("i-2");
+      Files.delete(fixture.log("i-2"));
+      fixture.run("i-2", B);
+      fixture.await("its etcd runs", () -> fixture.logText("i-2").contains("does not answer yet"));
+
+      assertThat(fixture.ask("restore", "i-1", A, snapshot).exitCode()).isZero();
+      fixture.run("i-1", A);
+      fixture.run("i-3", C);
+
+      fixture.awaitMembers(ALL);
+      assertThat(fixture.api(B).get("key-1")).contains("value-1");
+      assertThat(entries("i-2")).anyMatch(name -> name.startsWith("data.aside-"));
+    }
+  }
+
   @Test
   void scheduledSnapshotsKeepTheNewestOfTheirOwnNames() throws IOException, InterruptedException {
     Path backup = Files.createDirectories(directory.resolve("backup"));

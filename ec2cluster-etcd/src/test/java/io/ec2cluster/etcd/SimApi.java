@@ -42,7 +42,10 @@ final class SimApi implements EtcdApi {
     }
     boolean quorum = world.hasQuorum(target.cluster(), target.node());
     if (quorum) {
+      target.node().ready = true;
       publish(target);
+    } else if (!target.node().ready) {
+      throw world.nobody;
     }
     answer();
     return new EtcdStatus(

@@ -23,6 +23,9 @@ public final class SimNode {
   /** Until when the leader sends it a snapshot, during which it answers nobody. */
   long loadsUntil = Long.MIN_VALUE;
 
+  /** Whether its etcd has had a quorum since it started. Until then it answers nobody. */
+  boolean ready;
+
   Optional<NodeLifecycle> life = Optional.empty();
 
   /** The group takes it out, and holds it until its hook is completed. */

@@ -62,6 +62,7 @@ final class SimServer implements EtcdServer {
       }
       node.disk = launch.bootstrap().flatMap(this::bootstrap);
     }
+    node.ready = false;
     node.process = node.disk.map(identity -> new SimNode.Etcd(identity, launch.open()));
     node.disk.ifPresent(
         identity -> {

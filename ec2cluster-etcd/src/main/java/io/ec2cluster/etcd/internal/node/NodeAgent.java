@@ -268,7 +268,12 @@ public final class NodeAgent {
     Optional<EtcdStatus> own = ownStatus();
     ProbeResults sighting = mayOpen(own, record) ? ProbeResults.none() : probeMembers(group);
     Optional<ClusterView> cluster = own.flatMap(status -> sighting.find(status.clusterId()));
-    if (correctEntry(own, sighting, record, group)) {
+    // etcd answers nobody until it has had a quorum (etcd, embed/serve.go: ReadyNotify), which a
+    // member of an abandoned cluster may never have. So its data has to tell what it is.
+    Optional<DataDirectory.Identity> data =
+        own.map(status -> new DataDirectory.Identity(status.memberId(), status.clusterId()))
+            .or(node.data()::identity);
+    if (correctEntry(data, sighting, record, group)) {
       node.records().accept(Optional.empty());
       return;
     }
@@ -278,6 +283,7 @@ public final class NodeAgent {
             group,
             record,
             own,
+            data.map(DataDirectory.Identity::clusterId),
             cluster,
             node.server().isOpen(),
             goneMembers.observe(node.group(), cluster, reporter),
@@ -308,14 +314,11 @@ public final class NodeAgent {
    * @return whether something was changed
    */
   private boolean correctEntry(
-      Optional<EtcdStatus> own,
+      Optional<DataDirectory.Identity> data,
       ProbeResults sighting,
       Optional<FoundingRecord> record,
       Optional<GroupView> group)
       throws InterruptedException {
-    Optional<DataDirectory.Identity> data =
-        own.map(status -> new DataDirectory.Identity(status.memberId(), status.clusterId()))
-            .or(node.data()::identity);
     Optional<ClusterView> cluster = data.flatMap(found -> sighting.find(found.clusterId()));
     if (data.isEmpty() || cluster.isEmpty()) {
       return false;

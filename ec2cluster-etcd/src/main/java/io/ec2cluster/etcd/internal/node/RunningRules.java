@@ -26,6 +26,7 @@ public record RunningRules(Duration formingTimeout, long largestLag) {
    * @param group the group; empty if it could not be read
    * @param record the founding record
    * @param own the status of its etcd; empty while it does not answer
+   * @param dataCluster the cluster that its data belongs to; empty until etcd has written some
    * @param cluster its cluster, if a quorum confirms it
    * @param open whether its etcd listens to clients
    * @param goneMembers members that have been proven to be gone for longer than the grace period
@@ -36,6 +37,7 @@ public record RunningRules(Duration formingTimeout, long largestLag) {
       Optional<GroupView> group,
       Optional<FoundingRecord> record,
       Optional<EtcdStatus> own,
+      Optional<EtcdId> dataCluster,
       Optional<ClusterView> cluster,
       boolean open,
       Set<EtcdId> goneMembers,
@@ -70,16 +72,18 @@ public record RunningRules(Duration formingTimeout, long largestLag) {
   }
 
   RunningAction decide(Inputs inputs) {
+    Optional<EtcdId> expected = inputs.record().map(FoundingRecord::cluster);
+    Optional<EtcdId> found = inputs.dataCluster();
+    if (expected.isPresent() && found.isPresent() && !found.equals(expected)) {
+      return new RunningAction.Stop(
+          "etcd runs with data of cluster %s, and this group's is %s"
+              .formatted(found.get(), expected.get()));
+    }
     return inputs.own().map(own -> decide(inputs, own)).orElseGet(() -> stuck(inputs));
   }
 
   private RunningAction decide(Inputs inputs, EtcdStatus own) {
     Optional<FoundingRecord> record = inputs.record();
-    if (record.isPresent() && !record.get().cluster().equals(own.clusterId())) {
-      return new RunningAction.Stop(
-          "etcd runs with data of cluster %s, and this group's is %s"
-              .formatted(own.clusterId(), record.get().cluster()));
-    }
     if (!inputs.open() && record.isPresent() && record.get().isFormed()) {
       return new RunningAction.Open();
     }

@@ -41,6 +41,30 @@ class RunningRulesTest {
         .isInstanceOf(RunningAction.Stop.class);
   }
 
+  @Test
+  void silentEtcdIsStoppedOnlyIfItsDataIsOfAnotherCluster() {
+    FoundingRecord next = FORMING.next(List.of(SELF), "two");
+
+    assertThat(RULES.decide(silent(next, Optional.of(FORMING.cluster()))))
+        .isInstanceOf(RunningAction.Stop.class);
+    assertThat(RULES.decide(silent(next, Optional.of(next.cluster()))))
+        .isEqualTo(new RunningAction.Keep());
+    assertThat(RULES.decide(silent(next, Optional.empty()))).isEqualTo(new RunningAction.Keep());
+  }
+
+  private static Inputs silent(FoundingRecord record, Optional<EtcdId> dataCluster) {
+    return new Inputs(
+        SELF,
+        Optional.of(new GroupView(List.of(SELF), 1)),
+        Optional.of(record),
+        Optional.empty(),
+        dataCluster,
+        Optional.empty(),
+        false,
+        Set.of(),
+        Duration.ZERO);
+  }
+
   private static Inputs withoutQuorum(FoundingRecord record, EtcdId cluster, boolean open) {
     EtcdId member = new EtcdId(1);
     return new Inputs(
@@ -48,6 +72,7 @@ class RunningRulesTest {
         Optional.of(new GroupView(List.of(SELF), 1)),
         Optional.of(record),
         Optional.of(new EtcdStatus(cluster, member, EtcdId.NONE, false, "3.4.23", 0, 1, 1)),
+        Optional.of(cluster),
         Optional.empty(),
         open,
         Set.of(),
