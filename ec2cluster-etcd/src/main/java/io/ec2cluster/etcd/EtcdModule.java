@@ -93,7 +93,7 @@ public final class EtcdModule implements EngineModule {
         new Query<>("members", "show the members", NoSettings.class, StatusQuery::members),
         new Query<>(
             "status",
-            "show the group, the founding and the members, and what is not as it should be",
+            "show the cluster's health, its members and its problems",
             NoSettings.class,
             StatusQuery::status),
         Demonstration.operation(new EtcdDemo(Machine.current(), System.getenv())));

@@ -125,7 +125,7 @@ class PartitionIT {
         NodeFixture fixture = fixture(directory, network)) {
       network.pull(3);
       runAll(fixture);
-      awaitLog(fixture, 3, "starting as a founder");
+      awaitLog(fixture, 3, "starting as one of the first members");
       awaitLog(fixture, 1, "restarting etcd for clients");
       awaitLog(fixture, 2, "restarting etcd for clients");
       Eventually.holds(
@@ -157,7 +157,7 @@ class PartitionIT {
       }
       runAll(fixture);
       for (int node = 1; node <= NODES; node++) {
-        awaitLog(fixture, node, "starting as a founder");
+        awaitLog(fixture, node, "starting as one of the first members");
         awaitLog(fixture, node, "etcd does not answer yet");
       }
       Set<EtcdId> before = new HashSet<>();

@@ -96,7 +96,7 @@ public final class FoundingRecordJson {
           note(json));
     } catch (IOException | IllegalArgumentException | DateTimeException damaged) {
       throw new EnvironmentException(
-          "the founding record %s cannot be read: %s. It was written by hand or by a newer ec2cluster; nothing is founded or joined until it can be read"
+          "the cluster's record %s cannot be read: %s. It was written by hand or by a newer ec2cluster; no cluster is created or joined until it can be read"
               .formatted(where, damaged.getMessage()),
           damaged);
     }

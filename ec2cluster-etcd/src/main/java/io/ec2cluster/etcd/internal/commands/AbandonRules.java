@@ -42,6 +42,6 @@ public final class AbandonRules {
       return Optional.of("no cluster has been created yet: run 'ec2cluster etcd run' on the nodes");
     }
     return againstRestore(record, sighting, self, now)
-        .map(message -> message.replace("is restored over it", "is founded over it"));
+        .map(message -> message.replace("is restored over it", "is created in its place"));
   }
 }

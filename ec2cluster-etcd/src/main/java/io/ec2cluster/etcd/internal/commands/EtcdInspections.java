@@ -180,7 +180,7 @@ public final class EtcdInspections {
     String found = "%d of %d nodes are there".formatted(view.members().size(), view.size());
     return view.isComplete()
         ? Finding.ok(found)
-        : Finding.warning(found, "start the others: a cluster is founded once all are there");
+        : Finding.warning(found, "start the others: the cluster is created once all are there");
   }
 
   /** Makes the same checks as {@code etcd run} before it starts anything. */

@@ -151,7 +151,7 @@ final class LostCluster {
         record.isPresent() ? foundingStore.replace(record.get(), next) : foundingStore.create(next);
     if (!written) {
       throw new RefusedException(
-          "the founding record has been changed meanwhile, by another restore or 'etcd run': check 'etcd status' and decide again. Nothing was changed");
+          "the cluster's record has been changed meanwhile, by another restore or 'etcd run': check 'etcd status' and decide again. Nothing was changed");
     }
     return next;
   }

@@ -25,7 +25,7 @@ public final class RefoundCommand {
               value = "the cluster's data is lost; without it nothing is done",
               defaultValue = "false")
           boolean acceptDataLoss,
-      @Setting("the reason, kept in the founding record") Optional<String> why) {}
+      @Setting("the reason, kept in the cluster's record") Optional<String> why) {}
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     if (!options.acceptDataLoss()) {
@@ -50,7 +50,7 @@ public final class RefoundCommand {
         .step(
             Step.named("name the new founding")
                 .description(
-                    "Write founding %d, of %s: cluster %s is given up, with all its keys"
+                    "Record generation %d, with the members %s: cluster %s is given up, with all its keys"
                         .formatted(next.generation(), next.founders().keySet(), given.cluster()))
                 .action(
                     step -> {

@@ -48,7 +48,7 @@ public final class RestoreCommand {
   /** The options of {@code etcd restore}. */
   public record Options(
       @Setting("the snapshot: a file, or s3://BUCKET/KEY") String snapshot,
-      @Setting("the reason, kept in the founding record") Optional<String> why) {}
+      @Setting("the reason, kept in the cluster's record") Optional<String> why) {}
 
   private RestoreCommand(
       LostCluster lost,
@@ -118,8 +118,8 @@ public final class RestoreCommand {
         .step(
             Step.named("name the new cluster")
                 .description(
-                    "Write the founding record's next generation, if no quorum answers still and"
-                        + " nobody else has written it")
+                    "Record the restored cluster as the group's own, unless a quorum answers by then or"
+                        + " another command has changed the record")
                 .action(step -> record(step)))
         .step(
             Step.named("put the data into its place")
@@ -161,7 +161,7 @@ public final class RestoreCommand {
   private void record(StepContext step) throws InterruptedException {
     FoundingRecord written = lost.write(lost.next(token, note));
     step.note(
-        "founding %d, cluster %s, from %s"
+        "generation %d, cluster %s, from %s"
             .formatted(written.generation(), written.cluster(), address));
   }
 

@@ -208,10 +208,10 @@ public final class StatusQuery {
         .forEach(
             id ->
                 findings.add(
-                    "cluster %s answers at an address of the group, and the founding record names %s"
+                    "cluster %s answers at an address of the group, but the group's own cluster is %s"
                         .formatted(id, record.get().cluster())));
     if (record.isEmpty() && sighting.clusters().size() > 1) {
-      findings.add("several clusters answer, and there is no founding record");
+      findings.add("several clusters answer, and none is on record as this group's");
     }
     return !findings.isEmpty();
   }
@@ -226,7 +226,7 @@ public final class StatusQuery {
   private void addMissingNodes(List<Row> rows, List<String> findings) {
     if (record.isEmpty()) {
       findings.add(
-          "the cluster has not been created (there is no founding record): run 'ec2cluster etcd run' on the nodes of the group");
+          "the cluster has not been created: run 'ec2cluster etcd run' on the nodes of the group");
     } else if (!record.get().isFormed()) {
       findings.add("the cluster is still being created");
     } else if (own().isEmpty() && sighting.refused().isEmpty()) {

@@ -44,7 +44,7 @@ public sealed interface StartAction {
   record StartAsFounder() implements StartAction {
     @Override
     public String message() {
-      return "starting as a founder";
+      return "starting as one of the first members";
     }
   }
 

@@ -106,18 +106,19 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
     List<ClusterView> clusters = situation.sighting().clusters();
     if (clusters.size() > 1) {
       return new StartAction.Refuse(
-          "the group's members answer as several clusters, %s, and there is no founding record: expected one cluster"
+          "the group's members answer as several clusters, %s, and none is on record as this group's: expected one cluster"
               .formatted(ids(situation.sighting())));
     }
     if (clusters.size() == 1) {
       return adoption(situation, clusters.get(0));
     }
     if (situation.sighting().refused().isPresent()) {
-      return new StartAction.Wait("nothing is founded: " + situation.sighting().refused().get());
+      return new StartAction.Wait(
+          "no new cluster is created: " + situation.sighting().refused().get());
     }
     if (!situation.sighting().withoutQuorum().isEmpty()) {
       return new StartAction.Wait(
-          "members answer at %s, and no quorum: nothing is founded beside them"
+          "members answer at %s, and no quorum: no new cluster is created beside them"
               .formatted(situation.sighting().withoutQuorum()));
     }
     return found(situation, foundingTimeout);
@@ -162,10 +163,10 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
   private static StartAction found(Situation situation, Duration timeout) {
     Optional<GroupView> group = situation.group();
     if (group.isEmpty()) {
-      return new StartAction.Wait("the group cannot be read: nothing is founded");
+      return new StartAction.Wait("the group cannot be read: no new cluster is created");
     }
     if (!group.get().members().contains(situation.self())) {
-      return new StartAction.Wait("the group does not list this node: nothing is founded");
+      return new StartAction.Wait("the group does not list this node: no new cluster is created");
     }
     boolean waitedEnough = situation.recordUnchanged().compareTo(timeout) >= 0;
     if (!group.get().isComplete() && !waitedEnough) {
@@ -186,7 +187,7 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
             "cluster %s is formed, and %s".formatted(record.cluster(), refused.get()));
       }
       return new StartAction.Wait(
-          "cluster %s is formed and no quorum of it answers (%s): nothing is founded. Start the nodes that hold its data; if it is lost: 'etcd restore --snapshot FILE|s3://BUCKET/KEY' on one node, without any 'etcd refound --accept-data-loss'"
+          "cluster %s is formed and no quorum of it answers (%s): no new cluster is created. Start the nodes that hold its data. If the data is lost, run 'etcd restore --snapshot FILE|s3://BUCKET/KEY' on one node. If there is no snapshot either, 'etcd refound --accept-data-loss' starts an empty cluster"
               .formatted(
                   record.cluster(),
                   situation.sighting().withoutQuorum().isEmpty()

@@ -45,12 +45,13 @@ public record EtcdSettings(
     @Setting(value = "how long a member has been gone when it is removed", defaultValue = "5m")
         Duration grace,
     @Setting(
-            value = "how long founders wait for all of the group's size to be present",
+            value =
+                "how long the first nodes wait for the rest of the group before they create the cluster",
             defaultValue = "2m")
         Duration foundingWait,
     @Setting(
             value =
-                "how long a founding that cannot form any more stands still before another replaces it",
+                "how long to wait before creating the cluster again, if a node is lost before it has come up",
             defaultValue = "2m")
         Duration formingDeadline,
     @Setting(

@@ -197,7 +197,7 @@ class StartRulesTest {
                 Duration.ofDays(9)));
 
     assertThat(decision).isInstanceOf(StartAction.Wait.class);
-    assertThat(decision.message()).contains("nothing is founded", FORMING.cluster().hex());
+    assertThat(decision.message()).contains("no new cluster is created", FORMING.cluster().hex());
   }
 
   @Test
