@@ -3,10 +3,8 @@ package io.ec2cluster.postgres.internal.migration;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
-import io.ec2cluster.DeadlineException;
-import io.ec2cluster.Time;
+import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +15,6 @@ import java.util.stream.Stream;
 /** Who can use one database of a server. Its owner may change all of this. */
 final class Fence {
   private static final String READ_ONLY = "default_transaction_read_only";
-  private static final Duration POLL = Duration.ofMillis(10);
 
   /**
    * The properties of a database that a fence changes.
@@ -175,16 +172,39 @@ final class Fence {
    * passed the check and not be listed yet, but it holds a lock on the database until it is
    * (source, {@code InitPostgres}).
    */
-  void endSessions(Time time) throws InterruptedException {
-    TimeLimit limit = TimeLimit.of(time, Site.SHORT, "");
+  void endSessions(StepContext step) throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(step.time(), Site.SHORT, "");
+    String advice = "stop those clients, then repeat the command";
+    String still = "the database '%s' of %s still has sessions ".formatted(database, site.name());
     Set<String> starting = new HashSet<>(starting());
-    while (!starting.isEmpty()) {
-      pause(limit);
-      starting.retainAll(starting());
+    if (!starting.isEmpty()) {
+      Polling.await(
+          limit,
+          step,
+          advice,
+          () -> {
+            starting.retainAll(starting());
+            return starting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(still + "that are logging in");
+          });
     }
-    while (!site.rows(Site.MAINTENANCE, "SELECT pg_terminate_backend(pid)" + clients()).isEmpty()) {
-      pause(limit);
-    }
+    Polling.await(
+        limit,
+        step,
+        advice,
+        () -> {
+          List<String> users =
+              site
+                  .rows(Site.MAINTENANCE, "SELECT usename, pg_terminate_backend(pid)" + clients())
+                  .stream()
+                  .map(row -> row.get(0))
+                  .distinct()
+                  .toList();
+          return users.isEmpty()
+              ? Optional.empty()
+              : Optional.of(still + "of " + Problems.listed(users));
+        });
   }
 
   private List<String> starting() throws InterruptedException {
@@ -192,14 +212,5 @@ final class Fence {
         Site.MAINTENANCE,
         "SELECT pid FROM pg_locks JOIN pg_database d ON d.oid = objid WHERE classid = 'pg_database'::regclass AND mode = 'RowExclusiveLock' AND datname = "
             + literal(database));
-  }
-
-  private void pause(TimeLimit limit) throws InterruptedException {
-    if (limit.isOver()) {
-      throw new DeadlineException(
-          "the database '%s' of %s still has sessions of %s: stop those clients, then repeat the command"
-              .formatted(database, site.name(), users()));
-    }
-    limit.time().sleep(POLL);
   }
 }

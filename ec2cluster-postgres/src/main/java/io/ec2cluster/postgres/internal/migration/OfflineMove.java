@@ -42,7 +42,7 @@ final class OfflineMove {
     }
     for (Migration.Copy copy : before.keySet()) {
       step.progress("dumping and restoring " + copy.database());
-      new Teardown(sides).dropCopy(copy);
+      new Teardown(sides).dropCopy(copy, step);
       // The dump has the source's default of reading only, which the end of the switch removes.
       new Dump(sides.server(), sides.source()).copyAll(copy.database(), jobs);
     }
@@ -55,7 +55,7 @@ final class OfflineMove {
   private Fingerprint blockWrites(String database, StepContext step) throws InterruptedException {
     Fence fence = new Fence(source, database);
     fence.close();
-    fence.endSessions(step.time());
+    fence.endSessions(step);
     Fingerprint fingerprint = Fingerprint.of(source, database);
     String locks =
         source.column(database, Table.WITH + LOCKABLE).stream()
@@ -70,7 +70,7 @@ final class OfflineMove {
       throws InterruptedException {
     Fence fence = new Fence(source, database);
     fence.close();
-    fence.endSessions(step.time());
+    fence.endSessions(step);
     List<String> changes =
         new ArrayList<>(Fingerprint.of(source, database).changesSince(before, source));
     if (!source

@@ -2,11 +2,10 @@ package io.ec2cluster.postgres.internal.migration;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
-import io.ec2cluster.DeadlineException;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -14,10 +13,6 @@ import java.util.stream.Collectors;
  * subscriber has everything before it. Both are copied with the schema, and so serve the way back.
  */
 final class Publication {
-  private static final Duration POLL = Duration.ofMillis(10);
-  private static final Duration SLOW_POLL = Duration.ofMillis(500);
-  private static final Duration IMPATIENCE = Duration.ofSeconds(3);
-
   private final Site site;
   private final String name;
   private final String database;
@@ -97,18 +92,14 @@ final class Publication {
     String what =
         "%s has not caught up with %s in the database '%s'"
             .formatted(subscriber.name(), site.name(), database);
-    long begun = step.time().nanos();
-    while (!subscriber.column(database, "SELECT token FROM " + name + ".marker").contains(token)) {
-      if (limit.isOver()) {
-        throw new DeadlineException(
-            limit.words(what)
-                + ": see its lag in 'ec2cluster migrate status' and the errors in its log, then repeat the command");
-      }
-      boolean slow = step.time().nanos() - begun > IMPATIENCE.toNanos();
-      if (slow) {
-        step.progress(limit.words(what));
-      }
-      step.time().sleep(slow ? SLOW_POLL : POLL);
-    }
+    String marker = "SELECT token FROM " + name + ".marker";
+    Polling.await(
+        limit,
+        step,
+        "see its lag in 'ec2cluster migrate status' and the errors in its log, then repeat the command",
+        () ->
+            subscriber.column(database, marker).contains(token)
+                ? Optional.empty()
+                : Optional.of(what));
   }
 }

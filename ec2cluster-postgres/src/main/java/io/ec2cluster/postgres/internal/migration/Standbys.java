@@ -8,15 +8,14 @@ import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The physical replicas of one side. A failover to one that lacks the fence would reopen the old
  * writer, and to one that lacks the last rows would lose them.
  */
 final class Standbys {
-  private static final Duration POLL = Duration.ofMillis(5);
-  private static final Duration SLOW_POLL = Duration.ofMillis(250);
-  private static final Duration IMPATIENCE = Duration.ofSeconds(1);
+  private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(1);
 
   /** A logical sender has a database. Every user sees that, and the names. */
   private static final String SENDERS =
@@ -88,7 +87,7 @@ final class Standbys {
   /** Gives them a moment for the decision. It stands in any case, and the clients are waiting. */
   void offerDecision(StepContext step) throws InterruptedException {
     try {
-      awaitCommitted(TimeLimit.of(step.time(), IMPATIENCE, ""), step);
+      awaitCommitted(TimeLimit.of(step.time(), DECISION_TIMEOUT, ""), step);
     } catch (EnvironmentException | DeadlineException late) {
       step.note(
           late.getMessage()
@@ -98,30 +97,24 @@ final class Standbys {
 
   private void await(String position, TimeLimit limit, StepContext step)
       throws InterruptedException {
-    long begun = step.time().nanos();
-    List<List<String>> rows = site.rows(Site.MAINTENANCE, BEHIND.formatted(position));
-    String again = BEHIND.formatted(literal(rows.get(0).get(0)) + "::pg_lsn");
-    while (rows.get(0).get(2).equals("t")) {
-      String words =
-          limit.words(
-              "replicas of %s have not caught up: %s"
-                  .formatted(
-                      site.name(), Problems.listed(rows.stream().map(row -> row.get(1)).toList())));
-      if (limit.isOver()) {
-        throw new DeadlineException(words + ": see whether they run and what their logs say");
-      }
-      boolean slow = step.time().nanos() - begun > IMPATIENCE.toNanos();
-      if (slow) {
-        step.progress(words);
-      }
-      try {
-        step.time().sleep(slow ? SLOW_POLL : POLL);
-        rows = site.rows(Site.MAINTENANCE, again);
-      } catch (InterruptedException stopped) {
-        // The deadline of the step does not say what it was waiting for.
-        step.note(words);
-        throw stopped;
-      }
+    List<List<String>> first = site.rows(Site.MAINTENANCE, BEHIND.formatted(position));
+    if (behind(first).isPresent()) {
+      String again = BEHIND.formatted(literal(first.get(0).get(0)) + "::pg_lsn");
+      Polling.await(
+          limit,
+          step,
+          "see whether they run and what their logs say",
+          () -> behind(site.rows(Site.MAINTENANCE, again)));
     }
+  }
+
+  private Optional<String> behind(List<List<String>> rows) {
+    if (!rows.get(0).get(2).equals("t")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "replicas of %s have not caught up: %s"
+            .formatted(
+                site.name(), Problems.listed(rows.stream().map(row -> row.get(1)).toList())));
   }
 }

@@ -234,7 +234,7 @@ final class StartPlan {
     Migration.Copy copy = sides.migration().findCopy(database).orElseThrow();
     Teardown teardown = new Teardown(sides);
     teardown.unlink(copy, step);
-    teardown.dropCopy(copy);
+    teardown.dropCopy(copy, step);
     if (!options.offline()) {
       publish(copy);
     }
@@ -245,7 +245,7 @@ final class StartPlan {
     Fence fence = new Fence(sides.target(), database);
     fence.makeReadOnly();
     // A session from before would go on writing.
-    fence.endSessions(step.time());
+    fence.endSessions(step);
     if (isReversible()) {
       sides
           .target()

@@ -282,7 +282,7 @@ final class SwitchPlan {
       }
     }
     for (Migration.Copy copy : copies()) {
-      new Fence(from, copy.database()).endSessions(step.time());
+      new Fence(from, copy.database()).endSessions(step);
     }
     // A prepared transaction that is committed after the marker would be lost, and no longer seen.
     Problems others = new Problems();

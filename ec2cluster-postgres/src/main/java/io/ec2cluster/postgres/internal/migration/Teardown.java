@@ -20,7 +20,7 @@ final class Teardown {
   }
 
   /** Drops this cluster's database. Only while the source is the writer. */
-  void dropCopy(Migration.Copy copy) throws InterruptedException {
+  void dropCopy(Migration.Copy copy, StepContext step) throws InterruptedException {
     if (target.has(copy.database())) {
       Fence fence = new Fence(target, copy.database());
       // The limit -2 marks an interrupted DROP, after which ALTER fails (documentation,
@@ -28,7 +28,7 @@ final class Teardown {
       if (fence.access().limit() != -2) {
         fence.close();
       }
-      fence.endSessions(sides.server().context().time());
+      fence.endSessions(step);
       target.drop(copy.database());
     }
   }
@@ -75,7 +75,7 @@ final class Teardown {
     sides.linkTo(source, copy).unsubscribe();
     if (closed || sides.migration().isSwitched()) {
       fence.close();
-      fence.endSessions(step.time());
+      fence.endSessions(step);
     }
     if (!heldSinceFence
         && sides.migration().isSwitched()
