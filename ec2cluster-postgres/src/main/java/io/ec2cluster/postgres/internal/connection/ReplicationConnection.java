@@ -65,7 +65,17 @@ public final class ReplicationConnection implements AutoCloseable {
   /** Connects once. The SQL state of the {@link SQLException} says why it failed. */
   public static ReplicationConnection tryOpen(Address address, Duration timeout)
       throws SQLException {
+    return tryOpen(address, timeout, timeout);
+  }
+
+  /** The same with a shorter timeout for the TCP connection alone (pgjdbc, "connectTimeout"). */
+  public static ReplicationConnection tryOpen(
+      Address address, Duration timeout, Duration tcpTimeout) throws SQLException {
     Properties properties = ServerConnection.properties(address, timeout, "replication");
+    if (tcpTimeout.compareTo(timeout) < 0) {
+      PGProperty.CONNECT_TIMEOUT.set(
+          properties, String.valueOf(Math.max(1, tcpTimeout.toSeconds())));
+    }
     // "true" means physical replication: no database, the simple protocol, no queries at the start.
     PGProperty.REPLICATION.set(properties, "true");
     return new ReplicationConnection(ServerConnection.connect(properties), address);

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** A replica's connection to its primary. */
@@ -17,6 +18,9 @@ public final class PrimaryLink {
   private static final String CONNECTION_CLASS = "08";
   private static final String CANNOT_CONNECT_NOW = "57P03";
   private static final String TOO_MANY_CONNECTIONS = "53300";
+
+  /** A dead machine is silent, and only between two attempts is a new primary noticed. */
+  private static final Duration TCP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Server server;
 
@@ -69,7 +73,10 @@ public final class PrimaryLink {
     /** Tries once more. A refusal is an answer too. */
     boolean isAnswered() {
       try {
-        connection = Optional.of(server.tryOpen(address));
+        connection =
+            Optional.of(
+                ReplicationConnection.tryOpen(
+                    address, server.settings().connectTimeout(), TCP_TIMEOUT));
         return true;
       } catch (SQLException failed) {
         failure = Optional.of(failed);
