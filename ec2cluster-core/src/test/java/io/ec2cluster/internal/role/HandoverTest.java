@@ -63,8 +63,9 @@ class HandoverTest {
     assertThat(cluster.lease()).contains("published, epoch 2", "i-2 at");
   }
 
-  @Test
-  void aSuccessorThatIsReplacedBeforeTheEndIsNoSuccess() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSuccessorThatIsReplacedBeforeTheEndIsNoSuccess(boolean named) {
     promoteAfter(2, Duration.ofSeconds(3));
     cluster.engine(1).beforeVerify =
         () -> {
@@ -72,7 +73,7 @@ class HandoverTest {
           promotions.add(cluster.run(3, "promote", PromoteOptions.plain()));
         };
 
-    Report report = handover(Optional.of("i-2"));
+    Report report = handover(named ? Optional.of("i-2") : Optional.empty());
 
     assertThat(promotions).extracting(Report::outcome).containsExactly(Outcome.DONE, Outcome.DONE);
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.NOT_REACHED);

@@ -347,15 +347,16 @@ public final class HandoverPlan {
                   closed = true;
                 }));
     // No step, because its failure must undo nothing.
-    if (options.to().isPresent()) {
-      plan.finalizer("check who has the role", step -> requireIntended(options.to().get()));
+    if (!leaves) {
+      plan.finalizer("check who has the role", step -> requireSuccessor());
     }
   }
 
-  private void requireIntended(String intended) {
+  private void requireSuccessor() {
     if (!closed) {
       return;
     }
+    String intended = options.to().orElse(replica().primary().instanceId());
     if (!intended.equals(replica().primary().instanceId())) {
       throw new DeadlineException(
           "%s has not become the primary in time, and %s has taken over: this node is its replica. See 'ec2cluster status'"
