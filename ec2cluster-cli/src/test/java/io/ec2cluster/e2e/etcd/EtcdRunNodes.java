@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,8 +136,7 @@ public final class EtcdRunNodes implements AutoCloseable {
 
   /** The text of {@code etcd status} for a healthy cluster. */
   String status() {
-    List<String> arguments = new ArrayList<>(Tool.arguments(home(ALL.get(0)), "etcd", "status"));
-    arguments.removeAll(List.of("--output", "json"));
+    List<String> arguments = Tool.asText(Tool.arguments(home(ALL.get(0)), "etcd", "status"));
     return tool.start(arguments).await().expect(0).output();
   }
 

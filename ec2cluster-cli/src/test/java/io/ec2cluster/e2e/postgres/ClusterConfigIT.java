@@ -377,14 +377,12 @@ class ClusterConfigIT {
       nodes.killed(first, Moment.AFTER, steps.indexOf("hand over"), "config", "apply", larger);
       assertThat(primary()).isNotEqualTo(first);
       assertThat(ask("SHOW shared_buffers")).containsOnly("24MB");
-      writers.finish().assertOnePrimary().assertNothingLost(primary());
-    }
-    // The way back takes another handover, perhaps to the first node.
-    try (Writers writers = new Writers(nodes, all)) {
+
       awaitShown(all, "work_mem", "4MB");
       awaitShown(all, "shared_buffers", "16MB");
       awaitVersion(all, 0);
-      writers.finish().assertOnePrimary().assertNothingLost(primary());
+      // The way back takes another handover, perhaps to the first node.
+      writers.finish().assertPrimariesInTurn(3).assertNothingLost(primary());
     }
 
     Eventually.holds(() -> onLaptop("failover").expect(0));

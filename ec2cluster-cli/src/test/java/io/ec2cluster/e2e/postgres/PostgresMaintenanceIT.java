@@ -276,7 +276,7 @@ class PostgresMaintenanceIT {
     Process busy = pooler.sleep(15);
     ToolRun frozen = nodes.start(first, "handover");
     Eventually.holds(() -> assertThat(poolers.get(1).isPaused()).isTrue());
-    Signals.send("STOP", frozen.process().toHandle());
+    Signals.freeze(frozen.process().toHandle());
     poolers.forEach(one -> one.awaitServing(first));
     Signals.send("CONT", frozen.process().toHandle());
     assertThat(frozen.await().exitCode()).isNotZero();
@@ -414,7 +414,7 @@ class PostgresMaintenanceIT {
 
     ToolRun handover = nodes.start(first, "handover");
     Eventually.holds(() -> assertThat(poolers).allMatch(LoopbackPooler::isPaused));
-    Signals.send("STOP", handover.process().toHandle());
+    Signals.freeze(handover.process().toHandle());
     nodes.die(first, agent(first));
     handover.process().destroyForcibly();
 
@@ -606,11 +606,14 @@ class PostgresMaintenanceIT {
     for (Node node : all) {
       edit(List.of(node), old, text);
       nodes.run(node, "reload").expect(0);
-      Eventually.holds(
-          () -> assertThat(problems(second)).allMatch(line -> line.startsWith("hba differs")));
+      if (text.contains("hba:") && !node.equals(third)) {
+        Eventually.holds(
+            () -> assertThat(problems(second)).allMatch(line -> line.startsWith("hba differs")));
+      } else {
+        nodes.awaitSuccess(second, "status");
+      }
       awaitCandidates(first);
     }
-    nodes.awaitSuccess(second, "status");
   }
 
   private List<String> problems(Node node) {

@@ -259,9 +259,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
 
   /** Like {@link #start}, with the output that a user reads. */
   public ToolRun startWithText(Node node, String... command) {
-    List<String> arguments = new ArrayList<>(arguments(node, command));
-    arguments.set(arguments.indexOf("json"), "text");
-    return tool.start(Tool.launcher(), arguments, Map.of());
+    return tool.start(Tool.asText(arguments(node, command)));
   }
 
   /** Which version a node's commands are of from now on. */

@@ -66,6 +66,13 @@ public final class Tool implements AutoCloseable {
     return arguments;
   }
 
+  /** The same arguments for a result that people read. */
+  public static List<String> asText(List<String> arguments) {
+    List<String> changed = new ArrayList<>(arguments);
+    changed.set(changed.indexOf("--output") + 1, "text");
+    return changed;
+  }
+
   /** Starts a command through the launcher. */
   public ToolRun start(List<String> arguments) {
     return start(arguments, Map.of());

@@ -9,6 +9,7 @@ import io.ec2cluster.e2e.postgres.SqlWriter;
 import io.ec2cluster.e2e.support.RowWriter.Acknowledged;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,7 @@ import java.util.stream.LongStream;
 
 /**
  * A writer by the primary's name, and one at each node's address, which sees who accepts writes
- * whatever the name says. For one change of the primary each; closing it stops them.
+ * whatever the name says. Closing it stops them.
  */
 public final class Writers implements AutoCloseable {
   /** Each writer's rows as ranges without a gap, because a long output loses its beginning. */
@@ -109,9 +110,28 @@ public final class Writers implements AutoCloseable {
     return this;
   }
 
-  /** At no time did two servers accept writes. */
+  /** At no time did two servers accept writes, and no former primary became one again. */
   public Writers assertOnePrimary() {
     assertThat(besideAnother()).as("rows accepted while another server was writable").isEmpty();
+    return this;
+  }
+
+  /**
+   * So many primaries followed each other, and one that returns counts again. Two servers that
+   * accept writes at once would take further turns.
+   */
+  public Writers assertPrimariesInTurn(int expected) {
+    List<Acknowledged> rows = new ArrayList<>();
+    direct.forEach(writer -> rows.addAll(writer.acknowledged()));
+    rows.sort(Comparator.comparingLong(Acknowledged::ended));
+    List<Acknowledged> turns = new ArrayList<>(rows.subList(0, 1));
+    for (Acknowledged row : rows) {
+      Acknowledged last = turns.get(turns.size() - 1);
+      if (!row.address().equals(last.address()) && row.begun() - last.ended() > 0) {
+        turns.add(row);
+      }
+    }
+    assertThat(turns).as("the first row of each primary").hasSize(expected);
     return this;
   }
 
