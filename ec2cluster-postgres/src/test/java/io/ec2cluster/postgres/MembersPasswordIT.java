@@ -76,7 +76,7 @@ class MembersPasswordIT {
         .isEqualTo(Outcome.DONE);
     cluster.stop(second, "immediate");
     assertThat(cluster.become(second, Role.PRIMARY, promoted).outcome()).isEqualTo(Outcome.DONE);
-    Supplier<Assignment> follower = TestCluster.replicaOf(second, Optional.empty());
+    Supplier<Assignment> follower = TestCluster.replicaOfUnpublished(second);
     assertThat(cluster.run(cluster.engine(first).rejoin(follower, Rejoining.inPlace())).outcome())
         .isEqualTo(Outcome.DONE);
     cluster.start(first);

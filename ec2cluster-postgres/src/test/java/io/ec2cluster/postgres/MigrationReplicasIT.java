@@ -9,7 +9,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.EngineNode;
-import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Rejoining;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,18 +168,7 @@ class MigrationReplicasIT {
     cluster.stop(source, "fast");
     cluster.run(cluster.engine(ofSource).promote(TestCluster.promoted(ofSource, List.of())));
 
-    // The zone still names the former primary.
-    PrimaryLocation unpublished =
-        new PrimaryLocation(
-            ofSource.id(),
-            ofSource.address(),
-            cluster.port(),
-            Optional.empty(),
-            Optional.empty(),
-            /* published= */ false);
-    Assignment known = TestCluster.replicaOf(ofSource, Optional.empty()).get();
-    Supplier<Assignment> assignment =
-        () -> new Assignment(Role.REPLICA, known.epoch(), false, known.names(), unpublished);
+    Supplier<Assignment> assignment = TestCluster.replicaOfUnpublished(ofSource);
     EngineNode engine = cluster.engine(source);
     assertThat(cluster.run(engine.rejoin(assignment, Rejoining.inPlace())).failure()).isEmpty();
     assertThat(cluster.run(engine.start(Role.REPLICA, assignment)).failure()).isEmpty();

@@ -246,6 +246,23 @@ public final class TestCluster implements AutoCloseable {
         Role.REPLICA, false, primary, Optional.empty(), Optional.of(Time.system().now()));
   }
 
+  /**
+   * The request for a replica of a primary that was promoted without core, so that the zone still
+   * names the former one.
+   */
+  public static Supplier<Assignment> replicaOfUnpublished(Node primary) {
+    Assignment known = replicaOf(primary, Optional.empty()).get();
+    PrimaryLocation unpublished =
+        new PrimaryLocation(
+            primary.id(),
+            primary.address(),
+            known.primary().port(),
+            Optional.empty(),
+            Optional.empty(),
+            /* published= */ false);
+    return () -> new Assignment(Role.REPLICA, known.epoch(), false, known.names(), unpublished);
+  }
+
   /** The request for a node that is promoted. */
   public static Supplier<Assignment> promoted(Node node, List<Member> members) {
     Assignment self =
@@ -399,10 +416,22 @@ public final class TestCluster implements AutoCloseable {
     long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (!trySql(node, sql).equals(Optional.of(answer))) {
       if (System.nanoTime() > end) {
-        throw new AssertionError(sql + " never answered " + answer + " on " + node.id());
+        throw new AssertionError(
+            sql + " never answered " + answer + " on " + node.id() + logTails());
       }
       pause();
     }
+  }
+
+  private String logTails() {
+    StringBuilder text = new StringBuilder();
+    for (Path log :
+        nodes.stream().map(node -> node.data().resolveSibling("data.log")).distinct().toList()) {
+      List<String> lines = OwnedFiles.read(log).lines().toList();
+      text.append('\n').append(log).append(":\n");
+      text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size())));
+    }
+    return text.toString();
   }
 
   private static void pause() {
