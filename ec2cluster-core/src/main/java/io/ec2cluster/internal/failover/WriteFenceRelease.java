@@ -39,7 +39,7 @@ public final class WriteFenceRelease {
     }
     if (!disarmed) {
       throw new RefusedException(
-          "the write lease of this node is over, and another node may have taken the role: the engine must not accept writes. Run 'ec2cluster init', which finds out who has it");
+          "the write lease of this node is over, and another node may be the primary by now, so this server must not accept writes. Run 'ec2cluster init', which starts it as primary or replica, whichever is right");
     }
     new Watchdog(lease, List.of()).end();
   }

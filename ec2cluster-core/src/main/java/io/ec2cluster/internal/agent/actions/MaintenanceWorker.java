@@ -190,11 +190,11 @@ public final class MaintenanceWorker {
       if (report.outcome() == Outcome.INTERRUPTED && request.isQuestion()) {
         answer = request.renewed(false, time.now());
       } else if (report.outcome() != Outcome.DONE) {
-        log.warn(SUBJECT + ": not done: " + report.message());
+        log.warn(SUBJECT + ": failed: " + report.message());
       }
     } catch (Ec2ClusterException refused) {
       answer = request.answered(refused.outcome(), String.valueOf(refused.getMessage()));
-      log.warn(SUBJECT + ": not done: " + refused.getMessage());
+      log.warn(SUBJECT + ": failed: " + refused.getMessage());
     } finally {
       end(answer);
     }

@@ -118,7 +118,7 @@ public final class Succession {
                   server.sample();
                 }));
     if (report.outcome() != Outcome.DONE) {
-      log.warn("handover: not done: " + report.message());
+      log.warn("handover: this node could not take over: " + report.message());
       return Health.no(report.message());
     }
     if (invited) {

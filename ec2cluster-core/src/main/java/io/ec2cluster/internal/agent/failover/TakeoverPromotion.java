@@ -134,7 +134,7 @@ final class TakeoverPromotion {
    */
   synchronized void request() {
     if (!isPending() || !lease.lasts(clock.nanos())) {
-      throw new RefusedException("the write lease is over, so another node may have the role");
+      throw new RefusedException("the write lease is over, so another node may be the primary");
     }
     requested = true;
   }

@@ -53,7 +53,7 @@ public final class NodeRules {
       ImmutableList.of(
           new Rule(NodeAction.FENCE, NodeRules::strayPrimary),
           new Rule(NodeAction.DEMOTE, NodeRules::roleHasMoved),
-          asked(NodeAction.PROMOTE, Request.PROMOTION, "this node has taken the role"),
+          asked(NodeAction.PROMOTE, Request.PROMOTION, "this node is taking over as the primary"),
           new Rule(NodeAction.SUCCEED, NodeRules::invited),
           new Rule(NodeAction.WITHDRAW, NodeRules::invitationStands),
           new Rule(NodeAction.DISARM, NodeRules::armedByMistake),

@@ -39,7 +39,7 @@ public final class LeaseOperations {
     context.conclude(
         () ->
             Optional.of(
-                "nobody is the primary of %s now: 'ec2cluster promote' on a replica takes the role, 'ec2cluster init' on the last primary takes it back"
+                "nobody is the primary of %s now: run 'ec2cluster promote' on a replica, or 'ec2cluster init' on the last primary"
                     .formatted(context.cluster())));
     return Plan.builder()
         .step(

@@ -73,7 +73,7 @@ public final class LeaseQueries {
 
   private static LeaseCheckReport replica(NodeData data) {
     return new LeaseCheckReport(
-        true, "the engine would start as a replica (" + data.description() + ")");
+        true, "the server would start as a replica (" + data.description() + ")");
   }
 
   /**

@@ -178,7 +178,7 @@ public final class MovePlan {
       }
       if (answer.flatMap(Topology::table).map(TableUse::readsRole).orElse(false)) {
         throw new RefusedException(
-            "the table is not lost: the agent of %s reads the role there, although this machine cannot (%s). Run this on that node, without --force"
+            "the table is not lost: the agent of %s reads the role record there, although this machine cannot (%s). Run this on that node, without --force"
                 .formatted(member.instanceId(), rescue.why()));
       }
       if (!member.instanceId().equals(rescue.owner())
@@ -218,7 +218,7 @@ public final class MovePlan {
                             .formatted(context.names().record())));
     if (!allowed.contains(record.state()) || record.invitation().isPresent()) {
       throw new RefusedException(
-          "the role record names %s, %s; expected a published primary and no change of the role. Run this again when 'ec2cluster status' shows that"
+          "the role record names %s, %s; expected a published primary and no handover or takeover under way. Run this again when 'ec2cluster status' shows that"
               .formatted(
                   record.owner(),
                   record.invitation().isPresent()

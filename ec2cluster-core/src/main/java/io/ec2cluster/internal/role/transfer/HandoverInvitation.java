@@ -155,7 +155,7 @@ final class HandoverInvitation {
     Optional<RoleRecord> later = now.record().filter(record -> record.epoch() > epoch);
     if (later.isPresent()) {
       throw new RefusedException(
-          later.get().owner() + " has taken the role meanwhile: see 'ec2cluster status'");
+          later.get().owner() + " has taken over meanwhile: see 'ec2cluster status'");
     }
   }
 }

@@ -84,8 +84,9 @@ class NodeRulesTest {
 
     assertThat(replica.next()).startsWith("CANCEL after 1 s");
     replica.ends(Result.POSTPONED);
-    assertThat(replica.next()).isEqualTo("PROMOTE after 1 s: this node has taken the role");
-    assertThat(replica.next()).isEqualTo("never: this node has taken the role");
+    assertThat(replica.next())
+        .isEqualTo("PROMOTE after 1 s: this node is taking over as the primary");
+    assertThat(replica.next()).isEqualTo("never: this node is taking over as the primary");
   }
 
   @Test
