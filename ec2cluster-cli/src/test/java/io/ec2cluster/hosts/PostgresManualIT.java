@@ -92,6 +92,39 @@ class PostgresManualIT extends ByManual {
     rejoinAndLoseTheSuccessor("sleep 0.5");
   }
 
+  @Test
+  @Tag("full")
+  void aNewReplicaCopiesTheSuccessorOfAPrimaryThatDiesDuringItsCopy() {
+    Host first = cluster.awaitAll();
+    Host fresh = cluster.nodesBut(first).get(0);
+    Host other = cluster.nodesBut(first).get(1);
+    String program = "/usr/lib/postgresql/%s/bin/pg_basebackup".formatted(Debian.CHOSEN.postgres);
+    fresh.run("mv %1$s %1$s.real".formatted(program));
+    fresh.write(program, "#!/bin/sh\nexec %s.real --max-rate=32k \"$@\"\n".formatted(program));
+    fresh.run(
+        """
+        chmod 755 %s
+        systemctl stop ec2cluster-agent.service ec2cluster-init.service %s
+        rm -r /var/lib/postgresql/%s/main/*
+        """
+            .formatted(program, Engine.POSTGRES.unit, Debian.CHOSEN.postgres));
+    Await.until(
+        () -> assertThat(first.run("ec2cluster failover show")).contains(other.instanceId()));
+    fresh.run("systemctl start --no-block ec2cluster-init.service ec2cluster-agent.service");
+    String copying = "SELECT backup_streamed > 0 FROM pg_stat_progress_basebackup";
+    Await.until(() -> assertThat(sql(first, copying)).isEqualTo("t"));
+
+    first.cutPower();
+
+    fresh.run("mv %1$s.real %1$s".formatted(program));
+    assertThat(cluster.awaitSuccessorOf(first)).isEqualTo(other);
+    String sender = "SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'";
+    Await.until(() -> assertThat(sql(fresh, sender)).isIn(other.address(), cluster.primaryName()));
+    first.boot();
+    application.awaitWriteTo(cluster.awaitAll());
+    application.assertNeverTwoWriters();
+  }
+
   /** The third node takes over without the last log of the primary that the rewind has read. */
   private void rejoinAndLoseTheSuccessor(String moment) {
     Network network = cluster.vpc().network();

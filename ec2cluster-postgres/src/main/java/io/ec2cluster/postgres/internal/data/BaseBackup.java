@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres.internal.data;
 
-import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.spi.Command;
@@ -10,7 +9,6 @@ import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Copies the primary with pg_basebackup. The password is in a file, never in an argument. */
@@ -46,38 +44,19 @@ public final class BaseBackup {
   }
 
   private Command command(Path directory, PrimaryLocation primary, Optional<String> slot) {
+    String source = SourceConninfo.of(server, primary, server.instanceId()).text();
     List<String> arguments =
         new ArrayList<>(
             List.of(
                 "-D",
                 directory.toString(),
-                "-h",
-                primary.address(),
-                "-p",
-                String.valueOf(primary.port()),
-                "-U",
-                server.login().user(),
+                "-d",
+                source,
                 "-w",
                 "-X",
                 "stream",
                 "--checkpoint=fast"));
     slot.ifPresent(name -> arguments.addAll(List.of("-S", name)));
-    return server
-        .programs()
-        .command(PROGRAM, arguments)
-        .withEnvironment(environment())
-        .within(server.settings().cloneTimeout());
-  }
-
-  private Map<String, String> environment() {
-    ImmutableMap.Builder<String, String> environment = ImmutableMap.builder();
-    environment.put("PGAPPNAME", server.instanceId());
-    environment.put(
-        "PGCONNECT_TIMEOUT", String.valueOf(server.settings().connectTimeout().toSeconds()));
-    server.settings().sslmode().ifPresent(mode -> environment.put("PGSSLMODE", mode));
-    if (server.auth().hasPassword()) {
-      environment.put("PGPASSFILE", server.layout().passFile().toString());
-    }
-    return environment.buildOrThrow();
+    return server.programs().command(PROGRAM, arguments).within(server.settings().cloneTimeout());
   }
 }

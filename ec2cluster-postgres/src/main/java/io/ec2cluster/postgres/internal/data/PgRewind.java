@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfTree;
-import io.ec2cluster.postgres.internal.format.Conninfo;
 import io.ec2cluster.postgres.internal.server.ConfigFiles;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -128,18 +127,8 @@ final class PgRewind {
   }
 
   private String source() {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("host", primary.address());
-    parameters.put("port", String.valueOf(primary.port()));
-    parameters.put("user", server.login().user());
-    parameters.put("dbname", ServerConnection.DATABASE);
-    parameters.put(
-        "connect_timeout", String.valueOf(server.settings().connectTimeout().toSeconds()));
-    parameters.put("application_name", "ec2cluster");
-    if (server.auth().hasPassword()) {
-      parameters.put("passfile", server.layout().passFile().toString());
-    }
-    server.settings().sslmode().ifPresent(mode -> parameters.put("sslmode", mode));
-    return new Conninfo(parameters).text();
+    return SourceConninfo.of(server, primary, "ec2cluster")
+        .with("dbname", ServerConnection.DATABASE)
+        .text();
   }
 }

@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 public final class Rewind {
   private static final String NOTHING_TO_DO = "no rewind required";
 
+  /** libpq's words for it (source, fe-connect.c, fe-secure.c and fe-secure-openssl.c). */
+  private static final Pattern LOST_CONNECTION =
+      Pattern.compile("connect|could not (receive|send) data|SSL (SYSCALL )?error");
+
   private static final int TIMELINE_DIGITS = 8;
   private static final Pattern BACKUP_START =
       Pattern.compile("START WAL LOCATION: \\S+ \\(file ([0-9A-F]{24})\\)");
@@ -190,9 +194,7 @@ public final class Rewind {
       return Optional.empty();
     }
     String message = result.lastWords(4).strip();
-    if (result.timedOut()
-        || message.contains("connection to server")
-        || message.contains("connect")) {
+    if (result.timedOut() || LOST_CONNECTION.matcher(message).find()) {
       throw new EnvironmentException(
           "pg_rewind lost its primary, or was not done in time (postgres.clone-timeout): "
               + message

@@ -37,8 +37,13 @@ public record Conninfo(Map<String, String> parameters) {
 
   /** A copy with a parameter set, in its old place or at the end. */
   public Conninfo with(String keyword, String value) {
+    return with(Map.of(keyword, value));
+  }
+
+  /** The same for several parameters. */
+  public Conninfo with(Map<String, String> more) {
     Map<String, String> changed = new LinkedHashMap<>(parameters);
-    changed.put(keyword, value);
+    changed.putAll(more);
     return new Conninfo(changed);
   }
 

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
@@ -66,7 +67,7 @@ final class Dump {
               "--no-subscriptions",
               "--lock-wait-timeout=60000",
               "--file=" + archive,
-              "--dbname=" + source.url(database)),
+              "--dbname=" + source.url(database, Keepalives.forVersion(server.layout().version()))),
           Map.of("PGPASSFILE", passwords.toString(), "PGAPPNAME", application),
           "dumping the database '" + database + "'");
       restore(database, archive, restoring);

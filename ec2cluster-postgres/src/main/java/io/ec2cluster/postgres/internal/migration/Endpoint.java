@@ -10,6 +10,7 @@ import com.google.common.net.PercentEscaper;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.Conninfo;
 import java.net.URI;
@@ -117,8 +118,16 @@ record Endpoint(
 
   /** The URL of a database, without the password. It is ASCII, so it suits any locale. */
   String url(String database) {
+    return url(database, Map.of());
+  }
+
+  /** The same with more of libpq's parameters. */
+  String url(String database, Map<String, String> more) {
+    Map<String, String> parameters = new Conninfo(tls).with(more).parameters();
     String query =
-        Joiner.on('&').withKeyValueSeparator('=').join(Maps.transformValues(tls, ESCAPER::escape));
+        Joiner.on('&')
+            .withKeyValueSeparator('=')
+            .join(Maps.transformValues(parameters, ESCAPER::escape));
     return "postgresql://%s@%s/%s%s"
         .formatted(escaped(user), this, escaped(database), query.isEmpty() ? "" : "?" + query);
   }
@@ -136,6 +145,8 @@ record Endpoint(
             .with("user", user)
             .with("dbname", database)
             .with("connect_timeout", CONNECT_SECONDS)
+            // wal_receiver_timeout does not cover the first copy of a table.
+            .with(Keepalives.WHILE_RECEIVING)
             // Values travel as text. From version 15 on a subscriber asks for these forms itself.
             .with("options", "-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3");
     return password.map(secret -> plain.with("password", secret.reveal())).orElse(plain);

@@ -183,6 +183,28 @@ class RejoinIT {
     assertThat(siblings("rewinding", "old")).isEmpty();
   }
 
+  /** What libpq says when keepalives or retransmissions go unanswered, or TLS is cut. */
+  @Test
+  void aRewindThatLosesItsPrimaryIsRepeatedAndNoReasonForAFreshCopy() throws IOException {
+    found();
+    diverge("fast");
+    Path bin = cluster.binWith("pg_rewind", "");
+    Node cutOff = cluster.again(former, s -> s.binDirectory(bin));
+
+    for (String words :
+        List.of(
+            "could not receive data from server: Connection timed out",
+            "could not send data to server: No route to host",
+            "SSL SYSCALL error: EOF detected")) {
+      TestCluster.script(bin.resolve("pg_rewind"), "echo '" + words + "' >&2; exit 1");
+      RunResult result = cluster.run(steps(cutOff, new Rejoining(true, false)));
+      assertThat(result.message()).contains("pg_rewind lost its primary", words);
+    }
+
+    assertFollows(rejoin(Rejoining.inPlace()));
+    assertThat(siblings("rewinding", "old")).isEmpty();
+  }
+
   @Test
   void logThatIsGoneAndRightsThatAreMissingAreNamedAndOldDataMayBeDiscarded() throws IOException {
     found();
