@@ -263,7 +263,7 @@ final class InitPlan {
       if (automatic) {
         new BaseCopyLock(context).addTo(plan);
       }
-      plan.steps(steps.demoting(node.rejoin(assignment, how)));
+      plan.steps(steps.demoting(node.rejoin(assignment, how), assignment));
     } else {
       plan.steps(steps.prepare(Role.REPLICA, assignment));
     }

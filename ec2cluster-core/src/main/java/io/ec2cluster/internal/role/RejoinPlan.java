@@ -81,7 +81,7 @@ final class RejoinPlan {
       steps.become(plan, Role.REPLICA);
     } else {
       ReaderPool.find(context, node).ifPresent(pool -> planPoolLeave(plan, pool));
-      plan.steps(node.stop()).steps(steps.demoting(node.rejoin(assignment, how)));
+      plan.steps(node.stop()).steps(steps.demoting(node.rejoin(assignment, how), assignment));
       if (dataEpoch.isOutdatedBy(record)) {
         plan.step(dataEpoch.step(assignment));
       }

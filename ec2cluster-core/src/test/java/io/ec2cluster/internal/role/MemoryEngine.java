@@ -14,6 +14,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
 
   /** In a handover it stops in two parts. */
   boolean lingers;
+
+  /** Its copy and its rewind wait for a primary that never answers. */
+  boolean primaryIsSilent;
 
   Runnable beforeVerify = () -> {};
   Runnable beforePromote = () -> {};
@@ -265,6 +269,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
         .action(
             context -> {
               acts.add(name);
+              if (primaryIsSilent && Set.of("prepare replica", "demote").contains(name)) {
+                context.await("the primary to answer", Duration.ofHours(1), () -> false);
+              }
               if (failingAct.equals(Optional.of(name))) {
                 throw new EnvironmentException(name + " fails, as the test wants it");
               }

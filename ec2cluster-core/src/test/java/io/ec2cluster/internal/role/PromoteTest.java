@@ -31,6 +31,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code promote} through the facade, over a zone and engines in memory. */
 class PromoteTest {
@@ -134,18 +136,38 @@ class PromoteTest {
   @Test
   void aReplicaStopsWaitingWhenItsPrimaryIsReplaced() {
     cluster.engine(3).unfit = Optional.of("it does not stream");
-    cluster.time.after(
-        Duration.ofSeconds(20),
-        () -> {
-          cluster.terminate(1);
-          assertThat(promote(2).outcome()).isEqualTo(Outcome.DONE);
-        });
+    replaceThePrimarySoon();
 
     Report report = cluster.run(3, "rejoin", new RejoinOptions(false, false));
 
     assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
     assertThat(report.message()).contains("i-1 was replaced meanwhile by i-2");
     assertThat(cluster.engine(3).running).contains(Role.REPLICA);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"init", "rejoin"})
+  void aCopyOrRewindStopsWaitingWhenItsPrimaryIsReplaced(String operation) {
+    cluster.engine(3).running = Optional.empty();
+    cluster.engine(3).primaryIsSilent = true;
+    replaceThePrimarySoon();
+    Record options =
+        operation.equals("init") ? InitOptions.defaults() : new RejoinOptions(false, false);
+
+    Report report = cluster.run(3, operation, options);
+
+    assertThat(report.message()).contains("i-1 was replaced meanwhile by i-2");
+    cluster.engine(3).primaryIsSilent = false;
+    assertThat(cluster.run(3, operation, options).outcome()).isEqualTo(Outcome.DONE);
+  }
+
+  private void replaceThePrimarySoon() {
+    cluster.time.after(
+        Duration.ofSeconds(20),
+        () -> {
+          cluster.terminate(1);
+          assertThat(promote(2).outcome()).isEqualTo(Outcome.DONE);
+        });
   }
 
   @Test

@@ -117,7 +117,10 @@ public final class RoleSteps {
 
   /** Prepares the engine for a role. */
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
-    return hooks.around(HookPhase.PREPARE, node.prepare(role, assignment));
+    List<Step> steps = node.prepare(role, assignment);
+    return hooks.around(
+        HookPhase.PREPARE,
+        role == Role.REPLICA ? ReplicaStepContext.around(steps, context, assignment) : steps);
   }
 
   /** Starts the engine in a role. Each start is announced to the back end first. */
@@ -158,9 +161,12 @@ public final class RoleSteps {
   }
 
   /** Adds hooks to the steps that turn a former primary into a replica. */
-  public List<Step> demoting(List<Step> demotion) {
+  public List<Step> demoting(List<Step> demotion, Supplier<Assignment> assignment) {
     List<Step> steps =
-        new ArrayList<>(before(demotion, new WriteFenceRelease(context)::liftForRepair));
+        new ArrayList<>(
+            before(
+                ReplicaStepContext.around(demotion, context, assignment),
+                new WriteFenceRelease(context)::liftForRepair));
     if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
       steps.add(
           Step.named("report what was lost")
@@ -216,12 +222,6 @@ public final class RoleSteps {
   public static List<Step> follow(
       OperationContext context, EngineNode node, Supplier<Assignment> assignment) {
     return ReplicaStepContext.around(node.follow(assignment), context, assignment);
-  }
-
-  /** The same steps of a replica, which fail instead of waiting once its primary is replaced. */
-  public static List<Step> whilePrimaryLasts(
-      OperationContext context, List<Step> steps, Supplier<Assignment> assignment) {
-    return ReplicaStepContext.around(steps, context, assignment);
   }
 
   private Step joining(DnsName name, Duration deadline) {

@@ -111,8 +111,7 @@ public final class HandoverPlan {
   /** Brings the former primary back as a replica. */
   public static Afterwards follow(OperationContext context, EngineNode node) {
     return (plan, steps, replica) -> {
-      plan.steps(
-          steps.demoting(RoleSteps.whilePrimaryLasts(context, node.demote(replica), replica)));
+      plan.steps(steps.demoting(node.demote(replica), replica));
       steps.startReplica(plan, replica, context.settings().roleDeadline());
     };
   }
@@ -218,7 +217,7 @@ public final class HandoverPlan {
   private Step offer(HandoverInvitation invitation, FinalPosition last) {
     return Step.named("offer the role")
         .description(
-            "Write into the role record that %s may take the role within %s"
+            "Write into the role record that %s may take over within %s"
                 .formatted(invitation.chosen().instanceId(), Durations.round(options.deadline())))
         .action(
             step -> {
@@ -287,11 +286,11 @@ public final class HandoverPlan {
     while (!isDecided(remote)) {
       if (limit.isOver()) {
         step.note(
-            "%s did not take the role within %s"
+            "%s did not take over within %s"
                 .formatted(chosen.instanceId(), TimeLimit.rounded(options.deadline())));
         return;
       }
-      step.progress(limit.words("waiting for " + chosen.instanceId() + " to take the role"));
+      step.progress(limit.words("waiting for " + chosen.instanceId() + " to take over"));
       RoleOffer.pause(remote, step);
     }
   }
@@ -307,7 +306,7 @@ public final class HandoverPlan {
     if (now.isPresent() && isOwn(now.get()) && now.get().previous().isPresent()) {
       // The agent needs this node's lock for that.
       throw new DeadlineException(
-          "the candidate has not finished its promotion, so this node's agent takes the role back: see 'ec2cluster status'");
+          "the candidate has not finished its promotion, so this node's agent makes it the primary again: see 'ec2cluster status'");
     }
     return now.isEmpty() || now.get().state() != RoleState.CLAIMED;
   }
@@ -322,7 +321,7 @@ public final class HandoverPlan {
     if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
       plan.step(
           Step.named("retire the write lease")
-              .description("Notify this node's agent and watchdog that the role was given away")
+              .description("Notify this node's agent and watchdog that it is no longer the primary")
               .action(
                   step -> {
                     WriteLeaseFile.of(context).retire();

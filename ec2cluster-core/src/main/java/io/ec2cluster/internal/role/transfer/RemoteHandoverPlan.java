@@ -169,7 +169,7 @@ public final class RemoteHandoverPlan {
 
   private static RefusedException notPublished(RoleRecord record) {
     return new RefusedException(
-        "only a published primary hands its role over; the record names %s, %s: see 'ec2cluster status'"
+        "only an established primary can hand over, and the role record names %s, %s: see 'ec2cluster status'"
             .formatted(record.owner(), record.state().label()));
   }
 
