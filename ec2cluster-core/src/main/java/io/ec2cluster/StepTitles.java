@@ -86,6 +86,7 @@ public final class StepTitles {
               "apply a change of the members' password, if there is one")
           .put("let the other replicas follow", "have the other replicas follow the new primary")
           .put("let commits wait for replicas", "set the synchronous replicas")
+          .put("name the new founding", "give up the old cluster and choose the new one's members")
           .put("look for unread data", "check for data files that Redis would not load")
           .buildOrThrow();
 

@@ -31,7 +31,7 @@ final class ManualExamples {
                   "Wait for the primary's handover, which is started there."))
           .putAll(
               "handover",
-              of("ec2cluster handover --dry-run", "Show to whom the role would go, and how."),
+              of("ec2cluster handover --dry-run", "Show which replica would take over, and how."),
               of("ec2cluster handover", "Swap the roles of the primary and a replica."))
           .putAll("reload", of("ec2cluster reload", "Apply the changed configuration file here."))
           .putAll(

@@ -11,7 +11,7 @@ public record LeaveOptions(
             defaultValue = "false")
         boolean last,
     @Setting(
-            value = "on the primary: hand its role over to the most advanced replica first",
+            value = "on the primary: hand over to the most advanced replica first",
             defaultValue = "false")
         boolean handover,
     @Setting(value = "even if no healthy replica is left in the pool", defaultValue = "false")

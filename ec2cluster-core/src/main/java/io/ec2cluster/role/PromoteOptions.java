@@ -17,7 +17,7 @@ public record PromoteOptions(
                     + "data; what only that node has is lost",
             defaultValue = "false")
         boolean force,
-    @Setting("wait this long for a primary that hands its role over to this node")
+    @Setting("wait this long for a primary that hands over to this node")
         Optional<Duration> awaitOffer) {
   /** Promotes this node, without force or fencing. */
   public static PromoteOptions plain() {

@@ -75,7 +75,7 @@ final class PromotionRules {
                   "this node held the role last and gave it back: 'ec2cluster init' takes it again");
       case HANDOVER ->
           new Refuse(
-              "this node is handing the role over to "
+              "this node is handing over to "
                   + record.handover().map(Handover::candidate).orElse("another")
                   + ": run 'ec2cluster promote' there, or 'ec2cluster init' here, which takes it back");
     };
@@ -101,9 +101,7 @@ final class PromotionRules {
         offered ? List.of() : doubts(record),
         position,
         now,
-        offered
-            ? record.owner() + " hands the role over to this node"
-            : "taken from " + described(record));
+        offered ? record.owner() + " hands over to this node" : "taken from " + described(record));
   }
 
   /** The owners that may still write, according to this record. */

@@ -91,7 +91,7 @@ final class RoleRules {
   private Verdict ownClaim(RoleView view, RoleRecord record, Instant now) {
     if (record.previous().isPresent()) {
       return new Refuse(
-          "this node was taking over the role when it stopped: finish with 'ec2cluster promote'");
+          "this node was being promoted when it stopped: finish with 'ec2cluster promote'");
     }
     if (record.everPublished()) {
       return withOwnData(record).orElseGet(() -> again(Grounds.RESUME, record, now));
@@ -117,7 +117,7 @@ final class RoleRules {
     }
     return new Wait(
         record.owner()
-            + " is handing the role over; 'ec2cluster promote' on the candidate takes it up");
+            + " is handing over; 'ec2cluster promote' on the chosen replica completes that");
   }
 
   private Verdict free(RoleView view, RoleRecord record, Instant now) {

@@ -197,7 +197,7 @@ public final class RoleTransfer {
         .orElseThrow(
             () ->
                 new RefusedException(
-                    "only the published primary hands the role over; the record names "
+                    "only an established primary can hand over, and the role record names "
                         + RoleStore.described(view)));
   }
 

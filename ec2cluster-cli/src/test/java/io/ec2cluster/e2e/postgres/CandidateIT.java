@@ -103,7 +103,7 @@ class CandidateIT {
         .contains("on i-12 the disk of " + replica.data() + " is full: it has no inodes left");
     ToolResult handover = nodes.start(primary, "handover").await();
     assertThat(handover.exitCode()).isNotZero();
-    assertThat(handover.toString()).contains("i-12 cannot take the role, because the disk");
+    assertThat(handover.toString()).contains("i-12 cannot become the primary, because the disk");
     assertThat(nodes.primaryAddress()).contains(primary.address());
     assertThat(shell("rm -r \"$0/rest\"", replica.data())).isTrue();
     agent(replica).await("/failover", OK);

@@ -280,7 +280,7 @@ class RedisFailoverIT {
         assertThat(nodes.run(first, "status").toString()).contains("'ec2cluster promote' on i-12");
         assertThat(nodes.run(first, "lease", "show").output()).contains("\"published\"");
       } else {
-        agent.awaitOutput("is offered the role");
+        agent.awaitOutput("is asked to take over");
         ToolRun unused = nodes.start(second, "agent");
         talk(second).await("/primary", OK);
         talk(first).await("/replica", OK);

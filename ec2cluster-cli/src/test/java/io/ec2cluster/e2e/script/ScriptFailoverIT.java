@@ -306,7 +306,7 @@ class ScriptFailoverIT {
 
     assertThat(handover.expect(4).toString())
         .contains("no volume", "is the primary again")
-        .doesNotContain("took the role within");
+        .doesNotContain("did not take over within");
     awaitSuccessor(12);
     assertThat(nodes.node(11).resolve("running")).exists();
   }
@@ -317,7 +317,7 @@ class ScriptFailoverIT {
   void failoverIsArmedAgainAfterAHandoverWasKilled() throws Exception {
     startAgents();
     ToolRun handover = nodes.start(11, "handover", "--candidate-waits");
-    handover.awaitOutput("to say that it takes the role");
+    handover.awaitOutput("to get ready to take over");
     Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("token=", "invited="));
     nodes.run(12, "failover").expect(0);
 

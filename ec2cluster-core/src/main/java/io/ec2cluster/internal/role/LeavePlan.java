@@ -92,7 +92,7 @@ final class LeavePlan {
                             + ": this node is in no cluster that it could leave"));
     if (options.last() && options.handover()) {
       throw new UsageException(
-          "--last and --handover: the last member has nobody to hand its role over to; give one of"
+          "--last and --handover: the last member has nobody to hand over to; give one of"
               + " them");
     }
     Plan.Builder plan = Plan.builder();
@@ -274,7 +274,7 @@ final class LeavePlan {
     }
     if (!options.handover()) {
       throw new RefusedException(
-          ("this node is the primary (%s) and has replicas: %s. --handover gives its role to "
+          ("this node is the primary (%s) and has replicas: %s. --handover hands over to "
                   + "the most advanced of them first; or run 'ec2cluster handover', then 'ec2cluster "
                   + "leave' again")
               .formatted(record.state().label(), named(others)));

@@ -80,7 +80,7 @@ public final class RecoveryPlans {
   public static Change<NoSettings> offer(RoleEngine engine, Position floor) {
     return change(
         "handover",
-        "Offer the role to a replica that has more than this node's files",
+        "Hand over to a replica that has more than this node's files",
         context -> isDown(engine.node(context)),
         context -> {
           EngineNode node = engine.node(context);
@@ -137,7 +137,9 @@ public final class RecoveryPlans {
               transfer.offer(
                   transfer.observe(), new Handover(floor.recorded(), member.instanceId(), until));
               step.note(
-                  member + " has more data than this node's files, and is offered the role" + loss);
+                  member
+                      + " has more data than this node's files, and is asked to take over"
+                      + loss);
             });
   }
 
@@ -145,7 +147,7 @@ public final class RecoveryPlans {
   public static Change<NoSettings> handOverStopped(RoleEngine engine) {
     return change(
         "handover",
-        "Hand the role over, because the server does not start again",
+        "Hand over, because the server does not start again",
         context -> isDown(engine.node(context)) && isOwner(context),
         context -> RoleOperations.handover(engine, context, HandoverOptions.plain()));
   }

@@ -288,11 +288,11 @@ final class RestorePlan {
     }
     if (own && now.get().previous().isPresent()) {
       throw new RefusedException(
-          "this node was taking over the role when it stopped: finish with 'ec2cluster promote' first");
+          "this node was being promoted when it stopped: finish with 'ec2cluster promote' first");
     }
     if (!view.record().map(RoleRecord::epoch).equals(record.map(RoleRecord::epoch))) {
       throw new RefusedException(
-          "the role has moved meanwhile: see 'ec2cluster status', and run this again");
+          "the primary has changed meanwhile: see 'ec2cluster status', and run this again");
     }
     return view;
   }

@@ -95,8 +95,7 @@ public final class RoleOperations {
             (context, options) -> status(engine, context, options)),
         new Change<>(
             "promote",
-            "Make this replica the primary, once the old one is proven to be gone or hands its role"
-                + " over",
+            "Make this replica the primary, once the old one is proven to be gone or hands over",
             PromoteOptions.class,
             new DelegatingPlanner<PromoteOptions>() {
               @Override
@@ -114,7 +113,7 @@ public final class RoleOperations {
             options -> options.awaitOffer().orElse(SHORTLY)),
         byHand(
             "handover",
-            "Hand the role of the primary to a replica without losing data, and become its replica",
+            "Switch over to a replica without losing data, and become its replica",
             HandoverOptions.class,
             new DelegatingPlanner<>() {
               @Override

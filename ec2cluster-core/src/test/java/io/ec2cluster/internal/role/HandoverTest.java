@@ -168,7 +168,7 @@ class HandoverTest {
     Report report = handover(Optional.of("i-2"));
 
     assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-    assertThat(report.message()).contains("nobody took the role", "primary again");
+    assertThat(report.message()).contains("no replica took over", "primary again");
     assertThat(cluster.engine(1).running).contains(Role.PRIMARY);
     assertThat(cluster.targets(PRIMARY)).containsExactly("10.0.0.1");
     assertThat(cluster.lease()).contains("published", "i-1 at");
@@ -223,7 +223,7 @@ class HandoverTest {
     Report report = handover(Optional.empty());
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.REFUSED);
-    assertThat(report.message()).contains("i-3 cannot take the role over", "no-promote");
+    assertThat(report.message()).contains("i-3 cannot take over", "no-promote");
     assertThat(cluster.engine(1).acts).isEmpty();
     assertThat(cluster.view().record().orElseThrow().invitation()).isEmpty();
   }
@@ -306,7 +306,7 @@ class HandoverTest {
     Report report = handover(Optional.of("i-2"));
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.REFUSED);
-    assertThat(report.message()).contains("i-2 cannot take the role over", "would evict keys");
+    assertThat(report.message()).contains("i-2 cannot take over", "would evict keys");
     assertThat(cluster.engine(1).acts).isEmpty();
   }
 
@@ -379,7 +379,7 @@ class HandoverTest {
     Report report = handover(Optional.of("i-2"));
 
     assertThat(report.outcome()).isEqualTo(Outcome.REFUSED);
-    assertThat(report.message()).contains("i-2 cannot take the role over", "NODE");
+    assertThat(report.message()).contains("i-2 cannot take over", "NODE");
     assertThat(cluster.engine(1).acts).isEmpty();
   }
 

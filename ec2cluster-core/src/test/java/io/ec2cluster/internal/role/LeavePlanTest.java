@@ -168,7 +168,7 @@ class LeavePlanTest {
     assertThatThrownBy(() -> first.run("leave", LEAVE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("i-2, i-3, i-4")
-        .hasMessageContaining("--handover gives its role");
+        .hasMessageContaining("--handover hands over");
     assertThatThrownBy(() -> first.run("leave", LAST))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("other members: i-2, i-3, i-4");

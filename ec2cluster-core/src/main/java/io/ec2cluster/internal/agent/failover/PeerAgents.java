@@ -231,7 +231,7 @@ final class PeerAgents implements Peers {
   }
 
   private void checkReachability(Member member) {
-    if (isYes("failover candidate " + member.instanceId(), agent(member).checkReachability())) {
+    if (isYes("failover candidate " + member.instanceId(), reachability(member))) {
       attended.put(member.instanceId(), time.nanos());
       if (heartbeats.holdsRole() && !zones.containsKey(member.instanceId())) {
         facts(member).ifPresent(told -> zones.put(member.instanceId(), told.zone()));
@@ -240,6 +240,16 @@ final class PeerAgents implements Peers {
     if (resolving.add(member.instanceId())) {
       resolve(member);
     }
+  }
+
+  private AgentClient.CallResult reachability(Member member) {
+    AgentClient.CallResult reply = agent(member).checkReachability();
+    return reply.verdict() == AgentClient.Status.ABSENT
+        ? new AgentClient.CallResult(
+            reply.verdict(),
+            reply.reason()
+                + ". That node cannot take over without its agent, which may just be starting")
+        : reply;
   }
 
   private void resolve(Member member) {

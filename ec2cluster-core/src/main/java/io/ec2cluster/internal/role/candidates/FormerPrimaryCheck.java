@@ -59,7 +59,7 @@ public final class FormerPrimaryCheck {
             doubt.owner()
                 + " answers as the primary ("
                 + standing.description()
-                + "): hand its role over instead, with 'ec2cluster handover --to "
+                + "): hand over instead, with 'ec2cluster handover --to "
                 + context.cloud().metadata().instanceId()
                 + "' there; nothing overrides this");
       }
@@ -94,7 +94,7 @@ public final class FormerPrimaryCheck {
     List<RoleRecord> open = open();
     if (!force && !open.isEmpty()) {
       throw new RefusedException(
-          "%s came back while its role was taken over (%s): the role is given back to it"
+          "%s came back during this promotion (%s), so it stays the primary"
               .formatted(open.get(0).owner(), found(open.get(0))));
     }
   }

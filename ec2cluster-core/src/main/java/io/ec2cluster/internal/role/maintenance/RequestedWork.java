@@ -107,7 +107,7 @@ public final class RequestedWork {
         .step(
             Step.named("let the primary hand over")
                 .description(
-                    "Ask the agent of %s to hand its role to %s"
+                    "Ask the agent of %s to hand over to %s"
                         .formatted(record.owner(), to.orElse("the most advanced replica")))
                 .check(
                     step ->

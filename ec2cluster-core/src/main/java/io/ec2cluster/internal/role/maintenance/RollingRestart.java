@@ -226,7 +226,7 @@ public final class RollingRestart {
     usual.step(
         Step.named("hand over")
             .description(
-                "Move the role from "
+                "Hand over from "
                     + primary
                     + " to a replica, and start the old primary as its replica")
             .check(step -> isDue(primary) ? Check.State.NEEDED : Check.State.DONE)
@@ -316,7 +316,7 @@ public final class RollingRestart {
     return Step.named("restart " + member.instanceId() + how)
         .description(
             member.equals(primary)
-                ? "Restart the primary with its clients paused; it keeps its role"
+                ? "Restart the primary with its clients paused; it stays the primary"
                 : "Let "
                     + member
                     + " leave the pool unless it is the last in it, restart, catch up and come back")

@@ -88,7 +88,7 @@ final class FinalPosition {
         .action(
             step -> {
               if (leftToCandidate.getAsBoolean()) {
-                step.progress("its agent checks that before it takes the role");
+                step.progress("its agent checks that before it takes over");
               } else {
                 awaitReceived(candidate.get(), step);
               }
@@ -112,7 +112,7 @@ final class FinalPosition {
   private Optional<Position> ofStopped() {
     Standing standing = node.standing();
     if (!isKnown(standing)) {
-      throw new EnvironmentException(notInOrder(standing) + ": the role is not offered");
+      throw new EnvironmentException(notInOrder(standing) + ": no replica is asked to take over");
     }
     return standing.position();
   }

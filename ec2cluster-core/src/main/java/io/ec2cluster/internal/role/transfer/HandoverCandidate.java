@@ -75,7 +75,7 @@ final class HandoverCandidate {
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        "no member of the replica pool can take the role over:\n" + table.text()));
+                        "no member of the replica pool can take over:\n" + table.text()));
     return checked(named, roster, table);
   }
 
@@ -178,14 +178,13 @@ final class HandoverCandidate {
     // A candidate may be slightly behind, because the primary waits until it has all data.
     if (!candidate.isEligible() && !candidate.is(CandidateRow.Rank.BEHIND)) {
       throw new RefusedException(
-          named + " cannot take the role over: " + candidate.why() + "\n" + table.text());
+          named + " cannot take over: " + candidate.why() + "\n" + table.text());
     }
     // In an emergency such a node is better than none, but a handover can wait.
     Optional<String> problem = table.problem(named);
     if (problem.isPresent()) {
       throw new RefusedException(
-          "%s cannot take the role over: it runs as a replica, and %s"
-              .formatted(named, problem.get()));
+          "%s cannot take over: it runs as a replica, and %s".formatted(named, problem.get()));
     }
     requireFollowing(member, table);
     return member;

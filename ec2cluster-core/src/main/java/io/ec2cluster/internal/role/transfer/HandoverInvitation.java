@@ -72,7 +72,7 @@ final class HandoverInvitation {
     context.progress().progress(instructions());
     return Step.named("see that the candidate is there")
         .description(
-            "Ask by the role record who takes the role, and wait until %s answers, at most %s; this primary goes on meanwhile"
+            "Wait until %s is ready to take over, for at most %s; this primary keeps running meanwhile"
                 .formatted(whom(), TimeLimit.rounded(options.deadline())))
         .undo(step -> transfer.disinvite())
         .action(step -> invite(view, step));
@@ -140,10 +140,10 @@ final class HandoverInvitation {
         accepted = Optional.of(now);
       } else if (limit.isOver()) {
         throw new DeadlineException(
-            "nobody was there to take the role within %s: nothing was stopped, and this node goes on as the primary. Run %s on %s, and while that waits this command again; an older ec2cluster there cannot answer"
+            "no replica was ready to take over within %s: nothing was stopped, and this node goes on as the primary. Run %s on %s, and repeat this command while that one waits. An older ec2cluster there cannot answer"
                 .formatted(TimeLimit.rounded(options.deadline()), candidates.waiting(), whom()));
       } else {
-        step.progress(limit.words("waiting for " + whom() + " to say that it takes the role"));
+        step.progress(limit.words("waiting for " + whom() + " to get ready to take over"));
         RoleOffer.pause(call, step);
       }
     }

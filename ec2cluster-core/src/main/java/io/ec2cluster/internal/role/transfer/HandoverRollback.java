@@ -97,11 +97,12 @@ final class HandoverRollback {
         .flatMap(RoleRecord::previous)
         .isPresent()) {
       step.notDone(
-          "an agent is taking the role, and the agents do the rest: see 'ec2cluster status'");
+          "a replica is already taking over, and the agents do the rest: see 'ec2cluster status'");
       return;
     }
     if (!isWonBack(step)) {
-      step.notDone("the role went to another node: run 'ec2cluster handover' again to follow it");
+      step.notDone(
+          "another node has become the primary: run 'ec2cluster handover' again to follow it");
       return;
     }
     NestedStepContext.run(asPrimary(), step);
@@ -129,14 +130,14 @@ final class HandoverRollback {
                 .action(
                     step -> {
                       throw new DeadlineException(
-                          "nobody took the role: this node is the primary again. Running again is safe");
+                          "no replica took over, so this node is the primary again. It is safe to repeat the command");
                     }));
   }
 
   private void take(StepContext step) throws InterruptedException {
     if (!isWonBack(step)) {
       throw new EnvironmentException(
-          "the role was taken after all: run 'ec2cluster handover' again, which"
+          "a replica has taken over after all: run 'ec2cluster handover' again, which"
               + " brings this node back as a replica");
     }
     context.reportRole(Role.PRIMARY, tenure.orElseThrow().record().epoch());

@@ -126,7 +126,7 @@ public final class PromotePlan {
                     .withAction(step -> offer.await(step, timeout.get(), this::requireAble)))
             .step(
                 Step.named("take the role")
-                    .description("Wait until this node's agent has taken the role and published it")
+                    .description("Wait until this node's agent has made it the primary")
                     .action(step -> awaitAgent(new AgentCall(context, agent), step)))
             .build());
   }
@@ -200,7 +200,7 @@ public final class PromotePlan {
             .whyNotPromotable();
     if (obstacle.isPresent()) {
       throw new RefusedException(
-          "%s cannot take the role, because %s: make room there, or hand over to another replica"
+          "%s cannot become the primary, because %s: make room there, or hand over to another replica"
               .formatted(candidate.self().instanceId(), obstacle.get()));
     }
   }
@@ -241,8 +241,7 @@ public final class PromotePlan {
   private Step awaitOffer(Duration timeout) {
     return Step.named("wait for the offer")
         .description(
-            "Wait until the primary hands its role over to this node, at most "
-                + Durations.round(timeout))
+            "Wait until the primary hands over to this node, at most " + Durations.round(timeout))
         .action(
             step -> {
               offer.await(step, timeout, this::requireAble);
@@ -297,7 +296,7 @@ public final class PromotePlan {
       throw new RefusedException(
           "the engine runs here as a primary ("
               + probe.description()
-              + ") though the role is another's: stop it, and run 'ec2cluster rejoin'");
+              + ") although another node is the primary: stop it, and run 'ec2cluster rejoin'");
     }
   }
 
@@ -342,7 +341,7 @@ public final class PromotePlan {
 
   private Step recheckStep() {
     return Step.named("look at the old primary again")
-        .description("Give the role back if the old primary came back meanwhile")
+        .description("Stop the promotion if the old primary has come back")
         .action(step -> preconditions().doubts().requireStillGone());
   }
 }

@@ -111,12 +111,12 @@ public final class RoleOffer {
         able.accept(view);
         accept(view, step);
       } else {
-        step.progress(limit.words("waiting for the primary to hand its role over"));
+        step.progress(limit.words("waiting for the primary to hand over"));
       }
       if (limit.isOver()) {
         throw new DeadlineException(
-            ("waited %s for the primary to hand its role over to this node without success: run %s "
-                    + "there, and meanwhile this again")
+            ("waited %s for the primary to hand over to this node, without success: run %s "
+                    + "there, and run this command again while that one waits")
                 .formatted(TimeLimit.rounded(timeout), handover));
       }
       step.time().sleep(PAUSE);
@@ -127,7 +127,7 @@ public final class RoleOffer {
   private void accept(RoleView view, StepContext step) {
     try {
       transfer.accept(view);
-      step.progress("this node is there: the primary stops, and hands its role over");
+      step.progress("this node is ready: the primary now stops and hands over");
     } catch (EnvironmentException changed) {
       step.progress("the primary is not answered yet: " + changed.getMessage());
     }
@@ -135,7 +135,7 @@ public final class RoleOffer {
 
   /** Tells the user which command to run on the primary while this node waits. */
   String instructions(RoleView view, Duration timeout) {
-    return "this node waits up to %s for %s to hand its role over; run there, unless it does so already: %s"
+    return "this node waits up to %s for %s to hand over. Run this there, if you have not yet: %s"
         .formatted(
             TimeLimit.rounded(timeout),
             view.record().map(now -> now.owner().toString()).orElse("the primary"),

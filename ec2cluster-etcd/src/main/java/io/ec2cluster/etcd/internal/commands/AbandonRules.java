@@ -12,10 +12,19 @@ public final class AbandonRules {
   /** Why the cluster must not be restored from a snapshot; empty if it may be. */
   public static Optional<String> againstRestore(
       Optional<FoundingRecord> record, ProbeResults sighting, String self, Instant now) {
+    return againstReplacing("is restored over it", record, sighting, self, now);
+  }
+
+  private static Optional<String> againstReplacing(
+      String how,
+      Optional<FoundingRecord> record,
+      ProbeResults sighting,
+      String self,
+      Instant now) {
     if (!sighting.clusters().isEmpty()) {
       return Optional.of(
-          "cluster %s answers with a quorum: nothing is lost, and nothing is restored over it. Single keys come back from a snapshot that is restored elsewhere"
-              .formatted(sighting.clusters().get(0).clusterId()));
+          "cluster %s answers with a quorum: nothing is lost, and nothing %s. To get single keys back, restore a snapshot elsewhere"
+              .formatted(sighting.clusters().get(0).clusterId(), how));
     }
     return sighting.refused().or(() -> record.flatMap(found -> againstRestore(found, self, now)));
   }
@@ -41,7 +50,6 @@ public final class AbandonRules {
     if (record.isEmpty() && sighting.clusters().isEmpty()) {
       return Optional.of("no cluster has been created yet: run 'ec2cluster etcd run' on the nodes");
     }
-    return againstRestore(record, sighting, self, now)
-        .map(message -> message.replace("is restored over it", "is created in its place"));
+    return againstReplacing("is created in its place", record, sighting, self, now);
   }
 }

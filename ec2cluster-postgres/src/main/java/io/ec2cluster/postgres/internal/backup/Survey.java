@@ -75,7 +75,7 @@ record Survey(
       } else if (set.hasDamagedPages()) {
         flaws.put(
             set.id(),
-            "pages of the primary's data have wrong checksums. Hand the role to a replica and rebuild this node, or restore an earlier backup");
+            "pages of the primary's data have wrong checksums. Hand over to a replica and rebuild this node, or restore an earlier backup");
       }
     }
     return new Catalog(
