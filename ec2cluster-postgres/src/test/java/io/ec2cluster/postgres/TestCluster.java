@@ -13,6 +13,7 @@ import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.TemplateSyntax;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.node.NodeContext;
@@ -23,6 +24,7 @@ import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.local.LocalCloud;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
+import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Role;
@@ -58,6 +60,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Nodes of one cluster on loopback addresses, with real servers, over the local back end. Closing
@@ -195,6 +198,11 @@ public final class TestCluster implements AutoCloseable {
 
   public EngineNode engine(Node node, Machine machine) {
     return new PostgresEngine(machine).node(context(node, processes));
+  }
+
+  /** A node's server, for tests of what is below the engine. */
+  public Server server(Node node) {
+    return PostgresNode.server(context(node, processes), node.settings(), Machine.current());
   }
 
   public OperationContext context(Node node, Commands commands) {
@@ -424,14 +432,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private String logTails() {
-    StringBuilder text = new StringBuilder();
-    for (Path log :
-        nodes.stream().map(node -> node.data().resolveSibling("data.log")).distinct().toList()) {
-      List<String> lines = OwnedFiles.read(log).lines().toList();
-      text.append('\n').append(log).append(":\n");
-      text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size())));
-    }
-    return text.toString();
+    return nodes.stream()
+        .map(node -> node.data().resolveSibling("data.log"))
+        .distinct()
+        .map(log -> LogTail.lastWords(log, LogTail.text(log, 0)))
+        .collect(Collectors.joining());
   }
 
   private static void pause() {

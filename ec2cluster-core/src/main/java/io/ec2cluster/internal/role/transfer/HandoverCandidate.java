@@ -79,10 +79,7 @@ final class HandoverCandidate {
     return checked(named, roster, table);
   }
 
-  /**
-   * A command's first login also loads the driver, which on a busy machine can use up its time
-   * limit. So silence refuses a handover only when it is repeated.
-   */
+  /** A busy replica can miss one probe, so silence refuses a handover only when it is repeated. */
   private CandidateTable patientTable(PoolMembers roster, Optional<String> dataIdentity) {
     CandidateTable first = table(roster, dataIdentity);
     boolean refusesForSilence =

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 
 /**
@@ -84,7 +83,10 @@ public final class ServerConnection implements AutoCloseable {
     }
   }
 
-  /** The driver's properties. The time-out bounds every wait, and the login as a whole. */
+  /**
+   * The driver's properties. The time-out bounds every wait, and {@link Logins most logins} as a
+   * whole.
+   */
   public static Properties properties(
       ReplicationConnection.Address address, Duration timeout, String database) {
     Properties properties = new Properties();
@@ -107,10 +109,6 @@ public final class ServerConnection implements AutoCloseable {
 
   /** Connects once, with such properties. */
   public static Connection connect(Properties properties) throws SQLException {
-    Connection connection = new Driver().connect("jdbc:postgresql://", properties);
-    if (connection == null) {
-      throw new SQLException("the driver did not take its own URL");
-    }
-    return connection;
+    return Logins.OF_THIS_PROCESS.connect(properties);
   }
 }

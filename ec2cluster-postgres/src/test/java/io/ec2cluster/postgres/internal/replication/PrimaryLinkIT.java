@@ -6,12 +6,9 @@ import com.google.common.io.Closer;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Time;
-import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.plan.RunContext;
-import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
-import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;
 import java.io.IOException;
@@ -38,13 +35,7 @@ class PrimaryLinkIT {
           TestCluster.replicaOf(cluster.node(11), Optional.empty()).get().primary();
       silence(new InetSocketAddress(primary.address(), primary.port()), sockets);
       Node node = cluster.node(12, settings -> settings.connectTimeout(Duration.ofMinutes(10)));
-      ProcessCommands commands = new ProcessCommands(System.getenv());
-      Server server =
-          new Server(
-              cluster.context(node, commands),
-              node.settings(),
-              Machine.current(),
-              new LayoutFinder(node.settings(), Machine.current(), commands).find());
+      Server server = cluster.server(node);
       ProgressListener givingUp =
           new ProgressListener() {
             @Override

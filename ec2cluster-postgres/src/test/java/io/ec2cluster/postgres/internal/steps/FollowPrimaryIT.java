@@ -5,16 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.config.ClusterSettings.Synchronous;
-import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.plan.RunResult;
-import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
-import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
-import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
 import io.ec2cluster.role.Role;
@@ -155,12 +150,7 @@ class FollowPrimaryIT {
   @Test
   void commitsWaitForTheReplicasThatAreNamedUntilNoneIs() {
     cluster.configure(new Synchronous(1));
-    Server server =
-        new Server(
-            cluster.context(first, new ProcessCommands(System.getenv())),
-            first.settings(),
-            Machine.current(),
-            layout());
+    Server server = cluster.server(first);
 
     assertDone(
         cluster.run(
@@ -194,21 +184,8 @@ class FollowPrimaryIT {
   }
 
   private Step detachment(Duration timeout) {
-    Server replica =
-        new Server(
-            cluster.context(second, new ProcessCommands(System.getenv())),
-            second.settings(),
-            Machine.current(),
-            layout());
-    return new DetachReplica(replica, TestCluster.replicaOfPublished(first)).release(timeout);
-  }
-
-  private PostgresLayout layout() {
-    return Interruptible.ask(
-        () ->
-            new LayoutFinder(
-                    first.settings(), Machine.current(), new ProcessCommands(System.getenv()))
-                .find());
+    return new DetachReplica(cluster.server(second), TestCluster.replicaOfPublished(first))
+        .release(timeout);
   }
 
   private static long pid(Node node) {
