@@ -39,18 +39,20 @@ public final class Signals {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     send("STOP", processes);
     for (ProcessHandle process : processes) {
-      while (true) {
-        if (hasStopped(process)) {
-          if (!hasOpenedLock(process)) {
-            break;
-          }
-          send("CONT", process);
-          send("STOP", process);
-        }
-        assertThat(end - System.nanoTime()).as("time left to freeze %s", process).isPositive();
-        Thread.sleep(1);
+      awaitStopped(process, end);
+      while (hasOpenedLock(process)) {
+        send("CONT", process);
+        send("STOP", process);
+        awaitStopped(process, end);
       }
     }
+  }
+
+  private static void awaitStopped(ProcessHandle process, long end) throws InterruptedException {
+    do {
+      assertThat(end - System.nanoTime()).as("time left to freeze %s", process).isPositive();
+      Thread.sleep(1);
+    } while (!hasStopped(process));
   }
 
   /** The signal takes effect only when the process is scheduled. See proc_pid_stat(5). */
