@@ -38,6 +38,7 @@ public final class StepTitles {
           .put("retire the write lease", "turn off the watchdog of the former primary")
           .put("note the stop", "record that the stop is planned")
           .put("close the handover", "record that the handover is complete")
+          .put("check who has the role", "check that the chosen replica is still the primary")
           .put("close the restart", "record that the restart is complete")
           .put(
               "report what waits for a restart",
