@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /** Runs the programs and scripts that hosts are made with. */
 final class Shell {
-  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  /** Only against hangs. On full processors a set-up or a rolling restart takes over 4 minutes. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
   private Shell() {}
 
