@@ -94,6 +94,9 @@ class PostgresBackupsIT {
       Await.until(() -> assertThat(node.log()).contains("run 'ec2cluster restore --to latest'"));
     }
 
+    // The agent does this every minute, while the package's empty cluster runs.
+    Await.until(() -> cluster.nodes().get(0).run("ec2cluster passwords refresh"));
+
     cluster.nodes().get(0).run("ec2cluster restore --to latest");
 
     assertThat(cluster.awaitAll()).isEqualTo(cluster.nodes().get(0));

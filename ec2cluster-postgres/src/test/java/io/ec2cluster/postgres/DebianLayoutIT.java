@@ -10,6 +10,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.internal.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
@@ -148,6 +149,26 @@ class DebianLayoutIT {
       assertThat(siblings.map(path -> path.getFileName().toString()))
           .anyMatch(name -> name.startsWith("main.package-"));
     }
+  }
+
+  /** The agent runs this task while init waits for a primary, or for a restore. */
+  @Test
+  void aRefreshOfThePasswordsLeavesTheClusterUntouched() throws InterruptedException {
+    start();
+    Node waiting =
+        cluster.at(
+            11,
+            node.data(),
+            settings ->
+                settings.adoptPackageCluster(true).password(cluster.store("members", "secret")));
+
+    RunResult result =
+        cluster.run(
+            PasswordRefresh.plan(waiting.settings(), () -> cluster.server(waiting, machine)));
+
+    cluster.sql(waiting, "CHECKPOINT;");
+    assertThat(cluster.engine(waiting, machine).data().kind()).isEqualTo(NodeData.Kind.EMPTY);
+    assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.DONE);
   }
 
   @Test

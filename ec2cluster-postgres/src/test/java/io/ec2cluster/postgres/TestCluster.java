@@ -202,7 +202,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** A node's server, for tests of what is below the engine. */
   public Server server(Node node) {
-    return PostgresNode.server(context(node, processes), node.settings(), Machine.current());
+    return server(node, Machine.current());
+  }
+
+  Server server(Node node, Machine machine) {
+    return PostgresNode.server(context(node, processes), node.settings(), machine);
   }
 
   public OperationContext context(Node node, Commands commands) {
@@ -317,8 +321,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Runs steps as core does. */
   public RunResult run(List<Step> steps) {
-    return new PlanRunner(Time.system(), new Random(1), ProgressListener.none())
-        .run(Plan.builder().steps(steps).build());
+    return run(Plan.builder().steps(steps).build());
+  }
+
+  RunResult run(Plan plan) {
+    return new PlanRunner(Time.system(), new Random(1), ProgressListener.none()).run(plan);
   }
 
   private static InstanceMetadata metadata(Node node) {

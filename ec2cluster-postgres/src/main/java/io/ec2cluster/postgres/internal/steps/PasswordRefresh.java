@@ -22,9 +22,15 @@ public final class PasswordRefresh {
     boolean ofUsers =
         settings.users().values().stream().anyMatch(user -> user.password().isPresent());
     if (settings.password().isEmpty() && !ofUsers) {
-      return Plan.builder().build();
+      return Plan.empty();
     }
     Server server = node.get();
+    if (settings.manage() && server.config().ownedValues().isEmpty()) {
+      // Init has not set this server up. It may be somebody's, or the package's empty cluster,
+      // which
+      // init and restore would take for somebody's once a role is created in it.
+      return Plan.empty();
+    }
     Optional<ServerState> state = ServerState.reply(server).answer();
     List<Step> steps = new ArrayList<>();
     if (state.isPresent() && !state.get().inRecovery()) {
