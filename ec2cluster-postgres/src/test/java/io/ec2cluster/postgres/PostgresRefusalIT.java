@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
@@ -175,6 +176,25 @@ class PostgresRefusalIT {
     assertThat(failed.message())
         .contains(lock + " is left from an earlier run", "remove that file");
     Files.delete(lock);
+  }
+
+  @Test
+  void onlyAServerThatHasStartedIsBlamedForHavingNoSocket() throws IOException {
+    Node primary = cluster.node(11);
+    assertDone(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)));
+    Path lock = primary.data().resolve("postmaster.pid");
+    List<String> lines = Files.readAllLines(lock);
+    String beginning = String.join("\n", lines.subList(0, 4)) + "\n\n";
+    try {
+      Files.writeString(lock, beginning);
+      assertThat(cluster.engine(primary).probe().description()).contains("it is starting");
+
+      Files.writeString(lock, beginning + "\n\nready\n");
+      assertThatThrownBy(() -> cluster.engine(primary).probe())
+          .hasMessageContaining("remove unix_socket_directories");
+    } finally {
+      Files.write(lock, lines);
+    }
   }
 
   /** As a power failure may leave it. */

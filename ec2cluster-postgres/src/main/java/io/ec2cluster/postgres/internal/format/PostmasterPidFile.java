@@ -49,6 +49,14 @@ public record PostmasterPidFile(
     return status.equals("ready") || status.equals("standby");
   }
 
+  /**
+   * Whether it has only just been started. It notes its socket before its first status (source,
+   * {@code PostmasterMain}), so a server that has a status and no socket will never have one.
+   */
+  public boolean isBeforeListening() {
+    return socketDirectory.isEmpty() && status.isEmpty();
+  }
+
   /** Whether it has been told to shut down. */
   public boolean isStopping() {
     return status.equals("stopping");

@@ -25,6 +25,9 @@ public final class LocalSql {
   /** psql's exit code if it could not connect or lost the server (psql(1), "Exit Status"). */
   private static final int NO_CONNECTION = 2;
 
+  /** In place of an exit code, if psql was not run. */
+  private static final int NOT_ASKED = Integer.MIN_VALUE;
+
   /** libpq's message if nothing answers within PGCONNECT_TIMEOUT. */
   private static final String TIMED_OUT = "timeout expired";
 
@@ -121,9 +124,8 @@ public final class LocalSql {
     if (result.succeeded()) {
       return new Reply.Answer<>(rows(result));
     }
-    return isSilence(result)
-        ? new Reply.Silence<>(result.lastWords(3))
-        : new Reply.Refusal<>(result.lastWords(3));
+    String why = inOneLine(result.lastWords(3));
+    return isSilence(result) ? new Reply.Silence<>(why) : new Reply.Refusal<>(why);
   }
 
   private boolean isSilence(CommandResult failed) {
@@ -185,10 +187,20 @@ public final class LocalSql {
   private CommandResult psql(String sql) throws InterruptedException {
     Optional<PostmasterPidFile> server = processes.postmaster();
     if (server.isEmpty()) {
-      return new CommandResult(
-          1, false, "", "no server runs in " + layout.dataDirectory(), Duration.ZERO);
+      return notAsked("no server runs in " + layout.dataDirectory());
     }
-    return programs.run(command(server.get(), sql));
+    return server.get().isBeforeListening()
+        ? notAsked("it is starting, and has no socket yet")
+        : programs.run(command(server.get(), sql));
+  }
+
+  private static CommandResult notAsked(String why) {
+    return new CommandResult(NOT_ASKED, false, "", why, Duration.ZERO);
+  }
+
+  /** libpq puts its hints on lines of their own, which a log would show as separate entries. */
+  static String inOneLine(String error) {
+    return String.join(" ", Splitter.on('\n').trimResults().omitEmptyStrings().split(error));
   }
 
   private Command command(PostmasterPidFile server, String sql) {
@@ -217,7 +229,7 @@ public final class LocalSql {
                     new EnvironmentException(
                         "the server of "
                             + layout.dataDirectory()
-                            + " has no Unix socket, where ec2cluster asks it: unless it is just starting, remove unix_socket_directories = '' from its settings"));
+                            + " has no Unix socket, which ec2cluster needs: remove unix_socket_directories = '' from its settings"));
     return List.of(
         "-X",
         "-q",
@@ -267,11 +279,18 @@ public final class LocalSql {
     return new EnvironmentException(
         "the server of "
             + layout.dataDirectory()
-            + (result.timedOut()
-                ? " did not answer within " + timeout.toSeconds() + " s"
-                : " refused a question over its Unix socket as user '" + layout.user() + "'")
+            + whatFailed(result)
             + ": "
-            + result.lastWords(5)
+            + inOneLine(result.lastWords(5))
             + advice);
+  }
+
+  private String whatFailed(CommandResult result) {
+    if (result.exitCode() == NOT_ASKED) {
+      return " cannot be asked";
+    }
+    return result.timedOut()
+        ? " did not answer within " + timeout.toSeconds() + " s"
+        : " refused a question over its Unix socket as user '" + layout.user() + "'";
   }
 }

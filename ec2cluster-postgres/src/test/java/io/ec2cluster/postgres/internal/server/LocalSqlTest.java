@@ -11,4 +11,10 @@ class LocalSqlTest {
         .isFalse();
     assertThat(LocalSql.mayBeSetUpWrongly(2, "FATAL:  no pg_hba.conf entry for host")).isTrue();
   }
+
+  @Test
+  void anErrorWithAHintIsOneLineOfTheLog() {
+    assertThat(LocalSql.inOneLine("failed: Connection refused\n\tIs the server running?\n"))
+        .isEqualTo("failed: Connection refused Is the server running?");
+  }
 }
