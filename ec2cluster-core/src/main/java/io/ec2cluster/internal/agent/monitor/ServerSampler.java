@@ -311,10 +311,12 @@ public final class ServerSampler {
     if (!samples.recordServer(status, server, Duration.ofNanos(time.nanos() - begun))) {
       return;
     }
-    report(status, state, fenced);
+    report(status, server);
   }
 
-  private void report(ServerStatus status, ServerState state, boolean fenced) {
+  private void report(ServerStatus status, NodeSnapshot.Server server) {
+    ServerState state = server.state();
+    boolean fenced = server.fenced();
     String found = status.probe().description();
     if (status.probe().running() == Probe.Running.YES) {
       seenRunning = true;
@@ -322,7 +324,7 @@ public final class ServerSampler {
           engine.id(),
           status
               .role()
-              .map(role -> "runs as " + role.label())
+              .map(role -> describe(role, server.notes()))
               .orElse("runs, and its role is not known"));
     } else if (state == ServerState.CRASHED && !fenced) {
       log.warn(
@@ -343,6 +345,13 @@ public final class ServerSampler {
     if (state == ServerState.STOPPED || state == ServerState.UNREADABLE) {
       seenRunning = false;
     }
+  }
+
+  /** On a new node, the empty server that a package has started also calls itself a primary. */
+  private String describe(Role role, NodeSnapshot.Notes notes) {
+    return role == Role.PRIMARY && notes.epoch().isEmpty() && !samples.isPublished()
+        ? "runs, but is not yet known to belong to the cluster"
+        : "runs as " + role.label();
   }
 
   private NodeSnapshot.Notes notes() {

@@ -35,6 +35,16 @@ class PrimaryServerTest {
   }
 
   @Test
+  void theLogCallsAServerThePrimaryOnlyOnceTheRoleRecordDoes() {
+    assertThat(node.logged)
+        .endsWith("scripted: runs, but is not yet known to belong to the cluster");
+
+    node.sample();
+
+    assertThat(node.logged).endsWith("scripted: runs as primary");
+  }
+
+  @Test
   void neitherAHealthyServerNorOneThatAPersonHasStoppedIsReplaced() {
     assertThat(illnessAfter(30)).isEmpty();
 
