@@ -201,9 +201,11 @@ public final class AgentClient {
         status < HttpURLConnection.HTTP_BAD_REQUEST
             ? connection.getInputStream()
             : connection.getErrorStream()) {
-      return new Response(
-          status,
-          body == null ? "" : new String(body.readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8));
+      byte[] bytes = body == null ? new byte[0] : body.readNBytes(LONGEST_ANSWER + 1);
+      if (bytes.length > LONGEST_ANSWER) {
+        throw new IOException("its reply is longer than the limit of " + LONGEST_ANSWER + " bytes");
+      }
+      return new Response(status, new String(bytes, StandardCharsets.UTF_8));
     }
   }
 

@@ -90,6 +90,13 @@ class AgentClientTest {
     assertThat(client.promise(List.of("nonce")).verdict()).isEqualTo(AgentClient.Status.ABSENT);
   }
 
+  @Test
+  void aReplyBeyondTheLimitIsNamedAsThat() {
+    body = MEANT + " ".repeat(256 * 1024);
+
+    assertThat(client.checkReachability().reason()).contains("longer than the limit");
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
