@@ -108,8 +108,6 @@ class PostgresManualIT extends ByManual {
         rm -r /var/lib/postgresql/%s/main/*
         """
             .formatted(program, Engine.POSTGRES.unit, Debian.CHOSEN.postgres));
-    Await.until(
-        () -> assertThat(first.run("ec2cluster failover show")).contains(other.instanceId()));
     fresh.run("systemctl start --no-block ec2cluster-init.service ec2cluster-agent.service");
     String copying = "SELECT backup_streamed > 0 FROM pg_stat_progress_basebackup";
     Await.until(() -> assertThat(sql(first, copying)).isEqualTo("t"));

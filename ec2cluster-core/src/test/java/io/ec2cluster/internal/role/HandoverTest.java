@@ -202,7 +202,7 @@ class HandoverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void replicasThatAreSilentOnlyAtTheFirstLoginDoNotStopAHandover(boolean named) {
+  void replicasThatMissOneProbeDoNotStopAHandover(boolean named) {
     Set<String> asked = new HashSet<>();
     Map<String, MemoryEngine> all = cluster.engine(1).others;
     cluster.engine(1).beforeAsked =

@@ -231,7 +231,7 @@ final class PeerAgents implements Peers {
   }
 
   private void checkReachability(Member member) {
-    if (isYes("failover candidate " + member.instanceId(), reachability(member))) {
+    if (isReachable(member)) {
       attended.put(member.instanceId(), time.nanos());
       if (heartbeats.holdsRole() && !zones.containsKey(member.instanceId())) {
         facts(member).ifPresent(told -> zones.put(member.instanceId(), told.zone()));
@@ -242,14 +242,17 @@ final class PeerAgents implements Peers {
     }
   }
 
-  private AgentClient.CallResult reachability(Member member) {
+  private boolean isReachable(Member member) {
+    String subject = "failover candidate " + member.instanceId();
     AgentClient.CallResult reply = agent(member).checkReachability();
-    return reply.verdict() == AgentClient.Status.ABSENT
-        ? new AgentClient.CallResult(
-            reply.verdict(),
-            reply.reason()
-                + ". That node cannot take over without its agent, which may just be starting")
-        : reply;
+    if (reply.verdict() != AgentClient.Status.ABSENT) {
+      return isYes(subject, reply);
+    }
+    log.warn(
+        subject,
+        reply.reason()
+            + ". That node cannot take over without its agent, which may just be starting");
+    return false;
   }
 
   private void resolve(Member member) {

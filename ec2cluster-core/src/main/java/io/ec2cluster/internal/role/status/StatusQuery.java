@@ -166,8 +166,8 @@ public final class StatusQuery {
   /**
    * A replica's lag is the difference of two readings, and what the primary writes between them
    * counts as lag: a whole WAL segment, if it switches to the next one, as it does for a backup.
-   * The first probe of a process is slow, and may even time out at the primary, so unless a replica
-   * has found no lag, it measures again.
+   * The readings of a process's first probe lie far apart, so a replica that has found a lag, or
+   * could not measure it, measures again.
    */
   private Probe probe() {
     Probe first = node.probe();

@@ -119,8 +119,7 @@ public final class RoleSteps {
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
     List<Step> steps = node.prepare(role, assignment);
     return hooks.around(
-        HookPhase.PREPARE,
-        role == Role.REPLICA ? ReplicaStepContext.around(steps, context, assignment) : steps);
+        HookPhase.PREPARE, role == Role.REPLICA ? asReplica(steps, assignment) : steps);
   }
 
   /** Starts the engine in a role. Each start is announced to the back end first. */
@@ -164,9 +163,7 @@ public final class RoleSteps {
   public List<Step> demoting(List<Step> demotion, Supplier<Assignment> assignment) {
     List<Step> steps =
         new ArrayList<>(
-            before(
-                ReplicaStepContext.around(demotion, context, assignment),
-                new WriteFenceRelease(context)::liftForRepair));
+            before(asReplica(demotion, assignment), new WriteFenceRelease(context)::liftForRepair));
     if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
       steps.add(
           Step.named("report what was lost")
@@ -212,9 +209,7 @@ public final class RoleSteps {
     context
         .names()
         .replica()
-        .map(
-            name ->
-                ReplicaStepContext.around(List.of(joining(name, deadline)), context, assignment))
+        .map(name -> asReplica(List.of(joining(name, deadline)), assignment))
         .ifPresent(joining -> plan.steps(hooks.around(HookPhase.JOIN_POOL, joining)));
   }
 
@@ -222,6 +217,10 @@ public final class RoleSteps {
   public static List<Step> follow(
       OperationContext context, EngineNode node, Supplier<Assignment> assignment) {
     return ReplicaStepContext.around(node.follow(assignment), context, assignment);
+  }
+
+  private List<Step> asReplica(List<Step> steps, Supplier<Assignment> assignment) {
+    return ReplicaStepContext.around(steps, context, assignment);
   }
 
   private Step joining(DnsName name, Duration deadline) {
@@ -305,9 +304,8 @@ public final class RoleSteps {
 
   /** Starts and verifies a replica, and adds it to the pool. */
   public void startReplica(Plan.Builder plan, Supplier<Assignment> assignment, Duration deadline) {
-    plan.steps(ReplicaStepContext.around(start(Role.REPLICA, assignment), context, assignment))
-        .steps(
-            ReplicaStepContext.around(node.verify(Role.REPLICA, assignment), context, assignment));
+    plan.steps(asReplica(start(Role.REPLICA, assignment), assignment))
+        .steps(asReplica(node.verify(Role.REPLICA, assignment), assignment));
     joinPool(plan, assignment, deadline);
     become(plan, Role.REPLICA);
   }

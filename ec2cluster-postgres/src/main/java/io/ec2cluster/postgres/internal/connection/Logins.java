@@ -10,7 +10,9 @@ import org.postgresql.PGProperty;
  * Logs in with pgjdbc, and does not blame a server for the slow start of this process. The first
  * login loads the driver, TLS and SCRAM, which takes seconds on a busy machine and counts towards
  * {@code loginTimeout}. So that limit is raised until a login has worked. A silent server still
- * runs into {@code connectTimeout} or {@code socketTimeout}. Thread-safe.
+ * runs into {@code connectTimeout} or {@code socketTimeout}. A frozen one, whose kernel accepts the
+ * connection, can cost twice that, because pgjdbc then tries again without TLS (source, {@code
+ * ConnectionFactoryImpl.openConnectionImpl}). Thread-safe.
  */
 final class Logins {
   static final Logins OF_THIS_PROCESS = new Logins();
