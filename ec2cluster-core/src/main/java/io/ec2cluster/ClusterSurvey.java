@@ -111,6 +111,6 @@ public record ClusterSurvey(
     return answer.get().table().filter(TableUse::readsRole).isPresent()
         ? Optional.empty()
         : Optional.of(
-            "does not read the role from the DynamoDB table. Run 'ec2cluster lease move --to table' there");
+            "does not read the role record from the DynamoDB table. Run 'ec2cluster lease move --to table' there");
   }
 }

@@ -13,12 +13,14 @@ final class ManualExamples {
           .putAll(
               "",
               of("ec2cluster doctor", "Check what is missing on this node."),
-              of("ec2cluster init", "Give this node its role; run it on every node."),
+              of(
+                  "ec2cluster init",
+                  "Start this node as the primary or a replica; run it on every node."),
               of("ec2cluster status", "Show who is primary and how far the replicas are."))
           .putAll(
               "init",
               of("ec2cluster init --dry-run", "Show the plan, and change nothing."),
-              of("ec2cluster init --deadline 2m", "Wait for the role for two minutes at most."))
+              of("ec2cluster init --deadline 2m", "Wait for a primary for two minutes at most."))
           .putAll(
               "status",
               of("ec2cluster status", "Show every member once."),
@@ -46,7 +48,7 @@ final class ManualExamples {
               of("ec2cluster rejoin --reclone", "Copy the primary's data if its own is no use."))
           .putAll(
               "lease",
-              of("ec2cluster lease show", "Show who holds the role, and since when."),
+              of("ec2cluster lease show", "Show which node is the primary, and since when."),
               of("ec2cluster lease check", "For scripts: exit 0 on the primary, 10 elsewhere."))
           .putAll(
               "failover",

@@ -35,7 +35,7 @@ record ManualPages(String date, String version) {
           "10: a member does not answer or does not follow the primary; 11: there is no primary; 12:"
               + " the sources contradict each other",
           "lease",
-          "10: this node does not hold the role",
+          "10: this node is not the primary",
           "failover",
           "10: nobody would take over",
           "doctor",

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /** The options of {@code init}. */
 public record InitOptions(
-    @Setting("how long to wait for the role to be decided; by default the setting role-deadline")
+    @Setting(
+            "how long to wait until it is decided which node is the primary; by default the setting role-deadline")
         Optional<Duration> deadline,
     @Setting(
             value =

@@ -6,6 +6,6 @@ import io.ec2cluster.config.Setting;
 public record LeaseReleaseOptions(
     @Setting(
             value =
-                "also if another node holds the role; you vouch that its engine does not run as primary",
+                "also if the record names another node; you confirm that its server does not run as the primary",
             defaultValue = "false")
         boolean force) {}

@@ -67,12 +67,12 @@ final class PromotionRules {
           replica || record.previous().isPresent()
               ? again(record, doubts(record), now, "this node's own promotion goes on")
               : new Refuse(
-                  "this node has claimed the role with a primary's data: run 'ec2cluster init'");
+                  "this node has a primary's data, and its start as the primary was interrupted: run 'ec2cluster init'");
       case FREE ->
           replica
-              ? take(record, List.of(), Optional.empty(), now, "this node held the role last")
+              ? take(record, List.of(), Optional.empty(), now, "this node was the last primary")
               : new Refuse(
-                  "this node held the role last and gave it back: 'ec2cluster init' takes it again");
+                  "this node was the last primary, and has resigned: 'ec2cluster init' makes it the primary again");
       case HANDOVER ->
           new Refuse(
               "this node is handing over to "

@@ -108,7 +108,7 @@ public final class RoleLease {
     if (!record.isOwnedBy(instanceId) && liveness.lifeOf(record) != OwnerLife.DEAD) {
       throw new RefusedException(
           record.owner()
-              + " held the role last and is not proven dead (terminated): its data may live. Start it, or"
+              + " was the last primary and is not known to be terminated, so its data may still exist. Start it, or"
               + " terminate it first; nothing overrides this");
     }
     RoleRecord next =

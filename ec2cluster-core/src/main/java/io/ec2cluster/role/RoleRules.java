@@ -62,13 +62,13 @@ final class RoleRules {
     if (record.everPublished()) {
       return new Wait(
           record.owner()
-              + " has claimed the role of a published cluster and not published yet; if it is gone,"
+              + " is becoming the primary, and is not in DNS yet; if it is gone,"
               + " run 'ec2cluster promote' on the most advanced replica");
     }
     Optional<String> doubt = doubtOfDeath(record);
     if (doubt.isPresent()) {
       return new Wait(
-          "%s has claimed the role at %s and not published yet; %s. That is normal while it creates the cluster, so this node waits. Only if it hangs or is gone, see 'ec2cluster lease show' and 'ec2cluster lease release --force'"
+          "%s began to create the cluster at %s and is not in DNS yet; %s. That is normal at the first boot, so this node waits. Only if it hangs or is gone, see 'ec2cluster lease show' and 'ec2cluster lease release --force'"
               .formatted(record.owner(), record.claimedAt(), doubt.get()));
     }
     return withoutRecord(view, Grounds.TAKE_OVER, Optional.of(record), now);
@@ -103,10 +103,10 @@ final class RoleRules {
     if (candidate.data().kind() == NodeData.Kind.EMPTY
         && !PrimaryName.of(view).pointers().isEmpty()) {
       return new Refuse(
-          "this node has claimed the role to found the cluster, but the primary name stands there"
+          "this node began to create the cluster, but somebody has created the primary name"
               + " meanwhile: "
               + view.primary()
-              + ". Remove it, or give the claim back with 'ec2cluster lease release'");
+              + ". Remove that name, or let another node be the primary with 'ec2cluster lease release'");
     }
     return again(Grounds.RESUME, record, now);
   }
@@ -139,9 +139,9 @@ final class RoleRules {
           .orElseGet(() -> claim(Grounds.RECLAIM, record.change().nextEpoch().forced(false), now));
     }
     return new Wait(
-        "nobody holds the role; "
+        "no node is the primary; "
             + record.owner()
-            + " held it last: start it again there, or run 'ec2cluster promote' on"
+            + " was the last one: start it again there, or run 'ec2cluster promote' on"
             + " the most advanced replica");
   }
 
@@ -232,11 +232,11 @@ final class RoleRules {
 
   private Verdict unfitToFound(RoleRecord record) {
     return new Refuse(
-        "this node has claimed the role to found the cluster, but holds other data now ("
+        "this node began to create the cluster, but has other data now ("
             + candidate.data().description()
-            + ", the claim names '"
+            + ", the role record names '"
             + record.dataIdentity().orElse("none")
-            + "'): move the data away, or give the claim back with 'ec2cluster lease release'");
+            + "'): move the data away, or let another node be the primary with 'ec2cluster lease release'");
   }
 
   /**
@@ -320,11 +320,11 @@ final class RoleRules {
   private static String reason(Grounds grounds) {
     return switch (grounds) {
       case FOUND -> "this cluster does not exist yet";
-      case TAKE_OVER -> "the claimant before is proven dead and never published";
-      case RESUME -> "this node's own claim from an earlier run";
+      case TAKE_OVER -> "the node that began to create the cluster is dead, and was never in DNS";
+      case RESUME -> "an earlier run began to make this node the primary";
       case RETURN -> "this node is the published primary";
-      case RECLAIM -> "this node gave the role back and still holds the data";
-      case TAKE_BACK -> "nobody took up this node's handover";
+      case RECLAIM -> "this node was the last primary, and still has the data";
+      case TAKE_BACK -> "no replica took over in this node's handover";
       case ADOPT -> "the primary name points at this node, without a role record";
     };
   }

@@ -172,7 +172,7 @@ public final class Tenure {
       return nameTaken(PrimaryName.of(view));
     }
     return new RefusedException(
-        "the role was lost before it was published: the record names "
+        "the role record changed before this node was in DNS as the primary: it now names "
             + view.record().map(now -> now.owner() + ", epoch " + now.epoch()).orElse("nobody")
             + "; this node must not run as primary. Run 'ec2cluster init' again to follow");
   }

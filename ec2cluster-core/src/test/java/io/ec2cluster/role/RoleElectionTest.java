@@ -91,7 +91,7 @@ class RoleElectionTest {
     assertThatThrownBy(() -> decide(election(2, EMPTY, NOT_PROVEN)))
         .isInstanceOf(DeadlineException.class)
         .hasMessageContaining("no role after 300 s")
-        .hasMessageContaining("i-1 (host1.example.com:5432) has claimed the role")
+        .hasMessageContaining("i-1 (host1.example.com:5432) began to create the cluster")
         .hasMessageContaining("Running again is safe");
     assertThat(time.elapsed()).isEqualTo(DEADLINE);
     // 5 s apart at most on average: 300 s cost about 70 requests, not thousands.

@@ -148,7 +148,7 @@ class RoleLeaseTest {
 
     assertThatThrownBy(() -> lease(NOT_PROVEN).refound("i-2"))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("is not proven dead")
+        .hasMessageContaining("is not known to be terminated")
         .hasMessageContaining("nothing overrides this");
     assertThatThrownBy(() -> lease(STOPPED).refound("i-2")).isInstanceOf(RefusedException.class);
     assertThat(zone.record()).isEqualTo(record(RoleState.PUBLISHED, true));

@@ -207,7 +207,8 @@ class RoleRulesTest {
 
     @Test
     void liveClaimantIsWaitedForAndNamed() {
-      waits(claimed, candidate(2, EMPTY), NOT_PROVEN, "i-1 (host1.example.com:5432) has claimed");
+      waits(
+          claimed, candidate(2, EMPTY), NOT_PROVEN, "i-1 (host1.example.com:5432) began to create");
       waits(claimed, candidate(2, EMPTY), NOT_PROVEN, "lease release --force");
     }
 
@@ -227,7 +228,7 @@ class RoleRulesTest {
           .isInstanceOf(Verdict.Wait.class)
           .extracting(Verdict::reason)
           .asString()
-          .contains("i-1 (host1.example.com:5432) has claimed", "not known: throttled");
+          .contains("i-1 (host1.example.com:5432) began to create", "not known: throttled");
     }
 
     @Test
@@ -283,15 +284,15 @@ class RoleRulesTest {
     void otherDataThanClaimedWithRefuses() {
       RoleRecord withData = claimed.change().dataIdentity(Optional.of("sys-1")).build();
 
-      refuses(view(withData), candidate(1, OTHER_DATA), "holds other data now");
-      refuses(view(claimed), candidate(1, REPLICA_DATA), "holds other data now");
+      refuses(view(withData), candidate(1, OTHER_DATA), "has other data now");
+      refuses(view(claimed), candidate(1, REPLICA_DATA), "has other data now");
     }
 
     @Test
     void emptyNodeDoesNotFoundBesideANameThatAppearedMeanwhile() {
       RoleView named = view(claimed, name("elsewhere.example.com"));
 
-      refuses(named, candidate(1, EMPTY), "the primary name stands there meanwhile");
+      refuses(named, candidate(1, EMPTY), "created the primary name meanwhile");
       // Founded before the name appeared: publish refuses, and the engine is stopped by the way.
       claims(Grounds.RESUME, named, candidate(1, PRIMARY_DATA), NOT_ASKED);
     }
@@ -386,7 +387,8 @@ class RoleRulesTest {
 
     @Test
     void othersWaitForTheLastOwnerOrPromote() {
-      waits(free, candidate(2, PRIMARY_DATA), NOT_ASKED, "i-1 (host1.example.com:5432) held it");
+      waits(
+          free, candidate(2, PRIMARY_DATA), NOT_ASKED, "i-1 (host1.example.com:5432) was the last");
       waits(free, candidate(2, EMPTY), NOT_ASKED, "ec2cluster promote");
     }
   }

@@ -119,7 +119,7 @@ class TenureTest {
 
     assertThatThrownBy(() -> tenure.publish(IDENTITY))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("the role was lost before it was published")
+        .hasMessageContaining("the role record changed before this node was in DNS")
         .hasMessageContaining("i-2 (host2.example.com:5432), epoch 2");
     assertThat(tenure.release()).isFalse();
     assertThat(zone.record().owner()).isEqualTo(owner(2));
@@ -133,7 +133,7 @@ class TenureTest {
 
     assertThatThrownBy(() -> tenure.publish(IDENTITY))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("the role was lost");
+        .hasMessageContaining("the role record changed before");
     assertThat(tenure.release()).isFalse();
   }
 

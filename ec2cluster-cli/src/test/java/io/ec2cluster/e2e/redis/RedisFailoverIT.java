@@ -184,7 +184,7 @@ class RedisFailoverIT {
       agents.get(1).awaitOutput("this node takes over as the primary");
 
       nodes.die(second, agents.get(1));
-      nodes.start(second, "agent").awaitOutput("no longer shows the data that it had");
+      nodes.start(second, "agent").awaitOutput("no longer has the data that it had");
 
       talk(second).await("/health", OK);
       assertThat(nodes.isPrimary(second)).isFalse();

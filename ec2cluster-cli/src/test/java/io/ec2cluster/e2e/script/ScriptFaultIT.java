@@ -83,7 +83,7 @@ class ScriptFaultIT {
 
     ToolResult other = nodes.init(12).expect(4);
 
-    assertThat(other.text("message")).contains(ids.get(0)).contains("not published yet");
+    assertThat(other.text("message")).contains(ids.get(0)).contains("not in DNS yet");
     assertThat(nodes.role(12)).isEmpty();
   }
 

@@ -105,7 +105,7 @@ record ClusterStores(
     try {
       return followingMirror().within(ONE_TRY).items().names().isPresent()
           ? Optional.empty()
-          : Optional.of("the table does not hold the role");
+          : Optional.of("the role record is not in the table");
     } catch (EnvironmentException unreadable) {
       return Optional.of(String.valueOf(unreadable.getMessage()));
     }
@@ -117,7 +117,7 @@ record ClusterStores(
       return;
     }
     String found =
-        "coordination.table is '%s', but the record %s says that the role is in the table '%s'"
+        "coordination.table is '%s', but the record %s says that the role record is in the table '%s'"
             .formatted(table(), names.record(), mirror.table());
     Optional<String> loss = loss();
     if (loss.isEmpty()) {

@@ -52,7 +52,7 @@ record Item(
           Optional.of(names));
     } catch (IllegalArgumentException damage) {
       throw new EnvironmentException(
-          "the record %s holds the role in a form that this version cannot read: found '%s'; %s. Use the version of ec2cluster that wrote it"
+          "the item %s holds the role record in a form that this version cannot read: found '%s'; %s. Use the version of ec2cluster that wrote it"
               .formatted(stored.key(), stored.value(), damage.getMessage()),
           damage);
     }

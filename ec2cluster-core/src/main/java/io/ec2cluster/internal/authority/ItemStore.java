@@ -176,7 +176,7 @@ public final class ItemStore {
 
   EnvironmentException lost() {
     return new EnvironmentException(
-        "the role of this cluster was moved to the record %s in the %s, and is not there. Check the region and coordination.table; if the table is lost, run 'ec2cluster lease move --to zone --force'"
+        "this cluster's role record was moved to the item %s in the %s, and is not there. Check the region and coordination.table; if the table is lost, run 'ec2cluster lease move --to zone --force'"
             .formatted(key, table.id()));
   }
 

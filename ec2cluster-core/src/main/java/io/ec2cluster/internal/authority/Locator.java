@@ -145,7 +145,7 @@ final class Locator {
             : otherPrimary.get().map(id -> id + " serves writers");
     if (sign.isPresent()) {
       throw new EnvironmentException(
-          "the table holds the role, but %s, as after 'lease move --force' or in a restored table: this node does not start as the primary. An agent settles a forced move, and so does 'ec2cluster lease move --to zone'; then run this again"
+          "the role record is in the table, but %s, as after 'lease move --force' or in a restored table: this node does not start as the primary. An agent settles a forced move, and so does 'ec2cluster lease move --to zone'; then run this again"
               .formatted(sign.get()));
     }
   }

@@ -134,7 +134,7 @@ public final class RoleStorage {
 
   private RefusedException notInTable() {
     return new RefusedException(
-        "the role of %s is not in the DynamoDB table: run 'ec2cluster lease move --to table'"
+        "the role record of %s is not in the DynamoDB table: run 'ec2cluster lease move --to table'"
             .formatted(stores.cluster()));
   }
 

@@ -67,13 +67,13 @@ public final class Demotion {
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        "the role record no longer shows that the role moved on: nothing is stopped"));
+                        "the role record no longer names another node as the primary: nothing is stopped"));
     if (!ServerStatus.at(context, node).runsAs(Role.PRIMARY)) {
       throw new RefusedException("the engine no longer runs as a primary: nothing is stopped");
     }
     context.reportRole(Role.REPLICA, record.epoch());
     String why =
-        "the role moved on to %s (%s, epoch %d)"
+        "the role record now names %s (%s, epoch %d)"
             .formatted(record.owner(), record.state().label(), record.epoch());
     Plan.Builder plan =
         Plan.builder()

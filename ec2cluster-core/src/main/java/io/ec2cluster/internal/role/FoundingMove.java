@@ -46,7 +46,7 @@ final class FoundingMove {
         ? List.of(
             Step.named("move the role to the table")
                 .description(
-                    "Keep the role with the heartbeat lease, so that no takeover waits for the zone")
+                    "Keep the role record in the DynamoDB table, so that no failover waits for Route 53")
                 .check(check)
                 .action(this::move))
         : List.of();
@@ -70,7 +70,7 @@ final class FoundingMove {
     } catch (EnvironmentException | UsageException unusable) {
       // The table may be created after the cluster.
       step.notDone(
-          "the role stays in the zone until 'ec2cluster lease move --to table': "
+          "the role record stays in the zone until 'ec2cluster lease move --to table': "
               + unusable.getMessage());
       return;
     }

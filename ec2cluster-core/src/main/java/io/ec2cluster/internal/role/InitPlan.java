@@ -179,7 +179,7 @@ final class InitPlan {
   private Step claim(RoleView view, Verdict verdict) {
     return Step.named("claim the role")
         .description(
-            "Claim the role of %s in %s: %s"
+            "Decide which node is the primary %s, by the role record %s: %s"
                 .formatted(context.names().primary(), context.names().record(), verdict.reason()))
         .undo(this::giveBack)
         .action(

@@ -284,7 +284,7 @@ final class RestorePlan {
         && context.cloud().liveness().lifeOf(now.get()) != OwnerLife.DEAD) {
       throw new RefusedException(
           now.get().owner()
-              + " has the role and is not proven dead (terminated): run this there. If you know that its engine does not run, 'ec2cluster lease release --force' lets any node restore");
+              + " is the primary and is not known to be terminated: run this there. If you know that its engine does not run, 'ec2cluster lease release --force' lets any node restore");
     }
     if (own && now.get().previous().isPresent()) {
       throw new RefusedException(

@@ -164,13 +164,13 @@ public final class RoleOperations {
             (context, options) -> LeaseQueries.show(context)),
         new Query<>(
             "lease check",
-            "Exit 0 if this node holds the role, 10 if not; with --start: if its engine may be"
+            "Exit 0 if this node is the primary, 10 if not; with --start: if its server may be"
                 + " started",
             LeaseCheckOptions.class,
             (context, options) -> leaseCheck(engine, context, options)),
         byHand(
             "lease release",
-            "Release the role after the engine has stopped; with --force also that of another node",
+            "Resign as the primary after the server has stopped; with --force, for another node",
             LeaseReleaseOptions.class,
             (context, options) ->
                 new LeaseOperations(context, engine.node(context)).release(options.force())),
@@ -252,7 +252,7 @@ public final class RoleOperations {
       Consumer<RoleRecord> onProgress) {
     return byHand(
         "promote",
-        "Accept the invitation of the primary, or the role that it offers",
+        "Take over from the primary that is handing over to this node",
         NoSettings.class,
         (context, options) -> {
           LocalEngine local = LocalEngine.of(context, engine);

@@ -232,8 +232,8 @@ public final class Schedule {
   private void checkUsers() throws InterruptedException {
     if (context.program().isEmpty()) {
       throw new UsageException(
-          "'schedule' needs the argument vector that runs ec2cluster, with which each job asks for"
-              + " the role: an application gives it with Ec2Cluster.builder().program(…)");
+          "'schedule' needs the argument vector that runs ec2cluster, with which each job asks whether"
+              + " this node is the primary: an application gives it with Ec2Cluster.builder().program(…)");
     }
     TreeSet<String> users = new TreeSet<>();
     jobs().forEach(job -> job.user().ifPresent(users::add));

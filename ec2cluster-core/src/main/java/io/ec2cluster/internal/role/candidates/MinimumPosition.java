@@ -34,7 +34,7 @@ public record MinimumPosition(EngineNode node, Position floor) {
             : stopped || !own.isPrimary() ? Optional.of(own.description()) : Optional.empty();
     if (doubt.isPresent()) {
       throw new RefusedException(
-          "this node has taken the role, and no longer shows the data that it had then (%s). To give the role back, stop the engine and run 'ec2cluster lease release'; to accept the loss, run 'ec2cluster promote --force'"
+          "this node began to take over, and no longer has the data that it had then (%s). To let another node take over, stop the server and run 'ec2cluster lease release'; to accept the loss, run 'ec2cluster promote --force'"
               .formatted(doubt.get()));
     }
   }

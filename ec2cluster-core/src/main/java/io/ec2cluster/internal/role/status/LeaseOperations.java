@@ -29,7 +29,7 @@ public final class LeaseOperations {
     String self = context.cloud().metadata().instanceId();
     RoleView view = lease.view();
     if (!force) {
-      requireStopped("'ec2cluster lease release' gives the role back");
+      requireStopped("'ec2cluster lease release' lets another node become the primary");
       view.record().ifPresent(this::requireNotPromoted);
     }
     String shown =

@@ -204,6 +204,8 @@ public final class ReaderPool {
   public Step evicting(View view, Supplier<List<RecordSet>> members, boolean allowEmpty) {
     Set<String> dead = view.dead();
     String named = dead.stream().sorted().collect(Collectors.joining(", "));
+    boolean one = dead.size() == 1;
+    String gone = named + (one ? " is" : " are") + " terminated and ";
     return Step.named("remove terminated members")
         .description("Take " + named + " out of " + name + ": their instances are terminated")
         .action(
@@ -215,9 +217,10 @@ public final class ReaderPool {
                       set -> !dead.contains(set.weighted().orElseThrow().setIdentifier()),
                       allowEmpty);
               if (kind == Departure.Kind.LAST) {
-                step.notDone(named + " is terminated and stays until another member joins " + name);
+                step.notDone(
+                    gone + (one ? "stays" : "stay") + " until another member joins " + name);
               } else {
-                step.note(named + " is terminated and out of " + name);
+                step.note(gone + "out of " + name);
               }
             });
   }

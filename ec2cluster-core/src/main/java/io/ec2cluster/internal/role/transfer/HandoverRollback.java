@@ -121,7 +121,8 @@ final class HandoverRollback {
   void addTakeBack(Plan.Builder plan) {
     plan.step(
             Step.named("take the role back")
-                .description("Claim the role record again, which nobody has taken up")
+                .description(
+                    "Write this node into the role record again, because no replica took over")
                 .action(this::take))
         .steps(asPrimary())
         .step(

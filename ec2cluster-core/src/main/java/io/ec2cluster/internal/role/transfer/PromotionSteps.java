@@ -312,13 +312,13 @@ final class PromotionSteps {
         !promotionBegun || (node.probe().running() == Probe.Running.NO && node.isProvenReplica());
     if (!untouched) {
       step.notDone(
-          "the role stays this node's, whose engine may be a primary by now: run 'ec2cluster"
-              + " promote' again. To give it back, stop the engine and run 'ec2cluster lease"
+          "the role record still names this node, whose server may be a primary by now: run 'ec2cluster"
+              + " promote' again. To let another node take over, stop the server and run 'ec2cluster lease"
               + " release'");
       return;
     }
     if (held().release()) {
-      step.note("the role was given back");
+      step.note("this node has resigned as the primary");
     } else {
       step.notDone("the record keeps naming its owner: see 'ec2cluster lease show'");
     }

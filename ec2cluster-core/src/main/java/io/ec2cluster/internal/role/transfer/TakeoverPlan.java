@@ -115,7 +115,7 @@ public final class TakeoverPlan {
 
   private Step holding(RoleView view) {
     return Step.named("take the role")
-        .description("Go on with the role that the record gives this node")
+        .description("Go on, because the role record names this node")
         .undo(steps::giveBack)
         .action(
             step -> {

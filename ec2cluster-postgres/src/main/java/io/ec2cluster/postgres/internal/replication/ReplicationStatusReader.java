@@ -122,7 +122,7 @@ public final class ReplicationStatusReader {
     } catch (EnvironmentException failure) {
       return failure.getCause() instanceof SQLException cause
           ? SqlFailure.reply(cause, member.toString())
-          : new Reply.Silence<>(member + " does not answer as a server: " + failure.getMessage());
+          : new Reply.Silence<>("asking " + member + " failed: " + failure.getMessage());
     }
   }
 

@@ -32,8 +32,8 @@ final class SqlFailure {
   static <T> Reply<T> reply(SQLException failure, String who) {
     return isRefusal(failure)
         ? new Reply.Refusal<>(
-            who + " runs and does not answer: " + failure.getMessage() + advice(failure))
-        : new Reply.Silence<>(who + " does not answer as a server: " + cause(failure));
+            who + " runs, but refuses the request: " + failure.getMessage() + advice(failure))
+        : new Reply.Silence<>("asking " + who + " failed: " + cause(failure));
   }
 
   /** What the network has said, without the driver's advice on host names and the postmaster. */

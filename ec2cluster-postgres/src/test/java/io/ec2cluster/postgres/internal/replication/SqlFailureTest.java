@@ -38,7 +38,7 @@ class SqlFailureTest {
             new ConnectException("Connection refused"));
 
     assertThat(SqlFailure.reply(failure, "i-2"))
-        .isEqualTo(new Reply.Silence<>("i-2 does not answer as a server: Connection refused"));
+        .isEqualTo(new Reply.Silence<>("asking i-2 failed: Connection refused"));
   }
 
   @Test
