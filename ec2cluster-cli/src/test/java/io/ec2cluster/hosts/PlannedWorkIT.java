@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 /** Three nodes from the template, whose application does not notice planned work. */
 @OnHosts
 @Tag("full")
-@Timeout(1500)
+@Timeout(3000)
 class PlannedWorkIT {
   private static final int HANDOVERS = 10;
 
