@@ -9,6 +9,7 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.Standing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -187,7 +188,10 @@ class PostgresRefusalIT {
     String beginning = String.join("\n", lines.subList(0, 4)) + "\n\n";
     try {
       Files.writeString(lock, beginning);
-      assertThat(cluster.engine(primary).probe().description()).contains("it is starting");
+      assertThat(cluster.engine(primary).probe().running()).isEqualTo(Probe.Running.UNKNOWN);
+      assertThat(cluster.engine(primary).standing().answer())
+          .as("a start that hangs there is to be taken for a hang")
+          .isEqualTo(Standing.Answer.NO);
 
       Files.writeString(lock, beginning + "\n\nready\n");
       assertThatThrownBy(() -> cluster.engine(primary).probe())

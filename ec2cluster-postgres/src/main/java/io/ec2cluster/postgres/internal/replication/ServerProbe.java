@@ -71,7 +71,7 @@ public final class ServerProbe {
     var left = server.processes().all();
     return left.isEmpty()
         ? "the server has ended while it was being asked"
-        : "processes " + left + " of a server that does not answer";
+        : "the server is starting, stopping or frozen; its processes are " + left;
   }
 
   private Probe ofReply(ServerState state, OptionalLong pid) {

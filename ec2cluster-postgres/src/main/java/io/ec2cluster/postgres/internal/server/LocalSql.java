@@ -83,8 +83,8 @@ public final class LocalSql {
   }
 
   /**
-   * Asks a question. Silence means that the answer did not come in time or that no server runs. A
-   * server that refuses, for want of connections or of rights, is alive.
+   * Asks a question. Silence means that the answer did not come in time or that no server listens.
+   * A server that refuses, for want of connections or of rights, is alive.
    */
   public Reply<List<List<String>>> ask(String sql) throws InterruptedException {
     return reply(psql(sql));
@@ -130,6 +130,7 @@ public final class LocalSql {
 
   private boolean isSilence(CommandResult failed) {
     return failed.timedOut()
+        || failed.exitCode() == NOT_ASKED
         || failed.errors().contains(TIMED_OUT)
         || processes.postmaster().isEmpty();
   }

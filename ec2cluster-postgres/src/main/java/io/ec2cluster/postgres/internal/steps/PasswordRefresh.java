@@ -26,9 +26,8 @@ public final class PasswordRefresh {
     }
     Server server = node.get();
     if (settings.manage() && server.config().ownedValues().isEmpty()) {
-      // Init has not set this server up. It may be somebody's, or the package's empty cluster,
-      // which
-      // init and restore would take for somebody's once a role is created in it.
+      // Init has not set this server up. A new role in the package's empty cluster would make
+      // init and restore take it for somebody's data.
       return Plan.empty();
     }
     Optional<ServerState> state = ServerState.reply(server).answer();
