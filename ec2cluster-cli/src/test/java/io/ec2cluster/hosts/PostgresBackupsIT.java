@@ -95,7 +95,8 @@ class PostgresBackupsIT {
     }
 
     // The agent does this every minute, while the package's empty cluster runs.
-    Await.until(() -> cluster.nodes().get(0).run("ec2cluster passwords refresh"));
+    Await.until(() -> cluster.nodes().get(0).run("ec2cluster postgres passwords refresh"));
+    assertThat(cluster.nodes().get(0).log()).doesNotContain("agent - rejoin");
 
     cluster.nodes().get(0).run("ec2cluster restore --to latest");
 

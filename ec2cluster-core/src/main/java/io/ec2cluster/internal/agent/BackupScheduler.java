@@ -13,7 +13,6 @@ import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.role.BackupOperations;
-import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.util.Backoff;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -121,7 +120,7 @@ final class BackupScheduler {
     if (node.samples().isPublished(record) && node.answers().runsAs(Role.PRIMARY)) {
       BackupRepository.find(context).ifPresent(repository -> backUp(record, repository));
     } else if (!record.isOwnedBy(node.samples().self())
-        && new DataEpoch(context).isOutdatedBy(record)) {
+        && BackupOperations.hasOutdatedData(context, record)) {
       run(BackupOperations.catchUp(engine.engine(), record), record, FIRST_RETRY);
     }
   }

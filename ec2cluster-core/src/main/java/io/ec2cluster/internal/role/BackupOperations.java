@@ -109,6 +109,12 @@ public final class BackupOperations {
         .onOtherNodes();
   }
 
+  /** Whether this node's data is from before a restore. A new node has none yet. */
+  public static boolean hasOutdatedData(OperationContext context, RoleRecord record) {
+    return new DataEpoch(context).isOutdatedBy(record)
+        && new StoredRoleState(context).epoch().isPresent();
+  }
+
   /** Gives a member whose data is from before a restore the restored data. */
   public static Change<NoSettings> catchUp(RoleEngine engine, RoleRecord record) {
     return new Change<>(
@@ -117,7 +123,7 @@ public final class BackupOperations {
         NoSettings.class,
         (context, options) -> {
           StoredRoleState memory = new StoredRoleState(context);
-          if (!new DataEpoch(context).isOutdatedBy(record) || memory.epoch().isEmpty()) {
+          if (!hasOutdatedData(context, record)) {
             return Plan.empty();
           }
           // With this note the agent goes on if the server does not start at once.
