@@ -7,8 +7,9 @@ import java.util.Optional;
 /**
  * A change that {@code ec2cluster agent} repeats for an engine on its node. It is one of the
  * engine's own operations or one that core supplies for it. The operation itself must find out
- * whether there is anything to do. Its runs never overlap with each other or with another operation
- * that works on the node. After a failure it is retried with growing pauses.
+ * whether there is anything to do, because it can also run before {@code init} has set the node up.
+ * Its runs never overlap with each other or with another operation that works on the node. After a
+ * failure it is retried with growing pauses.
  *
  * @param operation the operation's id, such as {@code slots prune}
  * @param options its options

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.node;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
@@ -27,6 +28,7 @@ import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Service;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,12 @@ public final class OperationRun implements NodeContext.PlanExecution {
   /** The pause between attempts to get the lock. An attempt only opens a file. */
   private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
 
+  /**
+   * How long a change that waits at all waits for a task of the agent. Nobody can foresee when one
+   * begins, and on a busy machine, as at boot, it takes many seconds.
+   */
+  private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
+
   /** The id under which core itself runs: views, elections, and its part of {@code doctor}. */
   private static final String CORE = "core";
 
@@ -55,6 +63,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
   private final List<String> notes = new ArrayList<>();
   private volatile Optional<RoutedCloud> routed = Optional.empty();
   private Consumer<String> noted = this::reportNote;
+  private boolean isTask;
 
   public OperationRun(
       EngineModule engine,
@@ -104,6 +113,12 @@ public final class OperationRun implements NodeContext.PlanExecution {
       routed.flatMap(RoutedCloud::finishCommand).ifPresent(notes::add);
     }
     return report(result, dryRun);
+  }
+
+  /** Runs a change as a periodic task of the agent. */
+  public <O extends Record> Report task(Change<O> change, O options) {
+    isTask = true;
+    return change(change, options, false);
   }
 
   private <O extends Record> RunResult result(Change<O> change, O options, boolean dryRun) {
@@ -167,31 +182,43 @@ public final class OperationRun implements NodeContext.PlanExecution {
     }
   }
 
-  private NodeLock acquireLock(Duration timeout) throws InterruptedException {
+  private NodeLock acquireLock(Duration patience) throws InterruptedException {
     Time time = inputs.time();
-    String instance = context.cloud().metadata().instanceId();
     long begun = time.nanos();
-    boolean reported = false;
+    Duration announced = Duration.ZERO;
     while (true) {
       try {
-        return NodeLock.acquire(context.stateDirectory(), lockName(), instance, operation, time);
+        return lockOrRefuse();
       } catch (RefusedException held) {
+        String why = String.valueOf(held.getMessage());
+        String holder = NodeLock.holderNamedBy(why).orElse(why);
+        Duration timeout =
+            NodeLock.isTask(holder) && !patience.isZero()
+                ? Comparators.max(patience, TASK_TIMEOUT)
+                : patience;
         if (time.nanos() - begun >= timeout.toNanos()) {
           throw held;
         }
-        if (!reported) {
-          reported = true;
-          String why = String.valueOf(held.getMessage());
+        if (timeout.compareTo(announced) > 0) {
+          announced = timeout;
           inputs
               .listener()
               .progress(
                   operation,
                   "waits up to %d s: another operation runs on this node: %s"
-                      .formatted(timeout.toSeconds(), NodeLock.holderNamedBy(why).orElse(why)));
+                      .formatted(timeout.toSeconds(), holder));
         }
       }
       time.sleep(LOCK_PAUSE);
     }
+  }
+
+  private NodeLock lockOrRefuse() {
+    Path state = context.stateDirectory();
+    String instance = context.cloud().metadata().instanceId();
+    return isTask
+        ? NodeLock.acquireForTask(state, lockName(), instance, operation, inputs.time())
+        : NodeLock.acquire(state, lockName(), instance, operation, inputs.time());
   }
 
   /**

@@ -40,6 +40,7 @@ public final class NodeLock implements AutoCloseable {
 
   private static final int LONGEST_HOLDER = 1024;
   private static final String TAKEN = "another operation on cluster";
+  private static final String TASK = "the agent's task ";
 
   private final Path file;
   private final FileChannel channel;
@@ -61,10 +62,21 @@ public final class NodeLock implements AutoCloseable {
    */
   public static NodeLock acquire(
       Path stateDirectory, String cluster, String instance, String operation, Time time) {
+    return acquireAs(stateDirectory, cluster, instance, "'" + operation + "'", time);
+  }
+
+  /** Like {@link #acquire}, for a periodic task, which others recognise with {@link #isTask}. */
+  public static NodeLock acquireForTask(
+      Path stateDirectory, String cluster, String instance, String operation, Time time) {
+    return acquireAs(stateDirectory, cluster, instance, TASK + "'" + operation + "'", time);
+  }
+
+  private static NodeLock acquireAs(
+      Path stateDirectory, String cluster, String instance, String name, Time time) {
     Path file = fileOf(stateDirectory, cluster, instance);
     Instant since = time.now().truncatedTo(ChronoUnit.SECONDS);
     String holder =
-        "'%s' in process %s, since %s".formatted(operation, ProcessHandle.current().pid(), since);
+        "%s in process %s, since %s".formatted(name, ProcessHandle.current().pid(), since);
     Optional<String> other = Optional.ofNullable(HELD.putIfAbsent(file, holder));
     if (other.isPresent()) {
       throw refused(cluster, instance, other.get(), file);
@@ -153,6 +165,11 @@ public final class NodeLock implements AutoCloseable {
     return failure.startsWith(TAKEN) && end >= 0
         ? Optional.of(failure.substring(failure.indexOf(": ") + 2, end))
         : Optional.empty();
+  }
+
+  /** Whether a holder that {@link #holderNamedBy} has returned is a periodic task of the agent. */
+  public static boolean isTask(String holder) {
+    return holder.startsWith(TASK);
   }
 
   private static EnvironmentException unusable(Path path, IOException failure) {

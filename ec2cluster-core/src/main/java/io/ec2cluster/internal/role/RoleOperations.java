@@ -73,10 +73,7 @@ public final class RoleOperations {
   /** The operation that applies {@code agent.retention}. */
   public static final String PRUNE = "data prune";
 
-  /**
-   * Long enough for a {@code pool check} to finish. It runs every half minute and takes a second or
-   * two.
-   */
+  /** Long enough for a timer's {@code pool check}, which takes a second or two. */
   private static final Duration SHORTLY = Duration.ofSeconds(10);
 
   private RoleOperations() {}
@@ -361,7 +358,7 @@ public final class RoleOperations {
         (context, options) -> RemoteStatusQueries.failover(context, engine));
   }
 
-  /** A change that waits for a {@code pool check} of the agent or a timer to end. */
+  /** A change that waits for a task of the agent, or for a short command, to end. */
   private static <O extends Record> Change<O> byHand(
       String id, String summary, Class<O> options, Change.Planner<O> planner) {
     return new Change<>(id, summary, options, planner, given -> SHORTLY);

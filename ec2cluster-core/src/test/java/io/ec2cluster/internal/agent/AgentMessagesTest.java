@@ -24,7 +24,6 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,26 +66,6 @@ class AgentMessagesTest {
     assertThat(logged)
         .anyMatch(line -> line.contains("not done, will be retried: another operation"))
         .contains("tiny, pool check: healthy again");
-  }
-
-  @Test
-  void noTaskBeginsWhileAnInitThatWasStartedWithTheAgentIsStillLoading(@TempDir Path folder) {
-    TwoNodes nodes = new TwoNodes(folder, FailoverPolicy.OFF, Optional.of("replica.example.com"));
-    Task check = Task.of("pool check", new PoolCheckOptions(false), Duration.ofSeconds(30));
-    Random random = new Random(1);
-    List<TaskScheduler> agents =
-        Stream.generate(
-                () ->
-                    new TaskScheduler(
-                        nodes.part(), List.of(check), any -> true, nodes.time, random, log))
-            .limit(20)
-            .toList();
-
-    nodes.time.advance(Duration.ofSeconds(14));
-    assertThat(agents).noneMatch(TaskScheduler::isDue);
-
-    nodes.time.advance(Duration.ofSeconds(16));
-    assertThat(agents).allMatch(TaskScheduler::isDue);
   }
 
   @Test

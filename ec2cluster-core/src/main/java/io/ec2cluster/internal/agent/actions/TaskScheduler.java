@@ -32,12 +32,6 @@ public final class TaskScheduler {
   /** So many runs in a row may find a command at work, as at boot, before that is a warning. */
   private static final int PATIENCE = 10;
 
-  /**
-   * At boot, init starts together with the agent. It is refused if a slow task has taken the node's
-   * lock first.
-   */
-  private static final Duration HEAD_START = Duration.ofSeconds(15);
-
   private final ManagedEngine managed;
   private final Predicate<Role> runsAs;
   private final Time time;
@@ -102,13 +96,11 @@ public final class TaskScheduler {
     this.log = log;
     this.entries =
         tasks.stream()
-            .map(task -> new Entry(engine.id(), task, time.nanos() + firstPause(task, random)))
+            .map(
+                task ->
+                    new Entry(
+                        engine.id(), task, time.nanos() + random.nextLong(task.every().toNanos())))
             .toList();
-  }
-
-  private static long firstPause(Task task, RandomGenerator random) {
-    long every = task.every().toNanos();
-    return random.nextLong(Math.min(HEAD_START.toNanos(), every / 2), every);
   }
 
   public List<Entry> entries() {
@@ -145,7 +137,7 @@ public final class TaskScheduler {
   }
 
   private Result run(Entry entry) {
-    Report report = managed.run(managed.change(entry.id()), entry.task.options());
+    Report report = managed.runTask(managed.change(entry.id()), entry.task.options());
     String subject = managed.id() + ", " + entry.id();
     Optional<String> command =
         NodeLock.holderNamedBy(report.message()).filter(any -> entry.failures < PATIENCE);

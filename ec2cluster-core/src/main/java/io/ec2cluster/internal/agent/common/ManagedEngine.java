@@ -92,4 +92,9 @@ public record ManagedEngine(
   public <O extends Record> Report run(Change<O> change, Record options) {
     return runs.apply(change.id()).change(change, OperationOptions.cast(change, options), false);
   }
+
+  /** Like {@link #run(Change, Record)}, for a periodic task, which commands wait longer for. */
+  public <O extends Record> Report runTask(Change<O> change, Record options) {
+    return runs.apply(change.id()).task(change, OperationOptions.cast(change, options));
+  }
 }
