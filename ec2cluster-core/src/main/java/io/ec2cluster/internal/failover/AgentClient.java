@@ -5,10 +5,10 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.json.JsonRecordReader;
 import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.util.HttpBodies;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -177,6 +177,8 @@ public final class AgentClient {
     try {
       Response response = send(method, path, query, millis, false);
       return reply(response.status(), response.body());
+    } catch (TooLongException unread) {
+      return absent("sends a reply that is longer than the limit of " + LONGEST_ANSWER + " bytes");
     } catch (IOException | URISyntaxException unanswered) {
       return absent("does not answer (" + unanswered.getMessage() + ")");
     } catch (UsageException noJson) {
@@ -197,16 +199,12 @@ public final class AgentClient {
     connection.setRequestMethod(method);
     connection.setRequestProperty("Connection", keepAlive ? "keep-alive" : "close");
     int status = connection.getResponseCode();
-    try (InputStream body =
-        status < HttpURLConnection.HTTP_BAD_REQUEST
-            ? connection.getInputStream()
-            : connection.getErrorStream()) {
-      byte[] bytes = body == null ? new byte[0] : body.readNBytes(LONGEST_ANSWER + 1);
-      if (bytes.length > LONGEST_ANSWER) {
-        throw new IOException("its reply is longer than the limit of " + LONGEST_ANSWER + " bytes");
-      }
-      return new Response(status, new String(bytes, StandardCharsets.UTF_8));
-    }
+    byte[] body = HttpBodies.read(connection, LONGEST_ANSWER).orElseThrow(TooLongException::new);
+    return new Response(status, new String(body, StandardCharsets.UTF_8));
+  }
+
+  private static final class TooLongException extends IOException {
+    private static final long serialVersionUID = 1;
   }
 
   private boolean isMeant(JsonTree answer) {

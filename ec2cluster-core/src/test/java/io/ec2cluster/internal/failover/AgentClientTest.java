@@ -94,7 +94,9 @@ class AgentClientTest {
   void aReplyBeyondTheLimitIsNamedAsThat() {
     body = MEANT + " ".repeat(256 * 1024);
 
-    assertThat(client.checkReachability().reason()).contains("longer than the limit");
+    assertThat(client.checkReachability().reason())
+        .contains("sends a reply that is longer than the limit")
+        .doesNotContain("does not answer");
   }
 
   private void answer(HttpExchange exchange) throws IOException {

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.aws.imds;
 
 import com.google.common.collect.Comparators;
+import io.ec2cluster.internal.util.HttpBodies;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -10,6 +10,7 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An answer of the metadata service.
@@ -37,14 +38,11 @@ record ImdsResponse(int status, byte[] body) {
     connection.setReadTimeout(millis(remaining));
     headers.forEach(connection::setRequestProperty);
     int status = connection.getResponseCode();
-    try (InputStream body =
-        status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
-      byte[] bytes = body == null ? new byte[0] : body.readNBytes(MAX_BODY + 1);
-      if (bytes.length > MAX_BODY) {
-        throw new IOException("the answer for " + path + " has more than " + MAX_BODY + " bytes");
-      }
-      return new ImdsResponse(status, bytes);
+    Optional<byte[]> body = HttpBodies.read(connection, MAX_BODY);
+    if (body.isEmpty()) {
+      throw new IOException("the answer for " + path + " has more than " + MAX_BODY + " bytes");
     }
+    return new ImdsResponse(status, body.get());
   }
 
   /** Whether the request was throttled or the service itself failed. */
