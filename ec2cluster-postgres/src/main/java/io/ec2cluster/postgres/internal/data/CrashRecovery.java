@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.spi.Command;
@@ -58,7 +59,7 @@ final class CrashRecovery {
       if (result.timedOut() || !showsDamage(result.errors())) {
         throw failure;
       }
-      return Optional.of(String.valueOf(failure.getMessage()).replace('\n', ' '));
+      return Optional.of(ErrorText.inOneLine(String.valueOf(failure.getMessage())));
     }
     if (!server.data().control().cleanlyStopped()) {
       throw new EnvironmentException(

@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -200,7 +201,7 @@ public final class Rewind {
               + message
               + ". Run this again");
     }
-    return Optional.of(message.replace('\n', ' '));
+    return Optional.of(ErrorText.inOneLine(message));
   }
 
   /**

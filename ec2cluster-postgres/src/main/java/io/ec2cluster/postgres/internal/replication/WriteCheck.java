@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
@@ -87,7 +88,7 @@ public final class WriteCheck {
           ? List.of(
               Finding.problem(
                   "the primary %s cannot read its data (%s)"
-                      .formatted(id, String.valueOf(refused.getMessage()).replace('\n', ' ')),
+                      .formatted(id, ErrorText.inOneLine(String.valueOf(refused.getMessage()))),
                   "see its log. If files are lost, stop it and run 'ec2cluster promote' on a replica"))
           : unknown(id);
     } catch (EnvironmentException refused) {

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.server;
 import com.google.common.base.Splitter;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
@@ -124,7 +125,7 @@ public final class LocalSql {
     if (result.succeeded()) {
       return new Reply.Answer<>(rows(result));
     }
-    String why = inOneLine(result.lastWords(3));
+    String why = ErrorText.inOneLine(result.lastWords(3));
     return isSilence(result) ? new Reply.Silence<>(why) : new Reply.Refusal<>(why);
   }
 
@@ -197,11 +198,6 @@ public final class LocalSql {
 
   private static CommandResult notAsked(String why) {
     return new CommandResult(NOT_ASKED, false, "", why, Duration.ZERO);
-  }
-
-  /** libpq puts its hints on lines of their own, which a log would show as separate entries. */
-  static String inOneLine(String error) {
-    return String.join(" ", Splitter.on('\n').trimResults().omitEmptyStrings().split(error));
   }
 
   private Command command(PostmasterPidFile server, String sql) {
@@ -282,7 +278,7 @@ public final class LocalSql {
             + layout.dataDirectory()
             + whatFailed(result)
             + ": "
-            + inOneLine(result.lastWords(5))
+            + ErrorText.inOneLine(result.lastWords(5))
             + advice);
   }
 

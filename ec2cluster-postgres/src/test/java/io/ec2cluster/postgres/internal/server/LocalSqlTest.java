@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import org.junit.jupiter.api.Test;
 
 class LocalSqlTest {
@@ -14,7 +15,7 @@ class LocalSqlTest {
 
   @Test
   void anErrorWithAHintIsOneLineOfTheLog() {
-    assertThat(LocalSql.inOneLine("failed: Connection refused\n\tIs the server running?\n"))
+    assertThat(ErrorText.inOneLine("failed: Connection refused\n\tIs the server running?\n"))
         .isEqualTo("failed: Connection refused Is the server running?");
   }
 }
