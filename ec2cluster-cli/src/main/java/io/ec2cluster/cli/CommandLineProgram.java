@@ -118,7 +118,7 @@ final class CommandLineProgram {
   }
 
   private int refuse(List<String> arguments, ParameterException refused) {
-    UsageError error = UsageError.of(refused);
+    UsageError error = UsageError.of(refused, tree::enginesWith);
     ResultPrinter printer = presentation(arguments);
     int exitCode = printer.failure(CommandSubject.unknown(), error.failure());
     printer.warn(problemsOfEngines());

@@ -68,6 +68,18 @@ final class CommandTree {
     return CommandSpecs.root(PROGRAM, SUMMARY, version);
   }
 
+  /** The engines that have a command of their own with this first word. */
+  List<String> enginesWith(String word) {
+    return core.catalog().entries().stream()
+        .map(EngineCatalog.Entry::module)
+        .filter(
+            module ->
+                module.operations().stream()
+                    .anyMatch(one -> (one.id() + " ").startsWith(word + " ")))
+        .map(EngineModule::id)
+        .toList();
+  }
+
   private List<LazyCommand> branches() {
     Map<Boolean, List<Operation<?>>> ofConfig =
         roleOperations().stream()

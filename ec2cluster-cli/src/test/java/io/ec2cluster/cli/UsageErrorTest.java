@@ -15,6 +15,7 @@ class UsageErrorTest {
   @ParameterizedTest
   @CsvSource({
     "postgre, unknown command 'postgre', 'postgres', ec2cluster --help",
+    "lid show, unknown command 'lid', 'box lid', ec2cluster --help",
     "box fil, unknown command 'fil', 'fill', ec2cluster box --help",
     "box lid shwo, unknown command 'shwo', 'show', ec2cluster box lid --help",
     "box fill --forse x, unknown option '--forse', '--force', ec2cluster box fill --help",

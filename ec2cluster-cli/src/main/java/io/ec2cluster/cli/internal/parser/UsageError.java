@@ -6,6 +6,7 @@ import io.ec2cluster.cli.internal.output.CommandFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -40,11 +41,17 @@ public record UsageError(String message, String hint) {
           .put("rewind", "rejoin")
           .build();
 
-  public static UsageError of(ParameterException refused) {
+  /**
+   * Words the error.
+   *
+   * @param enginesWith the engines that have a command with a given first word
+   */
+  public static UsageError of(
+      ParameterException refused, Function<String, List<String>> enginesWith) {
     CommandSpec command = refused.getCommandLine().getCommandSpec();
     String message =
         refused instanceof UnmatchedArgumentException unmatched
-            ? unmatched(command, unmatched)
+            ? unmatched(command, unmatched, enginesWith)
             : String.valueOf(refused.getMessage());
     return new UsageError(message, "Try '" + command.qualifiedName() + " --help'.");
   }
@@ -54,7 +61,10 @@ public record UsageError(String message, String hint) {
     return CommandFailure.of(new UsageException(message));
   }
 
-  private static String unmatched(CommandSpec command, UnmatchedArgumentException unmatched) {
+  private static String unmatched(
+      CommandSpec command,
+      UnmatchedArgumentException unmatched,
+      Function<String, List<String>> enginesWith) {
     String first = unmatched.getUnmatched().get(0);
     boolean isCommand = !unmatched.isUnknownOption() && !command.subcommands().isEmpty();
     String kind = unmatched.isUnknownOption() ? "option" : isCommand ? "command" : "argument";
@@ -66,12 +76,17 @@ public record UsageError(String message, String hint) {
         Optional.ofNullable(USUAL_WORDS.get(first))
             .map(command.subcommands()::get)
             .map(CommandLine::getCommandSpec);
+    List<String> ofEngines =
+        isCommand && command.parent() == null
+            ? enginesWith.apply(first).stream().map(engine -> engine + " " + first).toList()
+            : List.of();
     return unknown
         + meant
             .map(
                 known ->
                     ": type '" + known.qualifiedName() + "' (" + CommandSpecs.summary(known) + ")")
-            .orElseGet(() -> didYouMean(unmatched.getSuggestions()));
+            .orElseGet(
+                () -> didYouMean(ofEngines.isEmpty() ? unmatched.getSuggestions() : ofEngines));
   }
 
   private static String didYouMean(List<String> suggestions) {
