@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,24 @@ class AgentRequestTest {
   void aRequestToAnotherMemberIsIgnored() throws InterruptedException {
     assertThat(request("i-2", 1, 60)).doesNotContain("outcome");
     assertThat(nodes.first.steps).isEmpty();
+  }
+
+  @Test
+  void theSettingsOfAMemberAreStoredForTheOthers() throws InterruptedException {
+    request("i-2", 1, 60);
+
+    assertThat(MemberFacts.read(nodes.context(), "i-1")).isPresent();
+  }
+
+  /** Such as the empty cluster of Debian's package, which init is about to move aside. */
+  @Test
+  void aServerThatHasNeverFollowedTheClusterIsNotAskedForItsSettings() throws InterruptedException {
+    nodes.promoteSecond();
+    nodes.first.stops = false;
+
+    request("i-2", 2, 60);
+
+    assertThat(MemberFacts.read(nodes.context(), "i-1")).isEmpty();
   }
 
   @Test

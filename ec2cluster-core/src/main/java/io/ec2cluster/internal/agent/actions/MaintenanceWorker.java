@@ -100,7 +100,7 @@ public final class MaintenanceWorker {
     }
     OptionalLong pid = samples.lastPid();
     boolean due = !pid.equals(reportedPid) || !nextReport.isAhead(time.nanos());
-    if (due && samples.lastState().isUp() && running.isEmpty()) {
+    if (due && samples.isMemberUp() && running.isEmpty()) {
       reportedPid = pid;
       nextReport = Deadline.at(time.nanos()).plus(FACTS_INTERVAL);
       MemberFacts unused = MemberFacts.publish(engine.context(), engine.node());

@@ -292,6 +292,18 @@ public final class Samples {
     return seen.map(found -> found.server().state()).orElse(ServerState.UNKNOWN);
   }
 
+  /** Whether the server is up by the last probe, and is not just a package's empty one. */
+  public boolean isMemberUp() {
+    return seen.filter(found -> found.server().state().isUp())
+        .filter(found -> !mayBePackageServer(found.status(), found.server()))
+        .isPresent();
+  }
+
+  /** On a new node, the empty server that a package has started also calls itself a primary. */
+  boolean mayBePackageServer(ServerStatus status, NodeSnapshot.Server server) {
+    return status.runsAs(Role.PRIMARY) && server.notes().epoch().isEmpty() && !isPublished();
+  }
+
   /**
    * Whether the server runs as the primary, and the record names this node as the published one.
    */

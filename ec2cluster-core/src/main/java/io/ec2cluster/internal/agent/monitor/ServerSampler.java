@@ -320,12 +320,7 @@ public final class ServerSampler {
     String found = status.probe().description();
     if (status.probe().running() == Probe.Running.YES) {
       seenRunning = true;
-      log.info(
-          engine.id(),
-          status
-              .role()
-              .map(role -> describe(role, server.notes()))
-              .orElse("runs, and its role is not known"));
+      log.info(engine.id(), describe(status, server));
     } else if (state == ServerState.CRASHED && !fenced) {
       log.warn(
           engine.id(),
@@ -347,11 +342,14 @@ public final class ServerSampler {
     }
   }
 
-  /** On a new node, the empty server that a package has started also calls itself a primary. */
-  private String describe(Role role, NodeSnapshot.Notes notes) {
-    return role == Role.PRIMARY && notes.epoch().isEmpty() && !samples.isPublished()
-        ? "runs, but is not yet known to belong to the cluster"
-        : "runs as " + role.label();
+  private String describe(ServerStatus status, NodeSnapshot.Server server) {
+    if (samples.mayBePackageServer(status, server)) {
+      return "runs, but is not yet known to belong to the cluster";
+    }
+    return status
+        .role()
+        .map(role -> "runs as " + role.label())
+        .orElse("runs, and its role is not known");
   }
 
   private NodeSnapshot.Notes notes() {
