@@ -119,6 +119,9 @@ final class AwsFailure {
           + " environment, nor a profile with any (--profile, aws: profile, AWS_PROFILE),"
           + " nor a role of this instance or container. Give one of them";
     }
+    if (isTimeout(e)) {
+      return "a timeout";
+    }
     Throwable root = Throwables.getRootCause(e);
     return root == e
         ? String.valueOf(e.getMessage())

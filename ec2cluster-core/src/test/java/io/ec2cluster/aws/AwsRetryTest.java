@@ -275,6 +275,12 @@ class AwsRetryTest {
   }
 
   @Test
+  void aTimeoutIsCalledThatWithoutTheWordsOfTheSdk() {
+    assertThat(AwsFailure.describe(ApiCallAttemptTimeoutException.create(1)))
+        .isEqualTo("a timeout");
+  }
+
+  @Test
   void aFailureThatPassesIsReportedBriefly() {
     assertThat(AwsFailure.inShort(service(400, "Throttling", "?"))).isEqualTo("throttled");
     assertThat(AwsFailure.inShort(service(400, "PriorRequestNotComplete", "?")))

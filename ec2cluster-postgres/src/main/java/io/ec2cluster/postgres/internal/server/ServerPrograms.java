@@ -66,6 +66,7 @@ public final class ServerPrograms {
 
   /** The error for a failed command, with the last lines of its output. */
   public static EnvironmentException failed(Command command, String purpose, CommandResult result) {
+    String lastWords = result.lastWords(10);
     return new EnvironmentException(
         purpose
             + " failed: "
@@ -73,8 +74,7 @@ public final class ServerPrograms {
             + (result.timedOut()
                 ? " was not done within " + command.timeout().toSeconds() + " s"
                 : " exited with code " + result.exitCode())
-            + ": "
-            + result.lastWords(10)
+            + (lastWords.isEmpty() ? "" : ": " + lastWords)
             + hint(result));
   }
 
