@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
+import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -13,6 +14,7 @@ import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -172,11 +174,11 @@ public final class BootGuard {
     }
     try {
       Files.createDirectories(dropIn().resolveSibling(""));
+      // systemd shows a unit to every user anyway, and warns of a file that they cannot read.
+      new AtomicFile(dropIn()).write(content(), PosixFilePermissions.fromString("rw-r--r--"));
     } catch (IOException failure) {
-      throw OwnedFiles.failed("making the folder of", dropIn(), failure);
+      throw OwnedFiles.failed("writing", dropIn(), failure);
     }
-    // The drop-in belongs to root, not to the server's user.
-    new OwnedFiles(Optional.empty(), context.random()).write(dropIn(), content());
     CommandResult reload =
         context.commands().run(Command.of(List.of("systemctl", "daemon-reload")));
     if (!reload.succeeded()) {

@@ -22,6 +22,7 @@ import io.ec2cluster.spi.Probe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -230,9 +231,9 @@ class LayoutTest {
 
     assertThat(first.outcome()).as(first.message()).isEqualTo(Outcome.DONE);
     assertThat(second.message()).contains("already so");
-    assertThat(
-            Files.readString(
-                root.resolve("etc/systemd/system/postgresql@15-main.service.d/ec2cluster.conf")))
+    Path dropIn = root.resolve("etc/systemd/system/postgresql@15-main.service.d/ec2cluster.conf");
+    assertThat(Files.getPosixFilePermissions(dropIn)).contains(PosixFilePermission.OTHERS_READ);
+    assertThat(Files.readString(dropIn))
         .contains("Before=ec2cluster-init.service\n[Service]")
         .contains(
             "ExecCondition=+\"/bin/sh\" \"-c\" \"\\\"$$@\\\"; case $$? in 0) exit 0;;"
