@@ -122,7 +122,7 @@ class RedisHealingIT {
 
   /** The old primary's agent answers from its last sample at first. */
   private Node awaitPrimary(Node node) {
-    agents.get(0).awaitOutput("it is started again");
+    agents.get(0).awaitOutput("the agent tries to start it");
     talk(node).await("/primary", OK);
     return node;
   }

@@ -329,7 +329,8 @@ public final class NodeRules {
                   case CLAIMED, PUBLISHED ->
                       when(
                           isKilled(now) && due,
-                          "the server is down, and nobody has taken over: it is started again");
+                          "the server is down, and the role record still names this node: "
+                              + "the agent tries to start it");
                 });
   }
 

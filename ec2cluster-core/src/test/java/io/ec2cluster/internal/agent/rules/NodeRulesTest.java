@@ -274,7 +274,8 @@ class NodeRulesTest {
     primary.candidates = 0;
     assertThat(primary.is(ServerState.CRASHED).next())
         .isEqualTo(
-            "START after 3 s: the server is down, and nobody has taken over: it is started again");
+            "START after 3 s: the server is down, and the role record still names this node: "
+                + "the agent tries to start it");
 
     List<String> pauses = new ArrayList<>();
     for (int start = 0; start < 8; start++) {
