@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The network between an address and a server, for every TCP connection. While it is cut, nothing
@@ -74,14 +75,21 @@ public final class CuttableLink implements AutoCloseable {
   private void accept() {
     while (!listener.isClosed()) {
       try {
-        Socket client = listener.accept();
-        open.add(client);
-        threads.execute(() -> connect(client));
+        serve(listener.accept());
       } catch (IOException closing) {
         if (!listener.isClosed()) {
           throw new UncheckedIOException("the link stopped accepting connections", closing);
         }
       }
+    }
+  }
+
+  private void serve(Socket client) throws IOException {
+    open.add(client);
+    try {
+      threads.execute(() -> connect(client));
+    } catch (RejectedExecutionException closedMeanwhile) {
+      client.close();
     }
   }
 
@@ -99,8 +107,8 @@ public final class CuttableLink implements AutoCloseable {
       threads.execute(() -> pump(there, client));
       pump(client, there);
       open.remove(there);
-    } catch (IOException gone) {
-      // One end is gone, and so is the connection: both sockets are closed by now.
+    } catch (IOException | RejectedExecutionException gone) {
+      // One end or the link is gone, and so is the connection: both sockets are closed by now.
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     } finally {
