@@ -40,7 +40,7 @@ final class FleetBenchmark {
         "one slow: 8 min, the 8th 25 min", i -> Duration.ofMinutes(i == REPLICAS / 2 ? 25 : 8));
     kinds.put("random: 5 to 30 min", i -> Duration.ofSeconds(random.nextLong(300, 1801)));
     print(
-        "| 0 to 15 replicas, durations | slowest, min | create-cluster, min | of the slowest | requests, of them looks | one after the other, min | of the slowest | requests |",
+        "| 0 to 15 replicas, durations | slowest serves after, min | create-cluster, min | of the slowest | requests, of them looks | one after the other, min | of the slowest | requests |",
         "|---|---|---|---|---|---|---|---|");
     kinds.forEach(FleetBenchmark::oneFleet);
     print("");
@@ -51,7 +51,7 @@ final class FleetBenchmark {
         IntStream.range(0, REPLICAS)
             .boxed()
             .collect(Collectors.toMap(i -> "s" + i, durations::apply));
-    Duration slowest = Collections.max(creations.values());
+    Duration slowest = Durations.untilServing(Collections.max(creations.values()));
     Run together = run(creations, List.of(REPLICAS));
     Run serial = run(creations, IntStream.rangeClosed(1, REPLICAS).boxed().toList());
     print(

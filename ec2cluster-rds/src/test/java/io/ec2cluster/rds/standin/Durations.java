@@ -38,6 +38,11 @@ public record Durations(
     return new Durations(creation, byId, announcement, modification, deletion);
   }
 
+  /** A new instance serves its clients during its first backup, the last tenth of its creation. */
+  public static Duration untilServing(Duration creation) {
+    return creation.multipliedBy(9).dividedBy(10);
+  }
+
   /** How long an instance takes. */
   Duration of(String id) {
     return creations.getOrDefault(id, creation);

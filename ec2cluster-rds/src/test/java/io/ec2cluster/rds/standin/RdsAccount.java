@@ -264,7 +264,7 @@ public final class RdsAccount {
     String end = fates.getOrDefault(instance.id(), "available");
     if (end.equals("available")) {
       time.after(
-          whole.multipliedBy(9).dividedBy(10),
+          Durations.untilServing(whole),
           () -> change(instance.id(), made -> made.in("backing-up")));
     }
     time.after(whole, () -> change(instance.id(), ready -> ready.in(end)));
