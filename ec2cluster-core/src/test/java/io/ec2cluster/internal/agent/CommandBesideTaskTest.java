@@ -20,18 +20,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that finds the node's lock taken by one of the agent's periodic tasks. */
 class CommandBesideTaskTest {
-  @TempDir Path folder;
-  private TwoNodes nodes;
+  private final Path folder;
+  private final TwoNodes nodes;
 
-  @BeforeEach
-  void startNodes() {
-    nodes = new TwoNodes(folder, FailoverPolicy.OFF);
+  CommandBesideTaskTest(@TempDir Path folder) {
+    this.folder = folder;
+    this.nodes = new TwoNodes(folder, FailoverPolicy.OFF);
   }
 
   @Test
