@@ -4,7 +4,6 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Time;
@@ -183,42 +182,37 @@ public final class OperationRun implements NodeContext.PlanExecution {
   }
 
   private NodeLock acquireLock(Duration patience) throws InterruptedException {
+    Path state = context.stateDirectory();
+    String instance = context.cloud().metadata().instanceId();
     Time time = inputs.time();
     long begun = time.nanos();
-    Duration announced = Duration.ZERO;
+    // It never shrinks, or a brief holder right after a slow task would end the wait.
+    Duration timeout = Duration.ZERO;
     while (true) {
       try {
-        return lockOrRefuse();
-      } catch (RefusedException held) {
-        String why = String.valueOf(held.getMessage());
-        String holder = NodeLock.holderNamedBy(why).orElse(why);
-        Duration timeout =
-            NodeLock.isTask(holder) && !patience.isZero()
+        return isTask
+            ? NodeLock.acquireForTask(state, lockName(), instance, operation, time)
+            : NodeLock.acquire(state, lockName(), instance, operation, time);
+      } catch (NodeLock.HeldException held) {
+        Duration forHolder =
+            held.byTask() && !patience.isZero()
                 ? Comparators.max(patience, TASK_TIMEOUT)
                 : patience;
-        if (time.nanos() - begun >= timeout.toNanos()) {
-          throw held;
-        }
-        if (timeout.compareTo(announced) > 0) {
-          announced = timeout;
+        if (forHolder.compareTo(timeout) > 0) {
+          timeout = forHolder;
           inputs
               .listener()
               .progress(
                   operation,
                   "waits up to %d s: another operation runs on this node: %s"
-                      .formatted(timeout.toSeconds(), holder));
+                      .formatted(timeout.toSeconds(), held.holder()));
+        }
+        if (time.nanos() - begun >= timeout.toNanos()) {
+          throw held;
         }
       }
       time.sleep(LOCK_PAUSE);
     }
-  }
-
-  private NodeLock lockOrRefuse() {
-    Path state = context.stateDirectory();
-    String instance = context.cloud().metadata().instanceId();
-    return isTask
-        ? NodeLock.acquireForTask(state, lockName(), instance, operation, inputs.time())
-        : NodeLock.acquire(state, lockName(), instance, operation, inputs.time());
   }
 
   /**

@@ -57,7 +57,7 @@ public final class NodeLock implements AutoCloseable {
    *
    * @param stateDirectory ec2cluster's own directory on this node; created if it is missing
    * @param operation what the holder does, for the message to others
-   * @throws RefusedException if another operation holds the lock; the message names it
+   * @throws HeldException if another operation holds the lock; the message names it
    * @throws EnvironmentException if the lock file cannot be used
    */
   public static NodeLock acquire(
@@ -65,7 +65,7 @@ public final class NodeLock implements AutoCloseable {
     return acquireAs(stateDirectory, cluster, instance, "'" + operation + "'", time);
   }
 
-  /** Like {@link #acquire}, for a periodic task, which others recognise with {@link #isTask}. */
+  /** Like {@link #acquire}, for a periodic task, which others wait longer for. */
   public static NodeLock acquireForTask(
       Path stateDirectory, String cluster, String instance, String operation, Time time) {
     return acquireAs(stateDirectory, cluster, instance, TASK + "'" + operation + "'", time);
@@ -79,7 +79,7 @@ public final class NodeLock implements AutoCloseable {
         "%s in process %s, since %s".formatted(name, ProcessHandle.current().pid(), since);
     Optional<String> other = Optional.ofNullable(HELD.putIfAbsent(file, holder));
     if (other.isPresent()) {
-      throw refused(cluster, instance, other.get(), file);
+      throw new HeldException(cluster, instance, other.get(), file);
     }
     boolean acquired = false;
     boolean interrupted = Thread.interrupted();
@@ -108,7 +108,7 @@ public final class NodeLock implements AutoCloseable {
         return lock(file, cluster, instance, holder);
       }
       if (lock == null) {
-        throw refused(cluster, instance, holderIn(channel), file);
+        throw new HeldException(cluster, instance, holderIn(channel), file);
       }
       sign(channel, holder);
       held = true;
@@ -152,24 +152,35 @@ public final class NodeLock implements AutoCloseable {
     return holder.isBlank() ? "another process, which has not written its name yet" : holder;
   }
 
-  private static RefusedException refused(
-      String cluster, String instance, String holder, Path file) {
-    return new RefusedException(
-        "%s '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
-            .formatted(TAKEN, cluster, instance, holder, file));
+  /** The refusal because another operation holds the lock. */
+  public static final class HeldException extends RefusedException {
+    private static final long serialVersionUID = 1L;
+
+    private final String holder;
+
+    private HeldException(String cluster, String instance, String holder, Path file) {
+      super(
+          "%s '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
+              .formatted(TAKEN, cluster, instance, holder, file));
+      this.holder = holder;
+    }
+
+    public String holder() {
+      return holder;
+    }
+
+    /** Whether the holder is a periodic task of the agent. */
+    public boolean byTask() {
+      return holder.startsWith(TASK);
+    }
   }
 
-  /** The holder that a failure names, if it is the refusal of {@link #acquire}. */
+  /** The holder that the message of a report names, if it is that of a {@link HeldException}. */
   public static Optional<String> holderNamedBy(String failure) {
     int end = failure.lastIndexOf(" (lock ");
     return failure.startsWith(TAKEN) && end >= 0
         ? Optional.of(failure.substring(failure.indexOf(": ") + 2, end))
         : Optional.empty();
-  }
-
-  /** Whether a holder that {@link #holderNamedBy} has returned is a periodic task of the agent. */
-  public static boolean isTask(String holder) {
-    return holder.startsWith(TASK);
   }
 
   private static EnvironmentException unusable(Path path, IOException failure) {

@@ -43,6 +43,20 @@ class CommandBesideTaskTest {
   }
 
   @Test
+  void initKeepsWaitingIfAnotherOperationGetsTheLockRightAfterTheTask() {
+    NodeLock task =
+        NodeLock.acquireForTask(folder.resolve("state1"), "maindb", "i-1", "sweep", nodes.time);
+    nodes.time.after(
+        Duration.ofSeconds(40),
+        () -> {
+          task.close();
+          nodes.time.after(Duration.ofSeconds(1), nodes.lock("reload")::close);
+        });
+
+    assertThat(init().outcome()).isEqualTo(Outcome.DONE);
+  }
+
+  @Test
   void initGivesUpAfterAMinuteAndNamesTheTask() {
     List<Report> meanwhile = new ArrayList<>();
     TaskScheduler tasks = everySecond(() -> meanwhile.add(init()));
