@@ -3,6 +3,7 @@ package io.ec2cluster.host;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -191,11 +192,8 @@ public final class AptPackages {
           purpose
               + " failed: "
               + command.arguments().get(0)
-              + (result.timedOut()
-                  ? " was not done within " + command.timeout().toSeconds() + " s"
-                  : " exited with code " + result.exitCode())
-              + ": "
-              + result.lastWords(10)
+              + " "
+              + ExitText.of(result, 10)
               + "\n"
               + software.advice());
     }

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -14,7 +15,6 @@ import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +175,7 @@ public final class BootGuard {
     try {
       Files.createDirectories(dropIn().resolveSibling(""));
       // systemd shows a unit to every user anyway, and warns of a file that they cannot read.
-      new AtomicFile(dropIn()).write(content(), PosixFilePermissions.fromString("rw-r--r--"));
+      new AtomicFile(dropIn()).write(content(), AtomicFile.WORLD_READABLE);
     } catch (IOException failure) {
       throw OwnedFiles.failed("writing", dropIn(), failure);
     }
@@ -183,8 +183,8 @@ public final class BootGuard {
         context.commands().run(Command.of(List.of("systemctl", "daemon-reload")));
     if (!reload.succeeded()) {
       throw new EnvironmentException(
-          "letting systemd read %s failed: systemctl daemon-reload: %s"
-              .formatted(dropIn(), reload.lastWords(5)));
+          "letting systemd read %s failed: systemctl daemon-reload %s"
+              .formatted(dropIn(), ExitText.of(reload, 5)));
     }
   }
 

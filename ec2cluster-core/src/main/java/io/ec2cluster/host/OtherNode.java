@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.process.CommandText;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -134,16 +135,7 @@ public final class OtherNode {
     if (result.succeeded()) {
       return;
     }
-    String message =
-        "'"
-            + shown(words)
-            + "' on "
-            + member
-            + (result.timedOut()
-                ? " did not end in time"
-                : " exited with code " + result.exitCode())
-            + ": "
-            + result.lastWords(LAST_LINES);
+    String message = "'" + shown(words) + "' on " + member + " " + ExitText.of(result, LAST_LINES);
     throw switch (result.exitCode()) {
       case 2 -> new UsageException(message);
       case 3 -> new RefusedException(message);

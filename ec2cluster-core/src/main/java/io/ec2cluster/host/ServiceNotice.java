@@ -2,6 +2,7 @@ package io.ec2cluster.host;
 
 import com.google.common.base.Strings;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -99,8 +100,7 @@ public final class ServiceNotice {
     try {
       CommandResult result = commands.run(Command.of(arguments).within(NOTIFY_TIMEOUT));
       if (!result.succeeded()) {
-        complain(
-            "systemd-notify exited with code " + result.exitCode() + ": " + result.lastWords(2));
+        complain("systemd-notify " + ExitText.of(result, 2));
       }
     } catch (EnvironmentException absent) {
       complain(String.valueOf(absent.getMessage()));

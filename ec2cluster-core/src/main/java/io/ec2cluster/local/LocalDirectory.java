@@ -1,6 +1,7 @@
 package io.ec2cluster.local;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.internal.file.OpenFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,8 +28,6 @@ import java.util.stream.Stream;
 final class LocalDirectory {
   private static final Set<PosixFilePermission> DIRECTORY_MODE =
       PosixFilePermissions.fromString("rwxr-xr-x");
-  private static final Set<PosixFilePermission> FILE_MODE =
-      PosixFilePermissions.fromString("rw-r--r--");
   private static final String TEMPORARY = ".tmp";
 
   private final Path path;
@@ -121,7 +120,7 @@ final class LocalDirectory {
           Path.of(name),
           Path.of(name + TEMPORARY),
           text.getBytes(StandardCharsets.ISO_8859_1),
-          view -> view.setPermissions(FILE_MODE));
+          view -> view.setPermissions(AtomicFile.WORLD_READABLE));
     } catch (AtomicMoveNotSupportedException e) {
       throw new EnvironmentException(
           "the file system of " + path + " cannot rename a file atomically; choose another", e);

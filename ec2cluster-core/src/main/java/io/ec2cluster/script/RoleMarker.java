@@ -6,11 +6,8 @@ import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Remembers, in a file of the state directory, the role that the programs last prepared this node
@@ -21,7 +18,6 @@ import java.util.Set;
 record RoleMarker(Path file) {
   private static final String MADE_FOR = "made-for ";
   private static final String DONE = "done ";
-  private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   /**
    * The role that the node was last prepared for. It becomes replica when the replica program
@@ -69,7 +65,7 @@ record RoleMarker(Path file) {
   private void write(String text) {
     try {
       Files.createDirectories(file.resolveSibling("."));
-      new AtomicFile(file).write(text, MODE);
+      new AtomicFile(file).write(text, AtomicFile.WORLD_READABLE);
     } catch (IOException failure) {
       throw new EnvironmentException(
           ("cannot write %s: %s. Expected a state directory that this user may write: see the "

@@ -5,7 +5,6 @@ import io.ec2cluster.internal.util.QueryString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +55,7 @@ record FormatNote(boolean inTable, String zoneId, String table, String endedMove
                           "ended",
                           endedMove))
                   + "\n",
-              PosixFilePermissions.fromString("rw-r--r--"));
+              AtomicFile.WORLD_READABLE);
       return true;
     } catch (IOException unwritable) {
       LOG.debug("cannot write {}", file, unwritable);

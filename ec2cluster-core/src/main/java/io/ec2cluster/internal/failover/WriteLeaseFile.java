@@ -13,11 +13,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The write lease as a file, by which the {@link Watchdog} and other processes of this node know
@@ -37,8 +34,6 @@ public final class WriteLeaseFile {
 
   /** In memory, so that a full or slow disk does not end the lease. */
   private static final Path OWN = Path.of("/run/ec2cluster");
-
-  private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   /** Empty until it is read. No process outlives its boot. */
   private static volatile String boot = "";
@@ -163,7 +158,7 @@ public final class WriteLeaseFile {
       if (Files.notExists(file)) {
         Files.createDirectories(file.resolveSibling(""));
       }
-      new SparedFile(file).write(boot() + " " + word + "\n", MODE);
+      new SparedFile(file).write(boot() + " " + word + "\n", AtomicFile.WORLD_READABLE);
     } catch (IOException failure) {
       throw new EnvironmentException(
           "cannot write %s, the write lease of this node: %s".formatted(file, failure), failure);

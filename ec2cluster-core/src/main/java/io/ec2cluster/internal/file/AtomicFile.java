@@ -1,10 +1,12 @@
 package io.ec2cluster.internal.file;
 
+import com.google.common.collect.ImmutableSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,6 +20,10 @@ import java.util.Set;
  * @param path the file, in an existing directory
  */
 public record AtomicFile(Path path) {
+  /** The mode of a file that everybody may read, and only its owner may write. */
+  public static final ImmutableSet<PosixFilePermission> WORLD_READABLE =
+      ImmutableSet.copyOf(PosixFilePermissions.fromString("rw-r--r--"));
+
   /** The file's text; empty if it does not exist. Invalid UTF-8 is replaced. */
   public Optional<String> find() throws IOException {
     try {

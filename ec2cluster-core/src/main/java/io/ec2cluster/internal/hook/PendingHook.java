@@ -6,7 +6,6 @@ import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Remembers that a hook still has to run, because its phase has begun to act. The mark is a file in
@@ -34,7 +33,7 @@ record PendingHook(AtomicFile file) {
     }
     try {
       Files.createDirectories(file.path().resolveSibling(""));
-      file.write("The hook is still to be run.\n", PosixFilePermissions.fromString("rw-r--r--"));
+      file.write("The hook is still to be run.\n", AtomicFile.WORLD_READABLE);
     } catch (IOException failure) {
       throw failed("write", failure);
     }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -44,7 +43,7 @@ public record FolderObjects(Path folder) implements TextObjects {
           return Optional.empty();
         }
         Files.createDirectories(file.resolveSibling(""));
-        new AtomicFile(file).write(text, PosixFilePermissions.fromString("rw-r--r--"));
+        new AtomicFile(file).write(text, AtomicFile.WORLD_READABLE);
         return Optional.of(new Found(text, text));
       } catch (IOException unwritable) {
         throw failed("write", name, unwritable);

@@ -12,7 +12,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class ClusterJobFiles {
   /** cron ignores files that other users can write to (cron(8)). */
-  private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
+  private static final Set<PosixFilePermission> MODE = AtomicFile.WORLD_READABLE;
 
   private final Path directory;
   private final Predicate<Path> writable;

@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.calendar.CronCalendar;
 import io.ec2cluster.calendar.UnitCommand;
 import io.ec2cluster.config.ScheduledJob;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -174,10 +175,8 @@ final class SystemdTimers implements JobInstaller {
           "'systemctl "
               + verb
               + (units.isEmpty() ? "" : " " + String.join(" ", units))
-              + "' failed ("
-              + (result.timedOut() ? "it took too long" : "exit code " + result.exitCode())
-              + "): "
-              + result.lastWords(5)
+              + "' "
+              + ExitText.of(result, 5)
               + ". Correct the cause and run the same command again, as root");
     }
     return result;

@@ -8,10 +8,7 @@ import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +16,6 @@ import java.util.function.Supplier;
  * directory.
  */
 public final class StateFile {
-  private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");
 
   private final OperationContext context;
   private final Supplier<Path> file;
@@ -60,7 +56,7 @@ public final class StateFile {
   public void write(String text) {
     try {
       Files.createDirectories(context.stateDirectory());
-      new AtomicFile(file.get()).write(text, MODE);
+      new AtomicFile(file.get()).write(text, AtomicFile.WORLD_READABLE);
     } catch (IOException failure) {
       throw failed("write", failure);
     }

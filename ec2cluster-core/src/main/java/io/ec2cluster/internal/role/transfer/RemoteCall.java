@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.transfer;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -104,9 +105,7 @@ final class RemoteCall implements CandidateCall {
     try {
       CommandResult result = call.get().get(RESULT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       if (!result.succeeded()) {
-        step.note(
-            "'%s' exited with code %s: %s"
-                .formatted(other.shown(arguments), result.exitCode(), result.lastWords(3)));
+        step.note("'%s' %s".formatted(other.shown(arguments), ExitText.of(result, 3)));
       }
     } catch (TimeoutException late) {
       cancel(call.get());

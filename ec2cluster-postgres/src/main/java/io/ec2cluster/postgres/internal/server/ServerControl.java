@@ -246,7 +246,7 @@ public final class ServerControl {
       step.progress("stopping with " + String.join(" ", command.arguments()));
       CommandResult result = programs.run(command);
       if (!result.succeeded()) {
-        step.progress(command.arguments().get(0) + ": " + result.lastWords(3));
+        step.progress(ServerPrograms.exitText(command, result));
       }
       if (awaitStop(
           writesOnly, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT, step)) {

@@ -66,16 +66,18 @@ public final class ServerPrograms {
 
   /** The error for a failed command, with the last lines of its output. */
   public static EnvironmentException failed(Command command, String purpose, CommandResult result) {
-    String lastWords = result.lastWords(10);
     return new EnvironmentException(
-        purpose
-            + " failed: "
-            + command.arguments().get(0)
-            + (result.timedOut()
-                ? " was not done within " + command.timeout().toSeconds() + " s"
-                : " exited with code " + result.exitCode())
-            + (lastWords.isEmpty() ? "" : ": " + lastWords)
-            + hint(result));
+        purpose + " failed: " + exitText(command, result) + hint(result));
+  }
+
+  /** The program, how it has failed, and the last lines of its output. */
+  static String exitText(Command command, CommandResult result) {
+    String lastWords = result.lastWords(10);
+    return command.arguments().get(0)
+        + (result.timedOut()
+            ? " was not done within " + command.timeout().toSeconds() + " s"
+            : " exited with code " + result.exitCode())
+        + (lastWords.isEmpty() ? "" : ": " + lastWords);
   }
 
   /** Where a program is. psql belongs to the client package and may be on the PATH instead. */

@@ -111,13 +111,16 @@ final class RdbCopy implements AutoCloseable {
           "%s has a newer format than %s reads: use the version of the server that has written it"
               .formatted(name, server.layout().program()));
     }
+    if (result.timedOut()) {
+      throw new EnvironmentException(
+          "checking %s took longer than redis.sync-timeout. Raise that, and run this again"
+              .formatted(name));
+    }
     if (!result.succeeded()) {
-      String message =
+      throw new DamageException(
           "%s is damaged, or too new for %s: %s"
-              .formatted(name, server.layout().program(), result.lastWords(8));
-      throw result.timedOut()
-          ? new EnvironmentException(message)
-          : new DamageException(message, Set.of(name));
+              .formatted(name, server.layout().program(), result.lastWords(8)),
+          Set.of(name));
     }
   }
 

@@ -65,11 +65,7 @@ public final class ServerControl {
           "starting the server of "
               + layout.directory()
               + " failed: "
-              + command.arguments().get(0)
-              + " exited with code "
-              + result.exitCode()
-              + ": "
-              + result.lastWords(5)
+              + exitText(command, result)
               + logTail(log));
     }
     awaitAnswer(log, step);
@@ -295,12 +291,21 @@ public final class ServerControl {
 
   private void run(List<String> vector, StepContext step) throws InterruptedException {
     step.progress("stopping with " + String.join(" ", vector));
-    CommandResult result = server.context().commands().run(withTimeout(Command.of(vector)));
+    Command command = withTimeout(Command.of(vector));
+    CommandResult result = server.context().commands().run(command);
     if (!result.succeeded()) {
-      throw new EnvironmentException(
-          "%s exited with code %s: %s"
-              .formatted(vector.get(0), result.exitCode(), result.lastWords(5)));
+      throw new EnvironmentException(exitText(command, result));
     }
+  }
+
+  private static String exitText(Command command, CommandResult result) {
+    String lastWords = result.lastWords(5);
+    return command.arguments().get(0)
+        + (result.timedOut()
+            ? " was not done within %d s (redis.start-timeout)"
+                .formatted(command.timeout().toSeconds())
+            : " exited with code " + result.exitCode())
+        + (lastWords.isEmpty() ? "" : ": " + lastWords);
   }
 
   private void signal(StepContext step) throws InterruptedException {
