@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,17 @@ class RedisBadInputIT {
   @AfterEach
   void stopCluster() {
     cluster.close();
+  }
+
+  @Test
+  void aStartThatHangsNamesItsLimit() {
+    Node node =
+        cluster.node(
+            11,
+            settings -> settings.start(List.of("sleep", "60")).startTimeout(Duration.ofSeconds(1)));
+
+    assertThat(expect(cluster.init(node), FAILED).message())
+        .contains("sleep was not done within 1 s (redis.start-timeout)");
   }
 
   @Test
