@@ -519,7 +519,7 @@ class PromoteTest {
   }
 
   @Test
-  void anUnfinishedPromotionIsNotStartedByTheInitSystem() {
+  void onlyItsOwnStartPassesTheGuardOfAnUnfinishedPromotion() {
     cluster.terminate(1);
     cluster.beforeBatch =
         batch -> {
@@ -531,12 +531,16 @@ class PromoteTest {
     cluster.engine(2).running = Optional.empty();
     cluster.beforeBatch = batch -> {};
 
+    List<Integer> ownStart = new ArrayList<>();
+    cluster.engine(2).beforePromote = () -> ownStart.add(cluster.mayStart(2).exitCode());
+
     Query.Answer unfinished = cluster.mayStart(2);
     promote(2);
     Query.Answer finished = cluster.mayStart(2);
 
     assertThat(unfinished.exitCode()).isEqualTo(10);
     assertThat(unfinished.text()).contains("not finished", "ec2cluster promote");
+    assertThat(ownStart).containsExactly(0);
     assertThat(finished.exitCode()).isZero();
   }
 

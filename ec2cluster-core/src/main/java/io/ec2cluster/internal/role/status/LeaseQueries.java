@@ -7,6 +7,7 @@ import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.OutdatedItem;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.PromotionPermit;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.LeaseCheckReport;
 import io.ec2cluster.role.LeaseReport;
@@ -108,7 +109,7 @@ public final class LeaseQueries {
           check.why()
               + "; another node may take over from it automatically, so its record has to be written first: run 'ec2cluster init'");
     }
-    return check.entitled() && isPromoting(view)
+    return check.entitled() && isPromoting(view) && !new PromotionPermit(context).isGiven()
         ? new LeaseCheckReport(
             false, check.why() + ", whose promotion is not finished: run 'ec2cluster promote'")
         : check;
@@ -156,8 +157,8 @@ public final class LeaseQueries {
   }
 
   /**
-   * Whether a promotion of this node is unfinished. Only the command {@code promote} may continue
-   * it, because it rewrites the record first. A start by the init system would not show in the
+   * Whether a promotion of this node is unfinished. Only {@code promote} or the agent may continue
+   * it, because they rewrite the record first. A start by the init system would not show in the
    * record. Another node that took over the role meanwhile would keep only the published owner in
    * the record, and this node would be forgotten.
    */

@@ -155,8 +155,9 @@ public final class RoleSteps {
 
   /** Adds hooks and announcements to the steps that promote a replica. */
   public List<Step> promoting(List<Step> promotion) {
+    List<Step> permitted = new PromotionPermit(context).during(promotion);
     return hooks.around(
-        HookPhase.PROMOTE, before(presence.announced(promotion), this::admitPrimary));
+        HookPhase.PROMOTE, before(presence.announced(permitted), this::admitPrimary));
   }
 
   /** Adds hooks to the steps that turn a former primary into a replica. */

@@ -195,12 +195,11 @@ public final class ServerControl {
 
   /** Why the server did not start, and what it has logged since {@link #start}, for messages. */
   public String logOfStart() {
-    // An rpm's unit sends to the journal what is printed before the log collector runs.
-    String journal =
-        layout.rpmUnit().isPresent() && usesUnit()
-            ? " (see 'journalctl -u " + layout.rpmUnit().get() + "')"
-            : "";
-    return journal + staleLock() + log.logTail();
+    // The journal has the boot guard's refusal, and what an rpm's server prints before its log
+    // collector runs.
+    String tail = log.logTail();
+    boolean inJournal = usesUnit() && (layout.rpmUnit().isPresent() || tail.isEmpty());
+    return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + staleLock() + tail;
   }
 
   /** Stops the server, trying one way after another until it is gone. */
