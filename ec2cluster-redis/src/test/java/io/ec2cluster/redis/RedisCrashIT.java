@@ -154,6 +154,26 @@ class RedisCrashIT {
 
   @Test
   @Tag("full")
+  void aSuccessorWithASnapshotNamesTheWayPastItsPredecessor() {
+    Node former = node(11);
+    Node successor = node(12);
+    writeBeyondTheSnapshot(former, successor);
+    cluster.kill(former);
+    expect(cluster.promote(successor), 0);
+    cluster.await(successor, "OK", "SAVE");
+    cluster.kill(successor);
+
+    assertThat(expect(cluster.init(successor), REFUSED).message())
+        .contains("i-11", "That is the former primary", "init --accept-data-loss");
+    expect(cluster.run(successor, "init", new InitOptions(Optional.empty(), false, true)), 0);
+    expect(cluster.rejoin(former, true), 0);
+
+    expect(cluster.init(former), 0);
+    cluster.await(former, "2", "DBSIZE");
+  }
+
+  @Test
+  @Tag("full")
   void afterAllHaveCrashedThePrimaryStartsOnceItHasHeardThatItHasTheMost() {
     Node primary = node(11);
     Node replica = node(12);

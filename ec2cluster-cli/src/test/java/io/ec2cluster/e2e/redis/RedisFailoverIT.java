@@ -192,6 +192,40 @@ class RedisFailoverIT {
     }
   }
 
+  /** The handover makes the last successor a node that has had the other as its replica before. */
+  @Test
+  @Tag("full")
+  void aCrashedSuccessorWaitsForItsPredecessorOnlyOnceThatHasRejoined() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = appendingNode(nodes, 11);
+      Node second = appendingNode(nodes, 12);
+      ToolRun firstAgent = nodes.start(first, "agent");
+      ToolRun secondAgent = nodes.start(second, "agent");
+      nodes.awaitSuccess(second, "failover");
+      nodes.run(first, "pool", "check").expect(0);
+      nodes.run(first, "handover").expect(0);
+      assertThat(nodes.ask(second, "SET", "key", "value")).isEqualTo("OK");
+      nodes.await(first, "value", "GET", "key");
+      nodes.awaitSuccess(first, "failover");
+      nodes.die(second, secondAgent);
+      firstAgent.awaitOutput("takeover: i-11 is the primary");
+
+      nodes.die(first, firstAgent);
+      firstAgent = nodes.start(first, "agent");
+
+      talk(first).await("/primary", OK);
+      assertThat(nodes.ask(first, "GET", "key")).isEqualTo("value");
+      secondAgent = nodes.start(second, "agent");
+      talk(second).await("/replica", OK);
+      nodes.run(first, "pool", "check").expect(0);
+      nodes.run(second, "pool", "leave", "--allow-empty").expect(0);
+      nodes.die(first, firstAgent);
+      nodes.die(second, secondAgent);
+      assertThat(nodes.run(first, "init").expect(3).toString())
+          .contains("has not said what it has. Bring the replicas back");
+    }
+  }
+
   /** Its memory has the only copy of the last writes, and nobody could take over from it. */
   @Test
   @Tag("full")
@@ -306,6 +340,15 @@ class RedisFailoverIT {
   private Node nodeWithAgent(RedisNodes nodes, int number) throws IOException {
     Node node = initialised(nodes, number);
     ToolRun unused = nodes.start(node, "agent");
+    return node;
+  }
+
+  private Node appendingNode(RedisNodes nodes, int number) throws IOException {
+    Node node = nodes.failingOver(nodes.node(number), agentPort);
+    Path file = node.folder().resolve("config.yaml");
+    Files.writeString(
+        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
+    nodes.run(node, "init").expect(0);
     return node;
   }
 

@@ -55,6 +55,11 @@ public final class LastReplicas {
     }
   }
 
+  /** Called when this node becomes a replica, so that a later term does not inherit the notes. */
+  void forget() {
+    Stream.of(pool, outsiders).filter(StateFile::exists).forEach(StateFile::delete);
+  }
+
   /** All noted replicas. */
   public List<Member> all() {
     return with(List.of());

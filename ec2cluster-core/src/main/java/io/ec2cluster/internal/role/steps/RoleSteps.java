@@ -125,10 +125,14 @@ public final class RoleSteps {
   /** Starts the engine in a role. Each start is announced to the back end first. */
   public List<Step> start(Role role, Supplier<Assignment> assignment) {
     List<Step> start = presence.announced(node.start(role, assignment));
-    // The watchdog of automatic failover would kill a replica too.
-    Runnable admit =
-        role == Role.REPLICA ? () -> WriteLeaseFile.of(context).retire() : this::admitPrimary;
+    Runnable admit = role == Role.REPLICA ? this::admitReplica : this::admitPrimary;
     return hooks.around(HookPhase.START, before(start, admit));
+  }
+
+  private void admitReplica() {
+    // The watchdog of automatic failover would kill a replica too.
+    WriteLeaseFile.of(context).retire();
+    new LastReplicas(context, node.port()).forget();
   }
 
   private void admitPrimary() {

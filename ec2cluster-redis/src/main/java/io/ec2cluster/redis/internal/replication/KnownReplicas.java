@@ -4,10 +4,15 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.Previous;
+import io.ec2cluster.role.RoleLease;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -53,6 +58,37 @@ final class KnownReplicas {
   /** Whether the back end knows every node, so that a node that it does not name is none. */
   boolean areListedByTheBackEnd() {
     return context.settings().cloud() == CloudKind.LOCAL || context.settings().aws().tagRole();
+  }
+
+  /**
+   * Whether a member is the primary that this node has replaced, and has not replicated from this
+   * node since. Its server stays down until there is a primary to rejoin. One that is still handing
+   * over does not count, because it can become the primary again.
+   *
+   * @param replicas those that are in the pool, or were noted as replicas of this node
+   */
+  boolean isPredecessor(Member member, List<Member> replicas) {
+    Optional<RoleRecord> record =
+        new RoleLease(
+                context.cloud().zone(),
+                context.names(),
+                context.cloud().liveness(),
+                context.time(),
+                context.random())
+            .view()
+            .record()
+            .filter(found -> found.isOwnedBy(context.cloud().metadata().instanceId()));
+    Optional<Previous> previous = record.flatMap(RoleRecord::previous);
+    if (previous.isPresent()) {
+      return previous.get().owner().instanceId().equals(member.instanceId())
+          && previous.get().state() != RoleState.HANDOVER;
+    }
+    return record.filter(own -> own.isFormer(member.instanceId())).isPresent()
+        && replicas.stream()
+            .noneMatch(
+                replica ->
+                    replica.instanceId().equals(member.instanceId())
+                        || replica.host().equals(member.host()));
   }
 
   /** Whether a member that does not answer is gone for good. If that is not known, it is not. */

@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.replication;
 
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.Server;
@@ -18,9 +19,11 @@ import java.util.stream.Stream;
  */
 public final class StalePrimaryGuard {
   private final Server server;
+  private final KnownReplicas known;
 
   public StalePrimaryGuard(Server server) {
     this.server = server;
+    this.known = new KnownReplicas(server);
   }
 
   /**
@@ -32,28 +35,29 @@ public final class StalePrimaryGuard {
     if (needsNoReplicas()) {
       return Optional.empty();
     }
-    List<Member> replicas = known(former);
-    return replicas.isEmpty() ? unknownReplicas() : compare(replicas);
+    List<Member> listed = withPool(former);
+    List<Member> replicas = known.including(listed);
+    return replicas.isEmpty() ? unknownReplicas() : compare(replicas, listed);
   }
 
-  private List<Member> known(List<Member> former) {
-    return new KnownReplicas(server)
-        .including(Stream.concat(former.stream(), server.pool().stream()).toList());
+  private List<Member> withPool(List<Member> former) {
+    return Stream.concat(former.stream(), server.pool().stream()).toList();
   }
 
   /** The replica with most data, if all have answered and it goes before the files here. */
   public Optional<Member> successor(List<Member> former) {
     List<ReplicaData> holders = new ArrayList<>();
-    for (Member member : known(former)) {
+    List<Member> listed = withPool(former);
+    PrimaryFiles own = PrimaryFiles.of(server);
+    for (Member member : known.including(listed)) {
       Optional<ReplicaData> data = ReplicaData.ask(server, member);
-      if (data.isEmpty() && !new KnownReplicas(server).isTerminated(member)) {
+      if (data.isEmpty() && isAwaited(member, listed, own)) {
         return Optional.empty();
       }
       data.filter(one -> one.info().knowsPosition() || one.info().keys() > 0)
           .ifPresent(holders::add);
     }
     boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
-    PrimaryFiles own = PrimaryFiles.of(server);
     return holders.stream()
         .filter(one -> holders.stream().allMatch(one::supersedes))
         .findFirst()
@@ -63,7 +67,7 @@ public final class StalePrimaryGuard {
 
   /** The same during a promotion, whose former primary is not asked: it is known to be gone. */
   public Optional<String> findRefusalAgainst(List<Member> replicas) {
-    return needsNoReplicas() ? Optional.empty() : compare(replicas);
+    return needsNoReplicas() ? Optional.empty() : compare(replicas, replicas);
   }
 
   /** A server without keys is the matter of {@link EmptyPrimaryGuard}. */
@@ -87,7 +91,7 @@ public final class StalePrimaryGuard {
             .settings()
             .replicasExpected()
             .map(count -> count > 0)
-            .orElse(!new KnownReplicas(server).areListedByTheBackEnd());
+            .orElse(!known.areListedByTheBackEnd());
     return mayHaveSome || new DivergenceCheck(server).known().isPresent()
         ? Optional.of(
             found()
@@ -98,24 +102,42 @@ public final class StalePrimaryGuard {
         : Optional.empty();
   }
 
-  private Optional<String> compare(List<Member> replicas) {
+  private Optional<String> compare(List<Member> replicas, List<Member> listed) {
     PrimaryFiles own = PrimaryFiles.of(server);
     List<ReplicaData> ahead = new ArrayList<>();
+    List<Member> silent = new ArrayList<>();
     List<String> findings = new ArrayList<>();
     for (Member member : replicas) {
       Optional<ReplicaData> data = ReplicaData.ask(server, member);
       if (data.isPresent() && !own.mayReplace(data.get())) {
         ahead.add(data.get());
         findings.add(described(member, data.get().info()));
-      } else if (data.isEmpty()
-          && own.mayLackWrites()
-          && !new KnownReplicas(server).isTerminated(member)) {
+      } else if (data.isEmpty() && own.mayLackWrites() && isAwaited(member, listed, own)) {
+        silent.add(member);
         findings.add(member + " has not said what it has");
       }
     }
-    return findings.isEmpty()
-        ? Optional.empty()
-        : Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice(ahead));
+    if (findings.isEmpty()) {
+      return Optional.empty();
+    }
+    String advice =
+        ahead.isEmpty() && silent.stream().allMatch(member -> known.isPredecessor(member, listed))
+            ? "That is the former primary, whose server stays down until it has rejoined, so it"
+                + " does not help to wait. It keeps its own files aside when it rejoins"
+            : advice(ahead);
+    return Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice);
+  }
+
+  /**
+   * Whether a silent member holds the start up. The former primary waits for this node, so neither
+   * would ever start. Append-only files lack at most the last seconds of what it sent, and it keeps
+   * its own files when it rejoins. Only the agent notes a replica soon enough to tell the two
+   * apart.
+   */
+  private boolean isAwaited(Member silent, List<Member> listed, PrimaryFiles own) {
+    boolean automatic = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
+    return !known.isTerminated(silent)
+        && !(automatic && own.logged() && known.isPredecessor(silent, listed));
   }
 
   private String found() {
