@@ -54,7 +54,8 @@ class PlannedWorkIT {
     try (Ec2Client ec2 = vpc.client(Ec2Client.builder())) {
       ec2.stopInstances(request -> request.instanceIds(stopped.instanceId()));
     }
-    for (String command : List.of("restart --all --pending", "handover")) {
+    // A handover names it only while it is in the pool, from which the agent soon removes it.
+    for (String command : List.of("handover", "restart --all --pending")) {
       assertThat(primary.run("ec2cluster " + command + " 2>&1"))
           .contains(stopped.instanceId() + " is left out");
     }
