@@ -16,7 +16,6 @@ import java.util.function.Supplier;
  * directory.
  */
 public final class StateFile {
-
   private final OperationContext context;
   private final Supplier<Path> file;
 

@@ -131,8 +131,8 @@ public final class StalePrimaryGuard {
   /**
    * Whether a silent member holds the start up. The former primary waits for this node, so neither
    * would ever start. Append-only files lack at most the last seconds of what it sent, and it keeps
-   * its own files when it rejoins. Only the agent notes a replica soon enough to tell the two
-   * apart.
+   * its own files when it rejoins. This needs automatic failover, because only then is it certain
+   * that a former primary is noted as a replica soon after it has rejoined.
    */
   private boolean isAwaited(Member silent, List<Member> listed, PrimaryFiles own) {
     boolean automatic = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
