@@ -441,7 +441,7 @@ class PostgresMaintenanceIT {
     edit(one, "primary-name: \"primary.", "primary-name: \"primray.");
     agent(third).awaitOutput("are wrong: the cluster has no published primary");
     assertThat(nodes.run(second, "restart", "--all", "--pending").expect(5).text("message"))
-        .contains("on i-13", "its configuration file does not work");
+        .contains("on i-13", "'ec2cluster reload --dry-run' exited with", "no published primary");
     awaitCandidates(first);
     edit(one, "primray.", "primary.");
 

@@ -8,6 +8,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.failover.AgentClient;
+import io.ec2cluster.internal.process.ExitText;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -193,8 +194,7 @@ public final class RequestedWork {
       throw new UsageException(result.lastWords(6));
     }
     if (!result.succeeded() && engine.node(context).maintenance().isPresent()) {
-      throw new EnvironmentException(
-          "its configuration file does not work: " + result.lastWords(6));
+      throw new EnvironmentException("'ec2cluster reload --dry-run' " + ExitText.of(result, 6));
     }
   }
 }

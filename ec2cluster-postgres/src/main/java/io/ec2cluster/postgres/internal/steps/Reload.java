@@ -156,9 +156,9 @@ public final class Reload implements Maintenance {
           .close();
     } catch (SQLException refused) {
       String message =
-          "the primary %s does not let '%s' in: %s. Nothing was changed"
+          "'%s' cannot log in to the primary %s (%s). Nothing was changed"
               .formatted(
-                  primary.instanceId(), server.settings().replicationUser(), refused.getMessage());
+                  server.settings().replicationUser(), primary.instanceId(), refused.getMessage());
       // Documentation, "PostgreSQL Error Codes": a wrong login, or a connection that is rejected.
       String state = String.valueOf(refused.getSQLState());
       throw state.startsWith("28") || state.equals("08004")
