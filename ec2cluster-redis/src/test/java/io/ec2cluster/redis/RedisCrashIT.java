@@ -40,6 +40,7 @@ class RedisCrashIT {
   private static final int REFUSED = 3;
   private static final int TOO_LATE = 4;
   private static final int NO = 10;
+  private static final String RUNS_AS_REPLICA = "this node runs as its replica meanwhile";
 
   private final RedisTestCluster cluster = new RedisTestCluster();
 
@@ -154,22 +155,56 @@ class RedisCrashIT {
 
   @Test
   @Tag("full")
-  void aSuccessorWithASnapshotNamesTheWayPastItsPredecessor() {
+  void aSuccessorWithASnapshotNamesTheWayPastTwoFormerPrimaries() {
+    Node first = node(11);
+    Node second = node(12);
+    Node last = node(13);
+    writeBeyondTheSnapshot(first, second, last);
+    cluster.kill(first);
+    expect(cluster.promote(second), 0);
+    expect(cluster.init(last), 0);
+    cluster.await(second, "OK", "SAVE");
+    cluster.kill(second);
+    expect(cluster.promote(last), 0);
+    cluster.await(last, "OK", "SAVE");
+    cluster.kill(last);
+
+    assertThat(expect(cluster.init(first), TOO_LATE).message()).doesNotContain(RUNS_AS_REPLICA);
+    assertThat(expect(cluster.init(last), REFUSED).message())
+        .contains("i-11", "i-12", "waits with its server down", "init --accept-data-loss");
+    expect(cluster.run(last, "init", new InitOptions(Optional.empty(), false, true)), 0);
+
+    for (Node former : List.of(first, second)) {
+      expect(cluster.rejoin(former, true), 0);
+      expect(cluster.init(former), 0);
+      cluster.await(former, "2", "DBSIZE");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void theAdviceFindsTheNewerKeysOfAFormerPrimaryThatHasRejoinedUnnoted() {
     Node former = node(11);
     Node successor = node(12);
     writeBeyondTheSnapshot(former, successor);
     cluster.kill(former);
     expect(cluster.promote(successor), 0);
+    expect(cluster.rejoin(former, true), 0);
+    expect(cluster.init(former), 0);
     cluster.await(successor, "OK", "SAVE");
+    cluster.await(successor, "OK", "SET", "third", "value");
+    cluster.await(former, "3", "DBSIZE");
+    cluster.await(former, "OK", "SAVE");
+    expect(cluster.run(former, "pool leave", new PoolLeaveOptions(true)), 0);
+    cluster.kill(former);
     cluster.kill(successor);
 
     assertThat(expect(cluster.init(successor), REFUSED).message())
-        .contains("i-11", "That is the former primary", "init --accept-data-loss");
-    expect(cluster.run(successor, "init", new InitOptions(Optional.empty(), false, true)), 0);
-    expect(cluster.rejoin(former, true), 0);
+        .contains("i-11", "Run 'ec2cluster init' on each of these nodes, then here");
+    assertThat(expect(cluster.init(former), TOO_LATE).message()).contains(RUNS_AS_REPLICA);
 
-    expect(cluster.init(former), 0);
-    cluster.await(former, "2", "DBSIZE");
+    assertThat(expect(cluster.init(successor), REFUSED).message())
+        .contains("has 3 keys", "'ec2cluster promote' on i-11");
   }
 
   @Test

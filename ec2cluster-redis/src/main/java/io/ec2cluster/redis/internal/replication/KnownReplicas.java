@@ -84,11 +84,16 @@ final class KnownReplicas {
           && previous.get().state() != RoleState.HANDOVER;
     }
     return record.filter(own -> own.isFormer(member.instanceId())).isPresent()
-        && replicas.stream()
-            .noneMatch(
-                replica ->
-                    replica.instanceId().equals(member.instanceId())
-                        || replica.host().equals(member.host()));
+        && !isAmong(member, replicas);
+  }
+
+  /** By id, or by host, because a replica may have been noted without its id. */
+  static boolean isAmong(Member member, List<Member> replicas) {
+    return replicas.stream()
+        .anyMatch(
+            replica ->
+                replica.instanceId().equals(member.instanceId())
+                    || replica.host().equals(member.host()));
   }
 
   /** Whether a member that does not answer is gone for good. If that is not known, it is not. */

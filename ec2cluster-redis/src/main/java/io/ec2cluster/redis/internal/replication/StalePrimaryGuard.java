@@ -18,6 +18,13 @@ import java.util.stream.Stream;
  * has answered, and is proven to have no more or has kept its data aside: see {@link PrimaryFiles}.
  */
 public final class StalePrimaryGuard {
+  /** Only a silent node itself knows whether it has rejoined: it may never have been noted here. */
+  private static final String MAY_BE_FORMER_PRIMARIES =
+      "Run 'ec2cluster init' on each of these nodes, then here. A replica starts its server, and"
+          + " then waits for this node. A former primary that has not rejoined waits with its"
+          + " server down: if only such nodes are left, waiting does not help. They keep their own"
+          + " files aside when they rejoin";
+
   private final Server server;
   private final KnownReplicas known;
 
@@ -121,18 +128,18 @@ public final class StalePrimaryGuard {
       return Optional.empty();
     }
     String advice =
-        ahead.isEmpty() && silent.stream().allMatch(member -> known.isPredecessor(member, listed))
-            ? "That is the former primary, whose server stays down until it has rejoined, so it"
-                + " does not help to wait. It keeps its own files aside when it rejoins"
+        ahead.isEmpty()
+                && silent.stream().noneMatch(member -> KnownReplicas.isAmong(member, listed))
+            ? MAY_BE_FORMER_PRIMARIES
             : advice(ahead);
     return Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice);
   }
 
   /**
    * Whether a silent member holds the start up. The former primary waits for this node, so neither
-   * would ever start. Append-only files lack at most the last seconds of what it sent, and it keeps
-   * its own files when it rejoins. This needs automatic failover, because only then is it certain
-   * that a former primary is noted as a replica soon after it has rejoined.
+   * would ever start. Append-only files lack only what {@code appendfsync} had not flushed, and the
+   * former primary keeps its own files when it rejoins. This needs automatic failover, because only
+   * then is it certain that a former primary is noted as a replica soon after it has rejoined.
    */
   private boolean isAwaited(Member silent, List<Member> listed, PrimaryFiles own) {
     boolean automatic = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
