@@ -37,8 +37,9 @@ class InterruptedPromotionIT {
           new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
         application.awaitWriteTo(first);
         List<Row> written = application.rows();
+        Await.until(() -> assertThat(application.missingOn(second, written)).isEmpty());
 
-        second.run("sleep 3; touch /run/hold");
+        second.run("touch /run/hold");
         first.cutPower();
         crashBeforePublishing(second);
         first.boot();

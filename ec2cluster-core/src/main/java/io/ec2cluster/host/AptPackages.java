@@ -190,7 +190,9 @@ public final class AptPackages {
     if (!result.succeeded()) {
       throw new EnvironmentException(
           purpose
-              + " failed: "
+              + (result.timedOut()
+                  ? " failed after " + command.timeout().toSeconds() + " s: "
+                  : " failed: ")
               + command.arguments().get(0)
               + " "
               + ExitText.of(result, 10)

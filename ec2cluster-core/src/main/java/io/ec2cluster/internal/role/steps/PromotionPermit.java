@@ -32,7 +32,7 @@ public final class PromotionPermit {
                       try {
                         part.action().run(step);
                       } finally {
-                        permit.ifPresent(NodeLock::close);
+                        permit.ifPresent(PromotionPermit::withdraw);
                       }
                     }))
         .toList();
@@ -45,6 +45,16 @@ public final class PromotionPermit {
     } catch (NodeLock.HeldException | EnvironmentException failure) {
       LoggerFactory.getLogger(PromotionPermit.class).debug("no permit for the guard", failure);
       return Optional.empty();
+    }
+  }
+
+  /** The lock is gone even if closing it fails, so the step keeps its own result. */
+  private static void withdraw(NodeLock permit) {
+    try {
+      permit.close();
+    } catch (EnvironmentException failure) {
+      LoggerFactory.getLogger(PromotionPermit.class)
+          .debug("the permit's file is unusable", failure);
     }
   }
 
