@@ -35,6 +35,14 @@ def with_packages(packages):
         os.execv(python, [python, script, *sys.argv[1:]])
 
 
+def java_homes():
+    """The installed releases with long-term support, oldest first. Debian 12 has 17, Debian 13 has 21."""
+    homes = {version: home for version in (17, 21, 25) if (home := java_home(version))}
+    if not homes:
+        sys.exit("no Java 17, 21 or 25 found: set JAVA_HOME_17, JAVA_HOME_21 or JAVA_HOME_25")
+    return homes
+
+
 def java_home(version):
     named = os.environ.get(f"JAVA_HOME_{version}")
     found = sorted(glob.glob(f"/usr/lib/jvm/*{version}*") + glob.glob(f"/opt/*jdk*{version}*"))

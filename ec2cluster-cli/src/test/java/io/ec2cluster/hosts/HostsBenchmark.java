@@ -129,6 +129,8 @@ class HostsBenchmark {
         handOver(peer, other);
       }
     }
+    List.of(ours, peer).forEach(one -> one.client().run("systemctl stop haproxy"));
+    handOverBehindPgBouncer(ours);
   }
 
   /**
@@ -136,8 +138,12 @@ class HostsBenchmark {
    */
   @Test
   void driverBesidePgjdbcsListOfHosts() throws IOException, InterruptedException {
-    Cluster cluster = launchWithOpenAgents();
+    Stack stack =
+        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
+    Cluster cluster =
+        new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
     Host home = vpc.launch("shop");
+    timeQueries(cluster, home);
     Shop.install(home);
     String list =
         "'--spring.datasource.url=jdbc:postgresql://%s/app?targetServerType=primary&connectTimeout=2&socketTimeout=5'"
@@ -154,10 +160,7 @@ class HostsBenchmark {
     }
   }
 
-  @Test
-  void driverQueryBesidePgjdbc() throws IOException, InterruptedException {
-    Cluster cluster = launchWithOpenAgents();
-    Host home = vpc.launch("client");
+  private void timeQueries(Cluster cluster, Host home) {
     String file = QueryTimes.class.getName().replace('.', '/') + ".class";
     home.run("mkdir -p $(dirname /srv/%s)".formatted(file));
     home.upload(Path.of("target", "test-classes", file), "/srv/" + file);
@@ -196,12 +199,6 @@ class HostsBenchmark {
     }
   }
 
-  private Cluster launchWithOpenAgents() throws IOException, InterruptedException {
-    Stack stack =
-        Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
-    return new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
-  }
-
   private void noteFirstOrders(Map<String, Shop> shops, String event, Host primary) {
     Instant ready =
         Instant.parse(
@@ -214,40 +211,13 @@ class HostsBenchmark {
                 Duration.between(ready, shop.awaitOrderAfter(ready))));
   }
 
-  /** With less and less of what the peer does not have: a slow store, and an archive. */
-  @Test
-  void pooledHandoverBesidePatroni() throws IOException, InterruptedException {
-    Contender ours = Contender.ec2cluster(vpc, Engine.POSTGRES, "");
+  private void handOverBehindPgBouncer(Contender ours) throws IOException, InterruptedException {
     PooledLoad load = new PooledLoad(ours.cluster(), ours.client());
-    ours.client().run("systemctl stop haproxy");
-    Contender peer = Contender.patroni(vpc, "");
-    try (Application other = peer.write()) {
-      for (String how : List.of("", ", fast Route 53", ", fast Route 53, no backups")) {
-        if (how.contains("fast")) {
-          vpc.delayRoute53(Duration.ZERO);
-        }
-        if (how.contains("no backups")) {
-          removeBackups(ours);
-        }
-        for (int round = 0; round < ROUNDS; round++) {
-          peer.client().run("systemctl stop haproxy");
-          Host primary = ours.whole().get();
-          note(
-              ours,
-              "s for the longest transaction" + how,
-              load.during(() -> primary.run(ours.handover())));
-          assertThat(ours.whole().get()).isNotEqualTo(primary);
-          peer.client().run("systemctl start haproxy");
-          handOver(peer, other);
-        }
-      }
+    for (int round = 0; round < ROUNDS; round++) {
+      Host primary = ours.whole().get();
+      note(ours, "s for the longest transaction", load.during(() -> primary.run(ours.handover())));
+      assertThat(ours.whole().get()).isNotEqualTo(primary);
     }
-  }
-
-  private static void removeBackups(Contender ours) {
-    String edit = "sed -i -e /^backup:/d -e '/^dns:/a\\  replica-ttl: 1s' ";
-    ours.cluster().nodes().forEach(node -> node.run(edit + Manual.CONFIGURATION));
-    ours.whole().get().run("ec2cluster restart --all");
   }
 
   /** Returns when the command began: a replica may have reconnected shortly before. */
