@@ -34,8 +34,8 @@ record RunFailure(Outcome outcome, String message, Throwable cause) {
       return new RunFailure(known.outcome(), String.valueOf(known.getMessage()), known);
     }
     if (interrupted) {
-      return new RunFailure(
-          Outcome.INTERRUPTED, "interrupted (" + thrown.getClass().getName() + ")", thrown);
+      LOG.debug("failure after an interruption", thrown);
+      return new RunFailure(Outcome.INTERRUPTED, "interrupted", thrown);
     }
     LOG.debug("unexpected failure", thrown);
     return new RunFailure(

@@ -341,6 +341,7 @@ class PlanRunnerTest {
                 .build());
 
     assertThat(result.outcome()).isEqualTo(Outcome.INTERRUPTED);
+    assertThat(result.message()).endsWith("interrupted");
   }
 
   @Test
