@@ -63,10 +63,14 @@ abstract class FromTemplate {
         assertThat(home.attempt("PGSSLMODE=disable " + plain).output())
             .contains("no pg_hba.conf entry");
       }
-      home.run(
-          engine
-              .request("/root/admin.password", node.address(), "CREATE ROLE reader")
-              .replace("-U app", "-U admin -d app"));
+      String create = engine.request("/root/admin.password", node.address(), "CREATE ROLE reader");
+      String asAdmin = create.replace("-U app", "-U admin -d app");
+      if (Debian.CHOSEN.postgres >= 16) {
+        home.run(asAdmin);
+      } else {
+        // There, whoever may create roles can give itself a shell on the node.
+        assertThat(home.attempt(asAdmin).output()).contains("permission denied to create role");
+      }
       assertThat(application.request(node.address(), "SHOW shared_buffers")).isNotEqualTo("128MB");
     } else {
       String ask = engine.request("/root/admin.password", node.address(), "INFO memory");
