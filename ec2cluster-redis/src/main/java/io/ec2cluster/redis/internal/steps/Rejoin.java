@@ -91,12 +91,13 @@ public final class Rejoin {
     }
     if (!how.reclone()) {
       throw new RefusedException(
-          server.persistence().description()
-              + " "
+          "this node's data ("
+              + server.persistence().description()
+              + ") "
               + divergenceCheck
                   .known()
                   .map(at -> "goes up to " + ReplicationHistory.of(at).position().text())
-                  .orElse("does not say up to where it goes")
+                  .orElse("ends at an unknown offset")
               + ", and is not known to be in the primary's data ("
               + primary.position().text()
               + "): writes that only this node has would be lost. 'ec2cluster rejoin "
