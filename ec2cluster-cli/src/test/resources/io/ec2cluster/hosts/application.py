@@ -25,8 +25,11 @@ def postgres(address):
 
 
 def redis(address):
-    import redis
-    connection = redis.Redis(address, username=user, password=password, socket_timeout=3, socket_connect_timeout=2)
+    import redis, redis.backoff, redis.retry
+    # redis-py 6 retries by default, and sleeps for seconds meanwhile (Redis.__init__ in its client.py).
+    # That would lengthen a measured break, and could hide a second writer.
+    connection = redis.Redis(address, username=user, password=password, socket_timeout=3, socket_connect_timeout=2,
+                             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0))
 
     def write(number):
         return connection.pipeline().sadd("written", number).info("replication").execute()[1]["master_replid"]
