@@ -5,6 +5,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
@@ -39,7 +40,7 @@ final class FollowSteps {
   boolean addTo(Plan.Builder plan, RoleRecord record, boolean unfit) {
     Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
     context.reportRole(Role.REPLICA, record.epoch());
-    if (unfit && node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO) {
+    if (unfit && isOwnerDown(record)) {
       // Waiting for a dead primary would hold this node's lock, and a promotion needs it.
       plan.step(
           noteStep(
@@ -55,6 +56,18 @@ final class FollowSteps {
     plan.steps(automatic ? following.stream().map(this::stoppingIfAhead).toList() : following);
     presence.reportAtEndOf(plan);
     return true;
+  }
+
+  /** A primary that has crashed before it was published may also wait for this replica. */
+  List<Step> prepareForReturnOf(RoleRecord claim) {
+    List<Step> steps = node.prepareForReturn();
+    return !steps.isEmpty() && isOwnerDown(claim) && ServerStatus.runsAsReplica(node)
+        ? steps
+        : List.of();
+  }
+
+  private boolean isOwnerDown(RoleRecord record) {
+    return node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO;
   }
 
   /** A replica that had more than the new primary is brought back like the old one. */

@@ -177,6 +177,9 @@ final class PoolOperations {
 
   /** Makes a replica follow the record's primary. The steps do nothing if it already does. */
   private void follow(Plan.Builder plan, RoleRecord record, boolean unfit) {
+    if (unfit && record.state() == RoleState.CLAIMED && !record.isOwnedBy(self)) {
+      plan.steps(new FollowSteps(context, node).prepareForReturnOf(record));
+    }
     boolean follows = record.state() == RoleState.PUBLISHED && !record.isOwnedBy(self);
     if (!follows || !ServerStatus.runsAsReplica(node)) {
       return;

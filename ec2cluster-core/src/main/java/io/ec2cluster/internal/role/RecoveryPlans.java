@@ -20,6 +20,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleTransfer;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
@@ -78,10 +79,29 @@ public final class RecoveryPlans {
    * restarted too.
    */
   public static Change<NoSettings> offer(RoleEngine engine, Position floor) {
+    return offerIf(engine, floor, context -> isDown(engine.node(context)));
+  }
+
+  /** The same for a node whose server has crashed after its promotion, before it was published. */
+  public static Change<NoSettings> offerClaim(RoleEngine engine, RoleRecord claim, Position floor) {
+    return offerIf(
+        engine,
+        floor,
+        context ->
+            hasCrashedAs(Role.PRIMARY, engine.node(context))
+                && RoleSteps.lease(context)
+                    .view()
+                    .record()
+                    .filter(now -> now.nonce().equals(claim.nonce()))
+                    .isPresent());
+  }
+
+  private static Change<NoSettings> offerIf(
+      RoleEngine engine, Position floor, Predicate<OperationContext> isNeeded) {
     return change(
         "handover",
         "Hand over to a replica that has more than this node's files",
-        context -> isDown(engine.node(context)),
+        isNeeded,
         context -> {
           EngineNode node = engine.node(context);
           Plan.Builder plan = Plan.builder();
@@ -134,8 +154,13 @@ public final class RecoveryPlans {
               RoleTransfer transfer =
                   RoleOperations.transfer(context, new LocalCandidate(context).of(node));
               Instant until = step.time().now().plus(OFFER).truncatedTo(ChronoUnit.SECONDS);
-              transfer.offer(
-                  transfer.observe(), new Handover(floor.recorded(), member.instanceId(), until));
+              Handover offer = new Handover(floor.recorded(), member.instanceId(), until);
+              RoleView view = transfer.observe();
+              if (UnpublishedOffer.applies(context, view)) {
+                UnpublishedOffer.write(context, view, offer);
+              } else {
+                transfer.offer(view, offer);
+              }
               step.note(
                   member
                       + " has more data than this node's files, and is asked to take over"
@@ -160,7 +185,7 @@ public final class RecoveryPlans {
     return change(
         "start",
         "Start a replica that has crashed",
-        context -> hasCrashedAsReplica(engine.node(context)),
+        context -> hasCrashedAs(Role.REPLICA, engine.node(context)),
         context -> {
           EngineNode node = engine.node(context);
           Assignment assignment = RoleSteps.following(context.names(), Leader.of(record));
@@ -176,10 +201,8 @@ public final class RecoveryPlans {
         });
   }
 
-  private static boolean hasCrashedAsReplica(EngineNode node) {
-    return isDown(node)
-        && node.hasCrashed()
-        && node.data().madeFor().equals(Optional.of(Role.REPLICA));
+  private static boolean hasCrashedAs(Role role, EngineNode node) {
+    return isDown(node) && node.hasCrashed() && node.data().madeFor().equals(Optional.of(role));
   }
 
   /** Finishes a promotion that this node has begun, as {@code promote} does. */

@@ -72,7 +72,7 @@ public final class NodeActions {
     return switch (decision.action()) {
       case WAIT, CANCEL, FENCE -> throw new IllegalArgumentException(decision.toString());
       case DEMOTE -> demote(reason, epoch);
-      case PROMOTE -> lease.orElseThrow().promote() ? Result.DONE : Result.FAILED;
+      case PROMOTE -> recovery.promote(lease.orElseThrow());
       case SUCCEED -> succession.run();
       case WITHDRAW -> withdraw();
       case DISARM -> disarm(reason);

@@ -9,6 +9,8 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -19,6 +21,7 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -34,6 +37,9 @@ final class RecoveryActions {
   private final ManagedEngine engine;
   private final Samples samples;
   private final AgentLog log;
+
+  /** The last known floor, by its epoch. A promotion that is resumed may drop it from the lease. */
+  private Map<Long, Position> knownFloor = Map.of();
 
   RecoveryActions(ManagedEngine engine, Samples samples, AgentLog log) {
     this.engine = engine;
@@ -82,8 +88,7 @@ final class RecoveryActions {
   /** Offers the role to a replica that has all that the last heartbeat demands. */
   Result offer(String reason) {
     log.info(OFFER, reason);
-    Optional<Position> floor =
-        samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
+    Optional<Position> floor = floor();
     if (floor.isEmpty()) {
       log.warn(
           "the cluster has no primary",
@@ -93,6 +98,10 @@ final class RecoveryActions {
       return Result.DONE;
     }
     return run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
+  }
+
+  private Optional<Position> floor() {
+    return samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
   }
 
   /** This node gives the lease back when its server crashes, even if no candidate can take it. */
@@ -111,9 +120,40 @@ final class RecoveryActions {
    */
   Result resume(String reason, FailoverLoop lease) {
     log.warn(reason);
-    return lease.resumes(samples.record().orElseThrow())
+    RoleRecord claim = samples.record().orElseThrow();
+    noteFloor(claim);
+    return lease.resumes(claim)
         ? Result.DONE
         : run("promote", RecoveryPlans.finishPromotion(engine.engine()));
+  }
+
+  /**
+   * Makes one attempt to promote the server after a takeover. One that has crashed meanwhile may
+   * have less than a replica. If no candidate can take over, that replica is offered the role.
+   */
+  Result promote(FailoverLoop lease) {
+    if (lease.promote()) {
+      return Result.DONE;
+    }
+    NodeSnapshot.Lease held = samples.lease().state();
+    if (samples.lastState() == ServerState.CRASHED && !held.paused()) {
+      held.role()
+          .filter(claim -> claim.token().isEmpty() || held.candidates() == 0)
+          .ifPresent(this::offerClaim);
+    }
+    return Result.FAILED;
+  }
+
+  private void offerClaim(RoleRecord claim) {
+    noteFloor(claim);
+    Position floor = knownFloor.get(claim.epoch());
+    if (floor != null && ActionResults.isUnlocked(engine)) {
+      Result unused = run(OFFER, RecoveryPlans.offerClaim(engine.engine(), claim, floor));
+    }
+  }
+
+  private void noteFloor(RoleRecord claim) {
+    floor().ifPresent(floor -> knownFloor = Map.of(claim.epoch(), floor));
   }
 
   Result rejoin(String reason) {

@@ -46,6 +46,9 @@ public final class NodeRules {
   /** A promotion without hooks is published within this time. */
   private static final Duration PUBLICATION = Duration.ofSeconds(2);
 
+  /** A resumed promotion that takes longer may be waiting for the pool check of a replica. */
+  private static final Duration STUCK = Duration.ofSeconds(30);
+
   /** After so many attempts with the data that is here, a fresh copy is tried once. */
   private static final int ATTEMPTS = 3;
 
@@ -433,8 +436,14 @@ public final class NodeRules {
         now.state() == ServerState.REPLICA
             && !now.hasPassed(lease.after(), now.lease().changed())
             && lease.holder().isPresent()
-            && !lease.holder().equals(published),
+            && !lease.holder().equals(published)
+            && !isPromotionStuck(now),
         "another node becomes the primary: this one follows it next");
+  }
+
+  private static boolean isPromotionStuck(RuleContext now) {
+    return now.record().filter(record -> record.token().isEmpty()).isPresent()
+        && now.hasPassed(STUCK, now.history().unclaimedAt());
   }
 
   private static Optional<String> epochNotNoted(RuleContext now) {

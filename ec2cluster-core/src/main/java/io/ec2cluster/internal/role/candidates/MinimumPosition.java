@@ -34,7 +34,7 @@ public record MinimumPosition(EngineNode node, Position floor) {
             : stopped || !own.isPrimary() ? Optional.of(own.description()) : Optional.empty();
     if (doubt.isPresent()) {
       throw new RefusedException(
-          "this node began to take over, and no longer has the data that it had then (%s). To let another node take over, stop the server and run 'ec2cluster lease release'; to accept the loss, run 'ec2cluster promote --force'"
+          "this node began to take over, and no longer has the data that it had then (%s). To let another node take over, stop the server and run 'ec2cluster promote' on the most advanced replica; 'ec2cluster lease release' here works only if this server was never promoted. To accept the loss instead, run 'ec2cluster promote --force' here"
               .formatted(doubt.get()));
     }
   }

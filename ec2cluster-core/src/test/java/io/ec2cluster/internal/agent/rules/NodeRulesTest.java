@@ -427,6 +427,20 @@ class NodeRulesTest {
   }
 
   @Test
+  void tasksGoOnWhileAResumedPromotionIsStuck() {
+    replica.notes = new Notes(OptionalLong.of(2), false, false);
+    replica.reads(claimedBy("i-3", 2));
+    IntStream.range(0, 30).forEach(second -> replica.decide());
+    replica.hears();
+    replica.requests.add(Request.TASK);
+    assertThat(replica.decide().reason()).startsWith("another node becomes the primary");
+
+    replica.reads(claimedBy("i-3", 2).rewritten("resumed", OptionalLong.empty()));
+
+    assertThat(replica.next()).startsWith("RUN_TASK after 1 s");
+  }
+
+  @Test
   void aNewEpochIsNoted() {
     assertThat(primary.reads(publishedBy("i-1", 2)).next())
         .isEqualTo("REMEMBER after 1 s: the server follows a new epoch");

@@ -1,0 +1,62 @@
+package io.ec2cluster.internal.role;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.util.Nonces;
+import io.ec2cluster.role.Handover;
+import io.ec2cluster.role.Previous;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
+import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.OperationContext;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The offer of a node that has taken over, and was never published. The takeover has fenced the
+ * previous owner, which therefore becomes the former primary. So the record is like the offer of a
+ * published primary, and is taken, or taken back, in the same way.
+ */
+final class UnpublishedOffer {
+  private UnpublishedOffer() {}
+
+  /** Whether the record shows an unfinished promotion of this node. */
+  static boolean applies(OperationContext context, RoleView view) {
+    return view.record()
+        .filter(record -> record.isOwnedBy(context.cloud().metadata().instanceId()))
+        .filter(record -> record.state() == RoleState.CLAIMED && record.everPublished())
+        .flatMap(RoleRecord::previous)
+        .isPresent();
+  }
+
+  /** Refuses if the record has changed since the view. */
+  static void write(OperationContext context, RoleView view, Handover offer) {
+    RoleRecord next = offering(view.record().orElseThrow(), offer, Nonces.fresh(context.random()));
+    Optional<RoleRecord> now = RoleSteps.lease(context).swap(view, next).record();
+    if (!now.map(RoleRecord::nonce).equals(Optional.of(next.nonce()))) {
+      throw new RefusedException("the role record has changed: another node may have taken over");
+    }
+  }
+
+  private static RoleRecord offering(RoleRecord claim, Handover offer, String nonce) {
+    return new RoleRecord(
+        claim.cluster(),
+        claim.account(),
+        claim.region(),
+        claim.owner(),
+        claim.epoch(),
+        nonce,
+        RoleState.HANDOVER,
+        claim.everPublished(),
+        claim.dataIdentity(),
+        claim.claimedAt(),
+        claim.publishedAt(),
+        Optional.of(offer),
+        /* previous= */ Optional.empty(),
+        /* forced= */ false,
+        claim.previous().map(Previous::owner).filter(old -> !claim.isOwnedBy(old.instanceId())),
+        /* invitation= */ Optional.empty(),
+        claim.others(),
+        /* token= */ OptionalLong.empty());
+  }
+}
