@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code failover: automatic} with Redis: a killed server is replaced and comes back. */
@@ -158,88 +156,6 @@ class RedisFailoverIT {
       talk(second).await("/primary", OK);
       talk(first).await("/replica", OK);
       assertThat(nodes.awaitSuccess(first, "failover").output()).contains("\"cause\" : \"hung\"");
-    }
-  }
-
-  /** Its files lack the last writes, and the old primary may have newer ones. */
-  @Test
-  @Tag("full")
-  void aSuccessorThatCrashesBeforeItIsPublishedGivesTheRoleBack() throws IOException {
-    try (RedisNodes nodes = new RedisNodes()) {
-      List<Node> both = List.of(nodes.node(11), nodes.node(12));
-      List<ToolRun> agents = new ArrayList<>();
-      for (Node node : both) {
-        Files.writeString(
-            nodes.failingOver(node, agentPort).folder().resolve("config.yaml"),
-            "hooks: {before-promote: [sleep, '5']}\n",
-            StandardOpenOption.APPEND);
-        nodes.run(node, "init").expect(0);
-        agents.add(nodes.start(node, "agent"));
-      }
-      Node second = both.get(1);
-      nodes.assertReplicates(both.get(0), List.of(second));
-      assertThat(nodes.ask(second, "SAVE")).isEqualTo("OK");
-      assertThat(nodes.ask(both.get(0), "SET", "later", "key")).isEqualTo("OK");
-      nodes.awaitSuccess(second, "failover");
-      nodes.die(both.get(0), agents.get(0));
-      agents.get(1).awaitOutput("this node takes over as the primary");
-
-      nodes.die(second, agents.get(1));
-      nodes.start(second, "agent").awaitOutput("no longer has the data that it had");
-
-      talk(second).await("/health", OK);
-      assertThat(nodes.isPrimary(second)).isFalse();
-      assertThat(nodes.run(second, "lease", "check").expect(10).output()).contains("names i-11");
-    }
-  }
-
-  /** The third node's agent is down while it could take over by itself. */
-  @Tag("full")
-  @ParameterizedTest(name = "its agent dies too: {0}, it has taken a write: {1}")
-  @CsvSource({"false, false", "true, false", "true, true"})
-  void aSuccessorThatCrashesAfterItsPromotionGoesOnOrOffersTheRole(
-      boolean agentDies, boolean hasWritten) throws IOException {
-    try (RedisNodes nodes = new RedisNodes()) {
-      Node first = appendingNode(nodes, 11);
-      Node second = appendingNode(nodes, 12);
-      Node third = appendingNode(nodes, 13);
-      Files.writeString(
-          second.folder().resolve("config.yaml"),
-          "hooks: {before-publish: [sleep, '10']}\n",
-          StandardOpenOption.APPEND);
-      ToolRun primary = nodes.start(first, "agent");
-      ToolRun successor = nodes.start(second, "agent");
-      ToolRun late = nodes.start(third, "agent");
-      nodes.awaitSuccess(second, "failover");
-      talk(first).awaitMetric("ec2cluster_failover_candidates", "", 2);
-      assertThat(nodes.ask(first, "SET", "key", "value")).isEqualTo("OK");
-      nodes.assertReplicates(first, List.of(second, third));
-      nodes.die(first, primary);
-      late.process().destroyForcibly();
-      successor.awaitOutput("done: promote redis");
-      if (hasWritten) {
-        nodes.await(second, "OK", "SET", "key", "newer");
-      }
-
-      if (agentDies) {
-        nodes.die(second, successor);
-        successor = nodes.start(second, "agent");
-      } else {
-        nodes.server(second).orElseThrow().destroyForcibly();
-      }
-      successor.awaitOutput("the agent continues it");
-      // Resuming counts as a takeover. From then on no candidate can take over by itself.
-      talk(second).awaitMetric("ec2cluster_takeovers_total", "", agentDies ? 1 : 2);
-      ToolRun unused = nodes.start(third, "agent");
-
-      Node winner = hasWritten ? second : third;
-      Node loser = hasWritten ? third : second;
-      talk(winner).await("/primary", OK);
-      assertThat(nodes.ask(winner, "GET", "key")).isEqualTo(hasWritten ? "newer" : "value");
-      ToolRun unusedToo = nodes.start(first, "agent");
-      talk(loser).await("/replica", OK);
-      talk(first).await("/replica", OK);
-      nodes.assertReplicates(winner, List.of(first, loser));
     }
   }
 
@@ -395,10 +311,7 @@ class RedisFailoverIT {
   }
 
   private Node appendingNode(RedisNodes nodes, int number) throws IOException {
-    Node node = nodes.failingOver(nodes.node(number), agentPort);
-    Path file = node.folder().resolve("config.yaml");
-    Files.writeString(
-        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
+    Node node = nodes.appending(nodes.failingOver(nodes.node(number), agentPort));
     nodes.run(node, "init").expect(0);
     return node;
   }

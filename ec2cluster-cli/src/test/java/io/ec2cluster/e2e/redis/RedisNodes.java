@@ -144,6 +144,14 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
     return node;
   }
 
+  /** The node with append-only files. */
+  Node appending(Node node) throws IOException {
+    Path file = node.folder().resolve("config.yaml");
+    Files.writeString(
+        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
+    return node;
+  }
+
   /** The port of every server. */
   int port() {
     return port;

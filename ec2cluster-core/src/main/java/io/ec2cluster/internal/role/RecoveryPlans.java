@@ -79,14 +79,20 @@ public final class RecoveryPlans {
    * restarted too.
    */
   public static Change<NoSettings> offer(RoleEngine engine, Position floor) {
-    return offerIf(engine, floor, context -> isDown(engine.node(context)));
+    return offerIf(engine, floor, Set.of(), context -> isDown(engine.node(context)));
   }
 
-  /** The same for a node whose server has crashed after its promotion, before it was published. */
-  public static Change<NoSettings> offerClaim(RoleEngine engine, RoleRecord claim, Position floor) {
+  /**
+   * The same for a node whose server has crashed after its promotion, before it was published.
+   *
+   * @param candidates get no offer while they can take over by themselves: it would disarm failover
+   */
+  public static Change<NoSettings> offerClaim(
+      RoleEngine engine, RoleRecord claim, Position floor, Set<String> candidates) {
     return offerIf(
         engine,
         floor,
+        candidates,
         context ->
             hasCrashedAs(Role.PRIMARY, engine.node(context))
                 && RoleSteps.lease(context)
@@ -97,7 +103,10 @@ public final class RecoveryPlans {
   }
 
   private static Change<NoSettings> offerIf(
-      RoleEngine engine, Position floor, Predicate<OperationContext> isNeeded) {
+      RoleEngine engine,
+      Position floor,
+      Set<String> candidates,
+      Predicate<OperationContext> isNeeded) {
     return change(
         "handover",
         "Hand over to a replica that has more than this node's files",
@@ -109,6 +118,8 @@ public final class RecoveryPlans {
               new LastReplicas(context, node.port())
                   .all().stream().filter(LastReplicas::isNamed).toList();
           node.successor(named)
+              .filter(
+                  member -> !candidates.contains(member.instanceId()) || node.hasRestarted(member))
               .ifPresent(member -> offerTo(context, node, member, floor).ifPresent(plan::step));
           return plan.build();
         });
@@ -203,6 +214,16 @@ public final class RecoveryPlans {
 
   private static boolean hasCrashedAs(Role role, EngineNode node) {
     return isDown(node) && node.hasCrashed() && node.data().madeFor().equals(Optional.of(role));
+  }
+
+  /** Has nothing to do if the agent may resume this takeover: see {@link InterruptedTakeover}. */
+  public static Change<NoSettings> checkTakeover(
+      RoleEngine engine, RoleRecord claim, Optional<Position> floor) {
+    return change(
+        "promote",
+        "Check the data of a node whose takeover was cut off",
+        context -> true,
+        context -> new InterruptedTakeover(context, engine.node(context), claim).check(floor));
   }
 
   /** Finishes a promotion that this node has begun, as {@code promote} does. */

@@ -36,7 +36,7 @@ class DataFloorTest {
   void aReplicaThatWasStartedAgainHasToShowThatMuch() {
     engine.running = Optional.of(Role.REPLICA);
     engine.offset = 99;
-    assertThat(refusal()).contains("no longer has the data", "lease release", "promote --force");
+    assertThat(refusal()).contains("may have lost data", "lease release", "promote --force");
 
     engine.running = Optional.empty();
     assertThat(refusal()).as("also after a person has stopped it").isNotEmpty();

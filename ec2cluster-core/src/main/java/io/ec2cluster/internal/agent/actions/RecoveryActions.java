@@ -9,8 +9,6 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
-import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
@@ -21,9 +19,9 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -37,9 +35,6 @@ final class RecoveryActions {
   private final ManagedEngine engine;
   private final Samples samples;
   private final AgentLog log;
-
-  /** The last known floor, by its epoch. A promotion that is resumed may drop it from the lease. */
-  private Map<Long, Position> knownFloor = Map.of();
 
   RecoveryActions(ManagedEngine engine, Samples samples, AgentLog log) {
     this.engine = engine;
@@ -88,7 +83,8 @@ final class RecoveryActions {
   /** Offers the role to a replica that has all that the last heartbeat demands. */
   Result offer(String reason) {
     log.info(OFFER, reason);
-    Optional<Position> floor = floor();
+    Optional<Heartbeat> last = samples.lease().state().heartbeat().filter(this::isOwn);
+    Optional<Position> floor = last.flatMap(Heartbeat::floor);
     if (floor.isEmpty()) {
       log.warn(
           "the cluster has no primary",
@@ -97,11 +93,14 @@ final class RecoveryActions {
               + "promote' on the most advanced replica");
       return Result.DONE;
     }
-    return run(OFFER, RecoveryPlans.offer(engine.engine(), floor.get()));
-  }
-
-  private Optional<Position> floor() {
-    return samples.lease().state().heartbeat().filter(this::isOwn).flatMap(Heartbeat::floor);
+    RoleRecord record = samples.record().orElseThrow();
+    Set<String> candidates =
+        record.token().isPresent() ? last.orElseThrow().candidates() : Set.of();
+    return run(
+        OFFER,
+        record.previous().isPresent()
+            ? RecoveryPlans.offerClaim(engine.engine(), record, floor.get(), candidates)
+            : RecoveryPlans.offer(engine.engine(), floor.get()));
   }
 
   /** This node gives the lease back when its server crashes, even if no candidate can take it. */
@@ -119,41 +118,19 @@ final class RecoveryActions {
    * proof that the old primary is gone.
    */
   Result resume(String reason, FailoverLoop lease) {
-    log.warn(reason);
     RoleRecord claim = samples.record().orElseThrow();
-    noteFloor(claim);
+    if (claim.token().isPresent()) {
+      Optional<Position> floor = samples.lease().state().heartbeat().flatMap(Heartbeat::floor);
+      Report report = engine.run(RecoveryPlans.checkTakeover(engine.engine(), claim, floor));
+      Result checked = noted("interrupted promotion", report);
+      if (checked != Result.DONE || !report.steps().isEmpty()) {
+        return checked;
+      }
+    }
+    log.warn(reason);
     return lease.resumes(claim)
         ? Result.DONE
         : run("promote", RecoveryPlans.finishPromotion(engine.engine()));
-  }
-
-  /**
-   * Makes one attempt to promote the server after a takeover. One that has crashed meanwhile may
-   * have less than a replica. If no candidate can take over, that replica is offered the role.
-   */
-  Result promote(FailoverLoop lease) {
-    if (lease.promote()) {
-      return Result.DONE;
-    }
-    NodeSnapshot.Lease held = samples.lease().state();
-    if (samples.lastState() == ServerState.CRASHED && !held.paused()) {
-      held.role()
-          .filter(claim -> claim.token().isEmpty() || held.candidates() == 0)
-          .ifPresent(this::offerClaim);
-    }
-    return Result.FAILED;
-  }
-
-  private void offerClaim(RoleRecord claim) {
-    noteFloor(claim);
-    Position floor = knownFloor.get(claim.epoch());
-    if (floor != null && ActionResults.isUnlocked(engine)) {
-      Result unused = run(OFFER, RecoveryPlans.offerClaim(engine.engine(), claim, floor));
-    }
-  }
-
-  private void noteFloor(RoleRecord claim) {
-    floor().ifPresent(floor -> knownFloor = Map.of(claim.epoch(), floor));
   }
 
   Result rejoin(String reason) {
@@ -202,7 +179,10 @@ final class RecoveryActions {
   }
 
   private Result run(String subject, Change<NoSettings> change) {
-    Report report = engine.run(change);
+    return noted(subject, engine.run(change));
+  }
+
+  private Result noted(String subject, Report report) {
     report.notes().forEach(note -> log.info(subject + ": " + note));
     Result result = ActionResults.logged(subject, report, log);
     if (result == Result.REFUSED || result == Result.FAILED) {

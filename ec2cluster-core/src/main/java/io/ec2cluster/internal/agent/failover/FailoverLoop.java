@@ -39,6 +39,7 @@ import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -133,7 +134,12 @@ public final class FailoverLoop {
     this.primary = new PrimaryServer(engine, samples, promotion, after, log);
     this.record =
         new RoleRecordClient(
-            engine, () -> writes.left(clock.nanos()), lease::reinstate, this::isPredecessor, log);
+            engine,
+            () -> writes.left(clock.nanos()),
+            this::floor,
+            lease::reinstate,
+            this::isPredecessor,
+            log);
     this.seen = new RecentHeartbeats(TableHeartbeatStore.of(context), samples, time);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
@@ -392,6 +398,11 @@ public final class FailoverLoop {
     return promotion.attempt();
   }
 
+  /** Whether a safety rule has refused the last attempt to promote the server. */
+  public boolean isPromotionRefused() {
+    return promotion.isRefused();
+  }
+
   /**
    * Takes an offered role as in a takeover, so that failover stays armed, and promotes the server.
    *
@@ -473,6 +484,11 @@ public final class FailoverLoop {
     return takeover;
   }
 
+  /** Where commits wait for replicas, the candidates' answers have decided instead. */
+  private Optional<Position> floor() {
+    return awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty();
+  }
+
   /** What a promotion has to know after this node has written the role record. */
   private TakenRole takenRole(Optional<String> nonce) {
     Optional<Set<String>> followers =
@@ -486,8 +502,7 @@ public final class FailoverLoop {
         nonce.isPresent() ? others.comparison().pool() : Optional.empty(),
         followers,
         hasSuccessor ? others.comparison().own() : Optional.empty(),
-        // Where commits wait for replicas, the candidates' answers have decided instead.
-        awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty(),
+        floor(),
         promotion.isRequested(),
         this::beforePromotion,
         this::onServing,

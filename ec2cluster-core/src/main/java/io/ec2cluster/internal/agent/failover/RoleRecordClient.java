@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.failover.RoleRecordStore;
+import io.ec2cluster.internal.role.candidates.MinimumPosition;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
@@ -21,6 +22,7 @@ import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Position;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,7 @@ final class RoleRecordClient implements RoleRecordStore {
   private final ManagedEngine engine;
   private final String self;
   private final Supplier<Optional<Duration>> writeLease;
+  private final Supplier<Optional<Position>> floor;
   private final Runnable rewritten;
   private final BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor;
   private final StateFile rewrites;
@@ -66,12 +69,14 @@ final class RoleRecordClient implements RoleRecordStore {
    * Creates it.
    *
    * @param writeLease how long the write lease still lasts, if it has an end
+   * @param floor the position that the last heartbeat demands of a candidate
    * @param rewritten called after each write that is known to have succeeded
    * @param isPredecessor whether this node has handed the role over, and has not run since
    */
   RoleRecordClient(
       ManagedEngine engine,
       Supplier<Optional<Duration>> writeLease,
+      Supplier<Optional<Position>> floor,
       Runnable rewritten,
       BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor,
       AgentLog log) {
@@ -79,6 +84,7 @@ final class RoleRecordClient implements RoleRecordStore {
     this.engine = engine;
     this.self = context.cloud().metadata().instanceId();
     this.writeLease = writeLease;
+    this.floor = floor;
     this.rewritten = rewritten;
     this.isPredecessor = isPredecessor;
     this.rewrites = new StateFile(context, "takeover");
@@ -140,7 +146,17 @@ final class RoleRecordClient implements RoleRecordStore {
 
   @Override
   public CompletableFuture<Optional<RoleRecord>> read() {
-    return answer(() -> lease().view(), record -> isSettled(record) || isTakeover(record));
+    return answer(
+        () -> lease().view(), record -> isTakeover(record) ? mayResume(record) : isSettled(record));
+  }
+
+  /** The protocol would remove the token, which the other candidates need if this node fails. */
+  private boolean mayResume(RoleRecord claim) {
+    return claim.token().isEmpty()
+        || floor
+            .get()
+            .filter(at -> new MinimumPosition(engine.node(), at).isLostByRestart(claim))
+            .isEmpty();
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class NodeRules {
   /** A promotion without hooks is published within this time. */
   private static final Duration PUBLICATION = Duration.ofSeconds(2);
 
-  /** A resumed promotion that takes longer may be waiting for the pool check of a replica. */
+  /** A promotion that takes longer may be waiting for the pool check of a replica. */
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   /** After so many attempts with the data that is here, a fresh copy is tried once. */
@@ -239,14 +239,14 @@ public final class NodeRules {
     boolean predecessor =
         now.state() == ServerState.STOPPED
             && (now.isAskedFor(Request.RETURN) || now.server().notes().demoted());
-    boolean left = now.state() == ServerState.PRIMARY || isKilled(now) || predecessor;
-    Optional<RoleRecord> own = now.ownRecord();
-    boolean claimed =
-        own.isPresent()
-            && own.get().state() == RoleState.CLAIMED
-            && own.get().previous().isPresent();
+    boolean restarted = now.state() == ServerState.REPLICA && now.isArmed();
+    boolean left = now.state() == ServerState.PRIMARY || isKilled(now) || predecessor || restarted;
     return when(
-        claimed && now.heals() && left && !now.lease().leads() && isTakeoverOverdue(now),
+        now.isBeingPromoted()
+            && now.heals()
+            && left
+            && !now.lease().leads()
+            && isTakeoverOverdue(now),
         "the promotion of this node was interrupted: the agent continues it");
   }
 
@@ -302,10 +302,19 @@ public final class NodeRules {
 
   private static Optional<String> mustNotStart(RuleContext now) {
     return when(
-        primaryDown(now).isPresent()
-            && now.memory().attemptsOf(NodeAction.START).last() == Result.REFUSED,
+        (primaryDown(now).isPresent() && now.wasRefused(NodeAction.START))
+            || isTakeoverRefused(now),
         "the server must not start as the primary from its own files: the agent looks for"
             + " a replica with newer data");
+  }
+
+  /** Not a promotion by hand, whose former primary may still run. That has no lease or token. */
+  private static boolean isTakeoverRefused(RuleContext now) {
+    boolean refused =
+        now.lease().leads()
+            ? now.wasRefused(NodeAction.PROMOTE)
+            : now.isArmed() && now.wasRefused(NodeAction.RESUME);
+    return refused && now.isBeingPromoted() && hasCrashedAs(Role.PRIMARY, now);
   }
 
   private static Optional<String> primaryDown(RuleContext now) {
@@ -437,12 +446,13 @@ public final class NodeRules {
             && !now.hasPassed(lease.after(), now.lease().changed())
             && lease.holder().isPresent()
             && !lease.holder().equals(published)
-            && !isPromotionStuck(now),
+            && !isPromotionStuck(now, lease),
         "another node becomes the primary: this one follows it next");
   }
 
-  private static boolean isPromotionStuck(RuleContext now) {
-    return now.record().filter(record -> record.token().isEmpty()).isPresent()
+  /** A successor that names this node as a candidate gives the lease up if its server crashes. */
+  private static boolean isPromotionStuck(RuleContext now, Heartbeat lease) {
+    return !lease.candidates().contains(now.self())
         && now.hasPassed(STUCK, now.history().unclaimedAt());
   }
 

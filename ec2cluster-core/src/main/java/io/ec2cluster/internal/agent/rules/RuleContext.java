@@ -60,6 +60,24 @@ record RuleContext(NodePolicy policy, NodeSnapshot snapshot, RuleState memory) {
     return record().filter(record -> record.isOwnedBy(self()));
   }
 
+  /** Whether the record shows an unfinished promotion of this node. */
+  boolean isBeingPromoted() {
+    return ownRecord()
+        .filter(record -> record.state() == RoleState.CLAIMED)
+        .flatMap(RoleRecord::previous)
+        .isPresent();
+  }
+
+  /** Whether the record has a token, so that a candidate can take it over. */
+  boolean isArmed() {
+    return record().filter(record -> record.token().isPresent()).isPresent();
+  }
+
+  /** Whether a safety rule has refused the last attempt of this action. */
+  boolean wasRefused(NodeAction action) {
+    return memory.attemptsOf(action).last() == NodeAction.Result.REFUSED;
+  }
+
   /** The record, if this node is the published primary. */
   Optional<RoleRecord> publishedHere() {
     return ownRecord().filter(record -> record.state() == RoleState.PUBLISHED);

@@ -1,6 +1,8 @@
 package io.ec2cluster.internal.role.candidates;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
@@ -33,9 +35,24 @@ public record MinimumPosition(EngineNode node, Position floor) {
             ? node.outdatedReturn(others.get())
             : stopped || !own.isPrimary() ? Optional.of(own.description()) : Optional.empty();
     if (doubt.isPresent()) {
-      throw new RefusedException(
-          "this node began to take over, and no longer has the data that it had then (%s). To let another node take over, stop the server and run 'ec2cluster promote' on the most advanced replica; 'ec2cluster lease release' here works only if this server was never promoted. To accept the loss instead, run 'ec2cluster promote --force' here"
-              .formatted(doubt.get()));
+      throw refusal(doubt.get());
     }
+  }
+
+  /**
+   * Whether the init system has started the server of this claim's owner again, as a replica and
+   * from older files. Such a server was not promoted, and will not be.
+   */
+  public boolean isLostByRestart(RoleRecord claim) {
+    return node.hasRestarted(PoolMembers.of(claim.owner()))
+        && node.isProvenReplica()
+        && node.standing().position().filter(own -> !own.reaches(floor)).isPresent();
+  }
+
+  /** The refusal to go on with a promotion, with the ways out. */
+  public static RefusedException refusal(String doubt) {
+    return new RefusedException(
+        "this node began to take over, and may have lost data since (%s). If no node becomes the primary by itself, run 'ec2cluster promote' on the most advanced replica. If there is no replica, either accept the loss with 'ec2cluster promote --force' here, or go back to the former primary: stop this server, and run 'ec2cluster lease release --force'"
+            .formatted(doubt));
   }
 }

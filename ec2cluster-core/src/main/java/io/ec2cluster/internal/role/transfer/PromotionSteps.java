@@ -313,8 +313,8 @@ final class PromotionSteps {
     if (!untouched) {
       step.notDone(
           "the role record still names this node, whose server may be a primary by now: run 'ec2cluster"
-              + " promote' again. To let another node take over, stop the server and run 'ec2cluster lease"
-              + " release'");
+              + " promote' again. To let another node take over, stop the server and run 'ec2cluster promote'"
+              + " there");
       return;
     }
     if (held().release()) {

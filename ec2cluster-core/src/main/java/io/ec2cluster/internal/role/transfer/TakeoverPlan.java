@@ -9,6 +9,7 @@ import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleChange;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
@@ -83,7 +84,8 @@ public final class TakeoverPlan {
           "the role record, as just read, does not name this node: the reading may be out of date");
     }
     steps.reportTo((stage, record) -> listener(stage).run());
-    boolean begun = taken.requested() || steps.isPromoted();
+    boolean begun =
+        (taken.requested() && !isLostByRestart(verdict.get().next())) || steps.isPromoted();
     steps.prepare(
         verdict.get().next(),
         taken.members().orElseGet(() -> PoolMembers.read(context, node)),
@@ -96,6 +98,13 @@ public final class TakeoverPlan {
     }
     steps.addTo(plan, this::requireEntitled);
     return plan.build();
+  }
+
+  private boolean isLostByRestart(RoleRecord claim) {
+    return taken
+        .floor()
+        .filter(floor -> new MinimumPosition(node, floor).isLostByRestart(claim))
+        .isPresent();
   }
 
   /** Such an engine may not know how to promote what is no running replica. */

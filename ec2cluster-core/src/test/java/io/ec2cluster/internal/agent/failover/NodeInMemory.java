@@ -230,7 +230,8 @@ final class NodeInMemory {
   }
 
   RoleRecordClient recordClient(Runnable rewritten) {
-    return new RoleRecordClient(engine, Optional::empty, rewritten, (node, found) -> false, log);
+    return new RoleRecordClient(
+        engine, Optional::empty, Optional::empty, rewritten, (node, found) -> false, log);
   }
 
   RoleRecord record() {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -175,6 +176,39 @@ class NodeRulesTest {
         .isEqualTo(
             "RESUME after 15 s: the promotion of this node was interrupted: the agent "
                 + "continues it");
+  }
+
+  @Test
+  void aTakeoverIsResumedAlsoIfTheServerIsAReplicaAgain() {
+    replica.notes = new Notes(OptionalLong.of(2), false, false);
+    assertThat(replica.reads(claimedBy("i-1", 2)).next()).as("by hand").startsWith("never");
+
+    replica.hears();
+
+    assertThat(replica.next()).startsWith("RESUME");
+  }
+
+  @Test
+  void aTakeoverThatCannotBeResumedSeeksASuccessor() {
+    assertThat(fence(primary).reads(claimedBy("i-1", 2)).next()).startsWith("RESUME");
+    primary.ends(Result.REFUSED);
+    assertThat(primary.next()).as("a promotion by hand does not").startsWith("RESUME");
+    primary.ends(Result.REFUSED);
+
+    primary.hears();
+
+    assertThat(primary.next()).startsWith("OFFER");
+  }
+
+  @Test
+  void soDoesOneWhosePromotionIsRefusedAfterACrash() {
+    primary.reads(claimedBy("i-1", 2)).is(ServerState.CRASHED).requests.add(Request.PROMOTION);
+    assertThat(actionsThatFail(primary, 20)).containsOnly("PROMOTE");
+    assertThat(primary.next()).startsWith("PROMOTE");
+
+    primary.ends(Result.REFUSED);
+
+    assertThat(primary.next()).startsWith("OFFER");
   }
 
   @Test
@@ -427,7 +461,7 @@ class NodeRulesTest {
   }
 
   @Test
-  void tasksGoOnWhileAResumedPromotionIsStuck() {
+  void tasksGoOnWhileAPromotionWithoutCandidatesIsStuck() {
     replica.notes = new Notes(OptionalLong.of(2), false, false);
     replica.reads(claimedBy("i-3", 2));
     IntStream.range(0, 30).forEach(second -> replica.decide());
@@ -435,7 +469,7 @@ class NodeRulesTest {
     replica.requests.add(Request.TASK);
     assertThat(replica.decide().reason()).startsWith("another node becomes the primary");
 
-    replica.reads(claimedBy("i-3", 2).rewritten("resumed", OptionalLong.empty()));
+    replica.hears(Set.of());
 
     assertThat(replica.next()).startsWith("RUN_TASK after 1 s");
   }

@@ -73,13 +73,17 @@ final class RuledNode {
 
   /** Sees a heartbeat of the record's owner that names this node, and arms the record. */
   void hears() {
+    hears(Set.of("i-1"));
+  }
+
+  void hears(Set<String> named) {
     RoleRecord armed = record.orElseThrow().rewritten("1", OptionalLong.of(1));
     record = Optional.of(armed);
     heartbeat =
         Optional.of(
             Heartbeat.none()
                 .granted(armed.owner().instanceId(), AFTER, Instant.EPOCH, "a")
-                .renewed(Set.of("i-1"), "b"));
+                .renewed(named, "b"));
     heard = now;
   }
 

@@ -68,16 +68,7 @@ final class KnownReplicas {
    * @param replicas those that are in the pool, or were noted as replicas of this node
    */
   boolean isPredecessor(Member member, List<Member> replicas) {
-    Optional<RoleRecord> record =
-        new RoleLease(
-                context.cloud().zone(),
-                context.names(),
-                context.cloud().liveness(),
-                context.time(),
-                context.random())
-            .view()
-            .record()
-            .filter(found -> found.isOwnedBy(context.cloud().metadata().instanceId()));
+    Optional<RoleRecord> record = ownRecord();
     Optional<Previous> previous = record.flatMap(RoleRecord::previous);
     if (previous.isPresent()) {
       return previous.get().owner().instanceId().equals(member.instanceId())
@@ -85,6 +76,31 @@ final class KnownReplicas {
     }
     return record.filter(own -> own.isFormer(member.instanceId())).isPresent()
         && !isAmong(member, replicas);
+  }
+
+  /** Whether a replica still follows the primary that this node has replaced. */
+  boolean followsPredecessor(ReplicaData replica) {
+    return ownRecord()
+        .flatMap(own -> own.previous().map(Previous::owner).or(own::former))
+        .filter(old -> old.address().equals(replica.info().get("master_host")))
+        .isPresent();
+  }
+
+  /** Whether the role record shows an unfinished promotion of this node. */
+  boolean isPromoting() {
+    return ownRecord().flatMap(RoleRecord::previous).isPresent();
+  }
+
+  private Optional<RoleRecord> ownRecord() {
+    return new RoleLease(
+            context.cloud().zone(),
+            context.names(),
+            context.cloud().liveness(),
+            context.time(),
+            context.random())
+        .view()
+        .record()
+        .filter(found -> found.isOwnedBy(context.cloud().metadata().instanceId()));
   }
 
   /** By id, or by host, because a replica may have been noted without its id. */

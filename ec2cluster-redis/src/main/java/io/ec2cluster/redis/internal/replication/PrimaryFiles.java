@@ -65,6 +65,11 @@ record PrimaryFiles(
         : !isLaterThan(now.minusSeconds(info.number("master_link_down_since_seconds")));
   }
 
+  /** Whether a replica's data can be placed without the time at which its link went down. */
+  boolean isComparableWith(ReplicaData replica) {
+    return hasMore(replica.info()).isPresent() || replica.kept().isPresent();
+  }
+
   private boolean isLaterThan(Instant lastContact) {
     return written.isAfter(lastContact.plus(TOLERANCE));
   }

@@ -25,6 +25,12 @@ public final class StalePrimaryGuard {
           + " server down: if only such nodes are left, waiting does not help. They keep their own"
           + " files aside when they rejoin";
 
+  private static final String DURING_PROMOTION =
+      "Start any replica that does not answer. Then run 'ec2cluster promote' on the replica with"
+          + " the most data, or here again if none has more than this node";
+
+  private record Objection(String finding, String advice) {}
+
   private final Server server;
   private final KnownReplicas known;
 
@@ -44,7 +50,14 @@ public final class StalePrimaryGuard {
     }
     List<Member> listed = withPool(former);
     List<Member> replicas = known.including(listed);
-    return replicas.isEmpty() ? unknownReplicas() : compare(replicas, listed);
+    if (replicas.isEmpty()) {
+      return unknownReplicas();
+    }
+    // During a promotion 'init' and 'lease release' are refused, and the caller knows what is not.
+    return compare(replicas, listed)
+        .map(
+            objection ->
+                objection.finding() + (known.isPromoting() ? "" : ". " + objection.advice()));
   }
 
   private List<Member> withPool(List<Member> former) {
@@ -54,27 +67,45 @@ public final class StalePrimaryGuard {
   /** The replica with most data, if all have answered and it goes before the files here. */
   public Optional<Member> successor(List<Member> former) {
     List<ReplicaData> holders = new ArrayList<>();
+    List<Member> silent = new ArrayList<>();
     List<Member> listed = withPool(former);
     PrimaryFiles own = PrimaryFiles.of(server);
     for (Member member : known.including(listed)) {
       Optional<ReplicaData> data = ReplicaData.ask(server, member);
-      if (data.isEmpty() && isAwaited(member, listed, own)) {
-        return Optional.empty();
+      if (data.isEmpty()) {
+        silent.add(member);
       }
       data.filter(one -> one.info().knowsPosition() || one.info().keys() > 0)
           .ifPresent(holders::add);
     }
-    boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
     return holders.stream()
         .filter(one -> holders.stream().allMatch(one::supersedes))
         .findFirst()
-        .filter(best -> empty || own.yieldsTo(best, server.context().time().now()))
+        .filter(best -> goesBefore(best, own))
+        .filter(
+            best ->
+                silent.stream()
+                    .noneMatch(
+                        member ->
+                            isAwaited(
+                                member, listed, own.logged() || !best.info().hasNeverLinked())))
         .map(ReplicaData::member);
   }
 
-  /** The same during a promotion, whose former primary is not asked: it is known to be gone. */
+  /** A link to the predecessor says nothing about the writes that this node has taken since. */
+  private boolean goesBefore(ReplicaData replica, PrimaryFiles own) {
+    boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
+    return empty
+        || (own.yieldsTo(replica, server.context().time().now())
+            && (own.isComparableWith(replica) || !known.followsPredecessor(replica)));
+  }
+
+  /** The refusal during a promotion, whose former primary is not asked: it is known to be gone. */
   public Optional<String> findRefusalAgainst(List<Member> replicas) {
-    return needsNoReplicas() ? Optional.empty() : compare(replicas, replicas);
+    return needsNoReplicas()
+        ? Optional.empty()
+        : compare(replicas, replicas)
+            .map(objection -> objection.finding() + ". " + DURING_PROMOTION);
   }
 
   /** A server without keys is the matter of {@link EmptyPrimaryGuard}. */
@@ -109,7 +140,7 @@ public final class StalePrimaryGuard {
         : Optional.empty();
   }
 
-  private Optional<String> compare(List<Member> replicas, List<Member> listed) {
+  private Optional<Objection> compare(List<Member> replicas, List<Member> listed) {
     PrimaryFiles own = PrimaryFiles.of(server);
     List<ReplicaData> ahead = new ArrayList<>();
     List<Member> silent = new ArrayList<>();
@@ -119,7 +150,7 @@ public final class StalePrimaryGuard {
       if (data.isPresent() && !own.mayReplace(data.get())) {
         ahead.add(data.get());
         findings.add(described(member, data.get().info()));
-      } else if (data.isEmpty() && own.mayLackWrites() && isAwaited(member, listed, own)) {
+      } else if (data.isEmpty() && own.mayLackWrites() && isAwaited(member, listed, own.logged())) {
         silent.add(member);
         findings.add(member + " has not said what it has");
       }
@@ -132,7 +163,7 @@ public final class StalePrimaryGuard {
                 && silent.stream().noneMatch(member -> KnownReplicas.isAmong(member, listed))
             ? MAY_BE_FORMER_PRIMARIES
             : advice(ahead);
-    return Optional.of(found() + "; " + String.join("; ", findings) + ". " + advice);
+    return Optional.of(new Objection(found() + "; " + String.join("; ", findings), advice));
   }
 
   /**
@@ -140,11 +171,13 @@ public final class StalePrimaryGuard {
    * would ever start. Append-only files lack only what {@code appendfsync} had not flushed, and the
    * former primary keeps its own files when it rejoins. This needs automatic failover, because only
    * then is it certain that a former primary is noted as a replica soon after it has rejoined.
+   *
+   * @param recent whether the next primary has append-only files, or has never stopped running
    */
-  private boolean isAwaited(Member silent, List<Member> listed, PrimaryFiles own) {
+  private boolean isAwaited(Member silent, List<Member> listed, boolean recent) {
     boolean automatic = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
     return !known.isTerminated(silent)
-        && !(automatic && own.logged() && known.isPredecessor(silent, listed));
+        && !(automatic && recent && known.isPredecessor(silent, listed));
   }
 
   private String found() {

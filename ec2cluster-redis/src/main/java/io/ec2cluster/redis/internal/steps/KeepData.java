@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.steps;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
@@ -75,10 +76,14 @@ public final class KeepData {
       }
       PersistenceFiles files = server.lastPersistence();
       Instant now = step.time().now();
+      // The link to a silent primary counts as up until repl-timeout (replicationCron), and a
+      // rewrite changes the files later than the data. So the earlier time is nearer the truth.
       Instant dataTime =
           info.hasNeverLinked()
               ? files.lastWrite()
-              : now.minusSeconds(info.number("master_link_down_since_seconds"));
+              : Comparators.min(
+                  files.lastWrite(),
+                  now.minusSeconds(info.number("master_link_down_since_seconds")));
       OwnedFiles.requireRoomForCopy(files.all(), "Make room, or delete older data that is kept");
       for (Path path : files.all()) {
         step.note("the primary is down: kept %s as %s".formatted(path, link(path, now)));
