@@ -38,7 +38,7 @@ record InterruptedTakeover(OperationContext context, EngineNode node, RoleRecord
       return Plan.empty();
     }
     if (!node.isProvenReplica()) {
-      throw MinimumPosition.refusal(loss.get());
+      throw MinimumPosition.refusal(node, loss.get());
     }
     return Plan.builder()
         .step(Step.named("give the role back").action(step -> giveBack(step, loss.get())))

@@ -174,7 +174,7 @@ final class SimulatedRules {
               : CompletableFuture.completedFuture(false);
       case WITHDRAW -> handovers.withdraw();
       case BRING_BACK -> handovers.bringBack();
-      case REPAIR, FOLLOW_SUCCESSOR -> done(() -> {});
+      case OFFER, REPAIR, FOLLOW_SUCCESSOR -> done(() -> {});
       default -> throw new AssertionError("nothing has asked for " + decision);
     };
   }

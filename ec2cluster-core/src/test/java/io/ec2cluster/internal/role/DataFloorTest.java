@@ -54,6 +54,13 @@ class DataFloorTest {
     assertThat(refusal()).contains("i-1 has not said what it has");
   }
 
+  @Test
+  void aNodeWithoutDataIsNotAdvisedToForceItsPromotion() {
+    assertThat(MinimumPosition.refusal(new MemoryEngine(), "no file"))
+        .hasMessageContaining("lease release --force")
+        .hasMessageNotContaining("promote --force");
+  }
+
   private String refusal() {
     try {
       new MinimumPosition(engine, new Position(1, 100, "100")).require(List::of);

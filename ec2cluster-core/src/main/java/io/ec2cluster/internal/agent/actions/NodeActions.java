@@ -72,7 +72,7 @@ public final class NodeActions {
     return switch (decision.action()) {
       case WAIT, CANCEL, FENCE -> throw new IllegalArgumentException(decision.toString());
       case DEMOTE -> demote(reason, epoch);
-      case PROMOTE -> promote(lease.orElseThrow());
+      case PROMOTE -> lease.orElseThrow().promote() ? Result.DONE : Result.FAILED;
       case SUCCEED -> succession.run();
       case WITHDRAW -> withdraw();
       case DISARM -> disarm(reason);
@@ -99,13 +99,6 @@ public final class NodeActions {
   private static Result done(Runnable action) {
     action.run();
     return Result.DONE;
-  }
-
-  private static Result promote(FailoverLoop loop) {
-    if (loop.promote()) {
-      return Result.DONE;
-    }
-    return loop.isPromotionRefused() ? Result.REFUSED : Result.FAILED;
   }
 
   /** Without automatic failover the pool check keeps the replicas that commits wait for. */

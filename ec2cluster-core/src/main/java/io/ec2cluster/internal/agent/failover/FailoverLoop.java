@@ -398,11 +398,6 @@ public final class FailoverLoop {
     return promotion.attempt();
   }
 
-  /** Whether a safety rule has refused the last attempt to promote the server. */
-  public boolean isPromotionRefused() {
-    return promotion.isRefused();
-  }
-
   /**
    * Takes an offered role as in a takeover, so that failover stays armed, and promotes the server.
    *

@@ -49,7 +49,7 @@ final class TakeoverPromotion {
   private volatile Deadline serving = Deadline.NONE;
   private volatile boolean alone;
   private volatile String subject = RoleChange.TAKEOVER;
-  private volatile Optional<Report> failure = Optional.empty();
+  private volatile Optional<String> failure = Optional.empty();
 
   /**
    * Creates it.
@@ -141,11 +141,7 @@ final class TakeoverPromotion {
 
   /** Why the last attempt has not succeeded; empty if it has. */
   Optional<String> failure() {
-    return failure.map(Report::message);
-  }
-
-  boolean isRefused() {
-    return failure.filter(report -> report.outcome() == Outcome.REFUSED).isPresent();
+    return failure;
   }
 
   /** Whether an attempt is to be made. */
@@ -164,7 +160,7 @@ final class TakeoverPromotion {
     firstAttempt = Optional.of(first);
     Report report =
         cancellation.run(() -> engine.run(RoleOperations.afterTakeover(engine.engine(), role)));
-    failure = report.outcome() == Outcome.DONE ? Optional.empty() : Optional.of(report);
+    failure = report.outcome() == Outcome.DONE ? Optional.empty() : Optional.of(report.message());
     if (failure.isEmpty()) {
       finish(taken);
       log.clearWarning(subject);
@@ -175,7 +171,7 @@ final class TakeoverPromotion {
       log.warn(subject, "cancelled: " + report.message());
     } else {
       log.warn(subject, "not done, will be retried: " + report.message());
-      if (isRefused()) {
+      if (report.outcome() == Outcome.REFUSED) {
         note(report.message());
       }
       if (clock.nanos() - first >= RETRIES.toNanos() && isReplica()) {

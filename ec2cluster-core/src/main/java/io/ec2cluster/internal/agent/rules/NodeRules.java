@@ -68,6 +68,7 @@ public final class NodeRules {
           new Rule(NodeAction.REJOIN, NodeRules::replaced),
           new Rule(NodeAction.REJOIN, NodeRules::stranded),
           new Rule(NodeAction.OFFER, NodeRules::mustNotStart),
+          new Rule(NodeAction.OFFER, NodeRules::takeoverFailed),
           new Rule(NodeAction.START, NodeRules::primaryDown),
           new Rule(NodeAction.START, NodeRules::replicaCrashed),
           new Rule(NodeAction.FOLLOW, NodeRules::newPrimary),
@@ -302,19 +303,20 @@ public final class NodeRules {
 
   private static Optional<String> mustNotStart(RuleContext now) {
     return when(
-        (primaryDown(now).isPresent() && now.wasRefused(NodeAction.START))
-            || isTakeoverRefused(now),
+        primaryDown(now).isPresent() && now.wasRefused(NodeAction.START),
         "the server must not start as the primary from its own files: the agent looks for"
             + " a replica with newer data");
   }
 
   /** Not a promotion by hand, whose former primary may still run. That has no lease or token. */
-  private static boolean isTakeoverRefused(RuleContext now) {
-    boolean refused =
+  private static Optional<String> takeoverFailed(RuleContext now) {
+    boolean tried =
         now.lease().leads()
-            ? now.wasRefused(NodeAction.PROMOTE)
+            ? now.memory().attemptsOf(NodeAction.PROMOTE).count() > 0
             : now.isArmed() && now.wasRefused(NodeAction.RESUME);
-    return refused && now.isBeingPromoted() && hasCrashedAs(Role.PRIMARY, now);
+    return when(
+        tried && now.isBeingPromoted() && hasCrashedAs(Role.PRIMARY, now),
+        "the server has crashed during its promotion: the agent looks for a replica with newer data");
   }
 
   private static Optional<String> primaryDown(RuleContext now) {

@@ -116,7 +116,7 @@ public record RuleState(
     if (!next.offer().equals(history.offer())) {
       over.add(NodeAction.SUCCEED);
     }
-    if (now.state().isUp() && now.hasLasted(STABLE)) {
+    if (now.state().isUp() && now.hasLasted(STABLE) && !now.isBeingPromoted()) {
       over.addAll(List.of(NodeAction.START, NodeAction.OFFER, NodeAction.RESUME));
     }
     // Whatever has started the server has turned it to the primary of that time.

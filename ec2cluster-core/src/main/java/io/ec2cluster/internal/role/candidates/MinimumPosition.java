@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.candidates;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -35,7 +36,7 @@ public record MinimumPosition(EngineNode node, Position floor) {
             ? node.outdatedReturn(others.get())
             : stopped || !own.isPrimary() ? Optional.of(own.description()) : Optional.empty();
     if (doubt.isPresent()) {
-      throw refusal(doubt.get());
+      throw refusal(node, doubt.get());
     }
   }
 
@@ -50,9 +51,13 @@ public record MinimumPosition(EngineNode node, Position floor) {
   }
 
   /** The refusal to go on with a promotion, with the ways out. */
-  public static RefusedException refusal(String doubt) {
+  public static RefusedException refusal(EngineNode node, String doubt) {
+    String force =
+        node.data().kind() == NodeData.Kind.EMPTY
+            ? ""
+            : "either accept the loss with 'ec2cluster promote --force' here, or ";
     return new RefusedException(
-        "this node began to take over, and may have lost data since (%s). If no node becomes the primary by itself, run 'ec2cluster promote' on the most advanced replica. If there is no replica, either accept the loss with 'ec2cluster promote --force' here, or go back to the former primary: stop this server, and run 'ec2cluster lease release --force'"
-            .formatted(doubt));
+        "this node began to take over, and may have lost data since (%s). If no node becomes the primary by itself, run 'ec2cluster promote' on the most advanced replica. If there is no replica, %sgo back to the former primary: stop this server, and run 'ec2cluster lease release --force'"
+            .formatted(doubt, force));
   }
 }

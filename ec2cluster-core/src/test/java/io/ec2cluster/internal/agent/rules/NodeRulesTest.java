@@ -186,6 +186,8 @@ class NodeRulesTest {
     replica.hears();
 
     assertThat(replica.next()).startsWith("RESUME");
+    replica.ends(Result.DONE);
+    assertThat(replica.next()).startsWith("RESUME after 10 s");
   }
 
   @Test
@@ -201,14 +203,10 @@ class NodeRulesTest {
   }
 
   @Test
-  void soDoesOneWhosePromotionIsRefusedAfterACrash() {
+  void soDoesOneWhosePromotionFailsAfterACrash() {
     primary.reads(claimedBy("i-1", 2)).is(ServerState.CRASHED).requests.add(Request.PROMOTION);
-    assertThat(actionsThatFail(primary, 20)).containsOnly("PROMOTE");
-    assertThat(primary.next()).startsWith("PROMOTE");
 
-    primary.ends(Result.REFUSED);
-
-    assertThat(primary.next()).startsWith("OFFER");
+    assertThat(actionsThatFail(primary, 10)).startsWith("PROMOTE").contains("OFFER");
   }
 
   @Test
