@@ -29,6 +29,7 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   volatile Optional<Role> running = Optional.empty();
   volatile long offset = 100;
   boolean crashed;
+  boolean restarted;
   boolean hangs;
   boolean reportsPositions = true;
   boolean awaitsDisk;
@@ -130,6 +131,11 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
     return followers.stream()
         .map(id -> new Follower(id, true, "streaming", false, OptionalLong.of(0), Optional.empty()))
         .toList();
+  }
+
+  @Override
+  public boolean hasRestarted(Member replica) {
+    return restarted;
   }
 
   @Override
