@@ -34,14 +34,18 @@ final class HeartbeatLease {
    * Takes the lease, even from another holder, and names no candidates. Only the owner of the role
    * record may do this.
    *
+   * @param keepsFloor whether the floor stays even if this node was not the last holder
    * @return the new grant; empty unless the store has confirmed it
    */
-  CompletableFuture<Optional<Heartbeat>> take() {
-    return store.read().thenCompose(old -> old.isPresent() ? replace(old.get()) : NOT_DONE);
+  CompletableFuture<Optional<Heartbeat>> take(boolean keepsFloor) {
+    return store
+        .read()
+        .thenCompose(old -> old.isPresent() ? replace(old.get(), keepsFloor) : NOT_DONE);
   }
 
-  private CompletableFuture<Optional<Heartbeat>> replace(Heartbeat old) {
-    Heartbeat mine = old.granted(self, after, wall.get(), nonces.get());
+  private CompletableFuture<Optional<Heartbeat>> replace(Heartbeat old, boolean keepsFloor) {
+    Heartbeat grant = old.granted(self, after, wall.get(), nonces.get());
+    Heartbeat mine = keepsFloor ? old.floor().map(grant::withFloor).orElse(grant) : grant;
     return store.replace(old, mine).thenApply(now -> now.filter(mine::isSameWrite));
   }
 }

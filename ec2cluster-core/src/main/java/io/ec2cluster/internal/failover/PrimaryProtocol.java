@@ -329,12 +329,12 @@ class PrimaryProtocol {
   /**
    * Arms failover for the owner of a record without a token. The node takes the heartbeat lease,
    * even from another holder, and then writes the lease's token into the record. It names no
-   * candidates before that.
+   * candidates before that. A promotion that is unfinished still has to reach its floor.
    */
   private CompletableFuture<Boolean> arm() {
     return new HeartbeatLease(
             context.heartbeats(), context.self(), context.after(), context.wall(), context.nonces())
-        .take()
+        .take(/* keepsFloor= */ state.record().previous().isPresent())
         .thenCompose(mine -> mine.isPresent() ? writeToken(mine.get()) : NOT_DONE);
   }
 

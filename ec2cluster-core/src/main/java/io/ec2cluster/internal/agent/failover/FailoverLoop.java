@@ -39,7 +39,6 @@ import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -132,15 +131,15 @@ public final class FailoverLoop {
     this.promotion =
         new TakeoverPromotion(engine, this::takenRole, () -> hasSuccessor, clock, lease, log);
     this.primary = new PrimaryServer(engine, samples, promotion, after, log);
+    this.seen = new RecentHeartbeats(TableHeartbeatStore.of(context), samples, time);
     this.record =
         new RoleRecordClient(
             engine,
             () -> writes.left(clock.nanos()),
-            this::floor,
+            seen::last,
             lease::reinstate,
             this::isPredecessor,
             log);
-    this.seen = new RecentHeartbeats(TableHeartbeatStore.of(context), samples, time);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = PlannedStop.note(context);
@@ -479,11 +478,6 @@ public final class FailoverLoop {
     return takeover;
   }
 
-  /** Where commits wait for replicas, the candidates' answers have decided instead. */
-  private Optional<Position> floor() {
-    return awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty();
-  }
-
   /** What a promotion has to know after this node has written the role record. */
   private TakenRole takenRole(Optional<String> nonce) {
     Optional<Set<String>> followers =
@@ -497,7 +491,8 @@ public final class FailoverLoop {
         nonce.isPresent() ? others.comparison().pool() : Optional.empty(),
         followers,
         hasSuccessor ? others.comparison().own() : Optional.empty(),
-        floor(),
+        // Where commits wait for replicas, the candidates' answers have decided instead.
+        awaited.replicas() == 0 ? seen.last().flatMap(Heartbeat::floor) : Optional.empty(),
         promotion.isRequested(),
         this::beforePromotion,
         this::onServing,

@@ -6,9 +6,11 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.RoleRecordStore;
 import io.ec2cluster.internal.role.candidates.MinimumPosition;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StateFile;
 import io.ec2cluster.role.Candidate;
@@ -22,7 +24,6 @@ import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.Position;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class RoleRecordClient implements RoleRecordStore {
   private final ManagedEngine engine;
   private final String self;
   private final Supplier<Optional<Duration>> writeLease;
-  private final Supplier<Optional<Position>> floor;
+  private final Supplier<Optional<Heartbeat>> heartbeat;
   private final Runnable rewritten;
   private final BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor;
   private final StateFile rewrites;
@@ -69,14 +70,14 @@ final class RoleRecordClient implements RoleRecordStore {
    * Creates it.
    *
    * @param writeLease how long the write lease still lasts, if it has an end
-   * @param floor the position that the last heartbeat demands of a candidate
+   * @param heartbeat the last one that this node has seen
    * @param rewritten called after each write that is known to have succeeded
    * @param isPredecessor whether this node has handed the role over, and has not run since
    */
   RoleRecordClient(
       ManagedEngine engine,
       Supplier<Optional<Duration>> writeLease,
-      Supplier<Optional<Position>> floor,
+      Supplier<Optional<Heartbeat>> heartbeat,
       Runnable rewritten,
       BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor,
       AgentLog log) {
@@ -84,7 +85,7 @@ final class RoleRecordClient implements RoleRecordStore {
     this.engine = engine;
     this.self = context.cloud().metadata().instanceId();
     this.writeLease = writeLease;
-    this.floor = floor;
+    this.heartbeat = heartbeat;
     this.rewritten = rewritten;
     this.isPredecessor = isPredecessor;
     this.rewrites = new StateFile(context, "takeover");
@@ -150,11 +151,19 @@ final class RoleRecordClient implements RoleRecordStore {
         () -> lease().view(), record -> isTakeover(record) ? mayResume(record) : isSettled(record));
   }
 
-  /** The protocol would remove the token, which the other candidates need if this node fails. */
+  /**
+   * Resuming removes the token, which the other candidates need if this node has lost data. Until
+   * the heartbeat lease has been read, a restarted server cannot show that it has not.
+   */
   private boolean mayResume(RoleRecord claim) {
+    Optional<Heartbeat> known = heartbeat.get();
+    if (known.isEmpty()) {
+      return !engine.node().hasRestarted(PoolMembers.of(claim.owner()));
+    }
     return claim.token().isEmpty()
-        || floor
+        || known
             .get()
+            .floor()
             .filter(at -> new MinimumPosition(engine.node(), at).isLostByRestart(claim))
             .isEmpty();
   }

@@ -205,6 +205,37 @@ class FailoverLoopTest {
   }
 
   @Test
+  void aRestartedReplicaResumesOnlyOnceItKnowsTheFloor() {
+    takeOver(LEASE);
+    node.server.restarted = true;
+    node.beforeTable = NodeInMemory.outage();
+    loop = newAgent();
+
+    runFor(2);
+    assertThat(loop.requests()).isEmpty();
+    assertThat(node.record().token()).isPresent();
+
+    node.beforeTable = () -> {};
+    runFor(2);
+    assertThat(loop.requests()).contains(Request.PROMOTION);
+  }
+
+  @Test
+  void aResumedTakeoverKeepsItsFloorThoughTheLeaseWasGivenBack() {
+    takeOver(MadeUpHeartbeats.withFloor(LEASE, 100));
+    node.write(MadeUpHeartbeats.givenBack(node.heartbeat()));
+    loop = newAgent();
+    runFor(3);
+    node.server.restarted = true;
+    node.server.offset = 99;
+
+    assertThat(loop.promote()).isFalse();
+
+    assertThat(node.server.steps).isEmpty();
+    assertThat(node.record().owner().instanceId()).isEqualTo("i-2");
+  }
+
+  @Test
   void aPrimaryThatIsBeingKilledDoesNotTakeItsRoleUpAgain() {
     leadWithCandidate();
     node.pass(9);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.failover.MadeUpHeartbeats;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
@@ -58,7 +59,12 @@ class InterruptedTakeoverTest {
   void aReplicaThatHasRestartedWithLessGivesTheRoleBack() {
     RoleRecordClient client =
         new RoleRecordClient(
-            node.engine, Optional::empty, () -> floor, () -> {}, (own, found) -> false, node.log);
+            node.engine,
+            Optional::empty,
+            () -> Optional.of(MadeUpHeartbeats.withFloor(node.heartbeat(), 100)),
+            () -> {},
+            (own, found) -> false,
+            node.log);
     node.server.restarted = true;
     assertThat(client.read().join()).contains(claim);
 
