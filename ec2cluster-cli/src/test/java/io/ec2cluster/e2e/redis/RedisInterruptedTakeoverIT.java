@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -85,26 +86,26 @@ class RedisInterruptedTakeoverIT {
     create(disk, hook, List.of(successor, other));
     startAgent(other);
     talk(old).awaitMetric("ec2cluster_failover_candidates", "", 2);
-    nodes.die(old, agents.get(old));
-    agents.get(other).process().destroyForcibly();
+    nodes.die(old, agent(old));
+    agent(other).process().destroyForcibly();
 
     interrupt(fault).awaitOutput(NOT_RESUMED);
     startAgent(other);
 
     assertHeals(other, "value", List.of(successor));
-    agents.get(other).awaitOutput("takeover: i-13 is the primary");
+    agent(other).awaitOutput("takeover: i-13 is the primary");
   }
 
   @ParameterizedTest(name = "{0}, {1}")
   @CsvSource({"OLD_SNAPSHOT, SERVER", "OLD_SNAPSHOT, AGENT_THEN_SERVER", "APPEND_ONLY, MACHINE"})
   void aReplicaThatWasNoCandidateIsOfferedTheRole(Disk disk, Fault fault) throws Exception {
     create(disk, PROMOTED, List.of(successor, other));
-    nodes.die(old, agents.get(old));
+    nodes.die(old, agent(old));
 
     interrupt(fault).awaitOutput(REFUSAL);
     startAgent(other);
 
-    agents.get(successor).awaitOutput("is asked to take over");
+    agent(successor).awaitOutput("is asked to take over");
     assertHeals(other, "value", List.of(successor));
   }
 
@@ -112,7 +113,7 @@ class RedisInterruptedTakeoverIT {
   @Test
   void newerWritesAreKeptAlthoughTheReplicaHasNotNoticedItsSilentPrimary() throws Exception {
     create(Disk.APPEND_ONLY, PROMOTED, List.of(successor, other));
-    nodes.freeze(old, agents.get(old));
+    nodes.freeze(old, agent(old));
     awaitHook();
     nodes.await(successor, "OK", "SET", "key", "newer");
 
@@ -120,15 +121,15 @@ class RedisInterruptedTakeoverIT {
     assertThat(nodes.ask(other, "INFO", "replication")).contains("master_link_status:up");
     startAgent(other);
 
-    agents.get(successor).awaitOutput("takeover: i-12 is the primary");
-    nodes.die(old, agents.get(old));
+    agent(successor).awaitOutput("takeover: i-12 is the primary");
+    nodes.die(old, agent(old));
     assertHeals(successor, "newer", List.of(other));
   }
 
   @Test
   void theOnlySuccessorGoesOnWithItsAppendOnlyFiles() throws Exception {
     create(Disk.APPEND_ONLY, PROMOTED, List.of(successor));
-    nodes.die(old, agents.get(old));
+    nodes.die(old, agent(old));
 
     interrupt(Fault.MACHINE).awaitOutput("the agent continues it");
 
@@ -141,7 +142,7 @@ class RedisInterruptedTakeoverIT {
     ToolRun handover = nodes.start(old, "handover");
     awaitHook();
     handover.process().destroyForcibly();
-    nodes.die(old, agents.get(old));
+    nodes.die(old, agent(old));
 
     interrupt(Fault.SERVER).awaitOutput(NOT_RESUMED);
     startAgent(old);
@@ -154,7 +155,7 @@ class RedisInterruptedTakeoverIT {
   void theFormerPrimaryReturnsIfItsOnlySuccessorWasNeverPromoted(Fault fault) throws Exception {
     create(Disk.OLD_SNAPSHOT, "before-promote", List.of(successor));
     assertThat(nodes.ask(old, "SAVE")).isEqualTo("OK");
-    nodes.die(old, agents.get(old));
+    nodes.die(old, agent(old));
 
     interrupt(fault).awaitOutput(REFUSAL);
     startAgent(old);
@@ -168,7 +169,7 @@ class RedisInterruptedTakeoverIT {
   void withoutAReplicaTheAdviceLeadsToAPrimary(boolean back) throws Exception {
     create(Disk.OLD_SNAPSHOT, PROMOTED, List.of(successor));
     assertThat(nodes.ask(old, "SAVE")).isEqualTo("OK");
-    nodes.die(old, agents.get(old));
+    nodes.die(old, agent(old));
     interrupt(Fault.MACHINE).awaitOutput(REFUSAL);
     assertThat(nodes.run(successor, "status").toString())
         .contains("'ec2cluster promote --force'", "'ec2cluster lease release --force'");
@@ -219,7 +220,7 @@ class RedisInterruptedTakeoverIT {
   private ToolRun interrupt(Fault fault) throws IOException, InterruptedException {
     awaitHook();
     if (fault == Fault.AGENT_THEN_SERVER || fault == Fault.AGENT_THEN_REBOOT) {
-      agents.get(successor).process().destroyForcibly().waitFor();
+      agent(successor).process().destroyForcibly().waitFor();
       Files.delete(held);
       startAgent(successor);
       awaitHook();
@@ -227,7 +228,7 @@ class RedisInterruptedTakeoverIT {
     boolean boots = fault == Fault.REBOOT || fault == Fault.AGENT_THEN_REBOOT;
     boolean agentDies = boots || fault == Fault.MACHINE;
     if (agentDies) {
-      nodes.die(successor, agents.get(successor));
+      nodes.die(successor, agent(successor));
     } else {
       nodes.kill(successor);
     }
@@ -241,7 +242,7 @@ class RedisInterruptedTakeoverIT {
     if (agentDies) {
       startAgent(successor);
     }
-    return agents.get(successor);
+    return agent(successor);
   }
 
   /** The old primary returns only when there is a new one. */
@@ -260,6 +261,10 @@ class RedisInterruptedTakeoverIT {
 
   private void startAgent(Node node) {
     agents.put(node, nodes.start(node, "agent"));
+  }
+
+  private ToolRun agent(Node node) {
+    return Objects.requireNonNull(agents.get(node));
   }
 
   private AgentHttpClient talk(Node node) {
