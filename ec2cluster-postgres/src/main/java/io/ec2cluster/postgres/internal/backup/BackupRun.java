@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.backup;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ObjectArrays;
-import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.Command;
@@ -13,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Takes one backup, and deletes those that are no longer needed. */
 record BackupRun(Server server, Request request, StepContext step) {
@@ -80,12 +78,7 @@ record BackupRun(Server server, Request request, StepContext step) {
     PgBackRest program = new PgBackRest(server);
     String[] all =
         ObjectArrays.concat("--stanza=" + program.stanza(), arguments.toArray(String[]::new));
-    // pgBackRest's session is idle while it copies, and the backup ends with that session.
-    Command command =
-        program
-            .command(program.to(), all)
-            .in(program.folder())
-            .withEnvironment(Map.of("PGOPTIONS", LocalSql.options(server.layout().version())));
+    Command command = program.command(program.to(), all).in(program.folder());
     return server
         .programs()
         .require(command.within(PostgresBackups.TRANSFER_TIMEOUT), purpose + program.to());

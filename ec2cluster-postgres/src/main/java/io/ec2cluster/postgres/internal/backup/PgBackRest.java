@@ -10,6 +10,7 @@ import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
@@ -252,6 +253,15 @@ public final class PgBackRest {
         // A label has the local time, and must be later than the one before.
         .withoutInherited("TZ")
         .withEnvironment(environment)
+        .withEnvironment(session().environment())
         .withWholeOutput();
+  }
+
+  /** The role that {@code pg1-user} names need not be a superuser. */
+  private SessionOptions session() {
+    int version = server.layout().version();
+    return settings.options().containsKey("pg1-user")
+        ? SessionOptions.of(version)
+        : SessionOptions.ofSuperuser(version);
   }
 }

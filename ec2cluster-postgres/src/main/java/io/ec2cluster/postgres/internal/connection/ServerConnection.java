@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.connection;
 
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,12 +21,8 @@ public final class ServerConnection implements AutoCloseable {
   /** The database that every server has and that our lines in pg_hba.conf name. */
   public static final String DATABASE = "postgres";
 
-  /**
-   * Options of our sessions. They switch off the server's time-outs for clients, as pg_dump and
-   * pg_rewind do.
-   */
-  public static final String UNBOUNDED =
-      "-c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0";
+  private static final SessionOptions AT_LOGIN =
+      SessionOptions.of(SessionOptions.OLDEST).forQuestions();
 
   private final Connection connection;
   private final ReplicationConnection.Address address;
@@ -38,7 +35,18 @@ public final class ServerConnection implements AutoCloseable {
   /** Connects once. The SQL state of the {@link SQLException} says why it failed. */
   public static ServerConnection tryOpen(ReplicationConnection.Address address, Duration timeout)
       throws SQLException {
-    return new ServerConnection(connect(properties(address, timeout, DATABASE)), address);
+    Connection connection = connect(properties(address, timeout, DATABASE));
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          SessionOptions.of(connection.getMetaData().getDatabaseMajorVersion())
+              .forQuestions()
+              .without(AT_LOGIN.values().keySet())
+              .statements());
+    } catch (SQLException failure) {
+      connection.close();
+      throw failure;
+    }
+    return new ServerConnection(connection, address);
   }
 
   /** The first row of the answer, its columns as text (empty for NULL). */
@@ -101,7 +109,7 @@ public final class ServerConnection implements AutoCloseable {
     PGProperty.LOGIN_TIMEOUT.set(properties, seconds);
     PGProperty.SOCKET_TIMEOUT.set(properties, seconds);
     PGProperty.APPLICATION_NAME.set(properties, "ec2cluster");
-    PGProperty.OPTIONS.set(properties, UNBOUNDED);
+    PGProperty.OPTIONS.set(properties, AT_LOGIN.parameter());
     PGProperty.PREFER_QUERY_MODE.set(properties, "simple");
     PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "11");
     return properties;

@@ -1,13 +1,12 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import com.google.common.collect.ImmutableList;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.format.PassFile;
-import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +20,12 @@ final class Dump {
 
   private final Server server;
   private final Endpoint source;
-  private final String application;
+  private final RemoteSite site;
 
   Dump(Server server, RemoteSite source) {
     this.server = server;
     this.source = source.endpoint();
-    this.application = source.application();
+    this.site = source;
   }
 
   /** Creates the database in this cluster, without rows. */
@@ -58,77 +57,54 @@ final class Dump {
                           .toList())
                   .text());
       String archive = folder.resolve("archive").toString();
-      run(
-          "pg_dump",
-          dumping,
-          List.of(
-              "--format=directory",
-              "--no-sync",
-              "--no-subscriptions",
-              "--lock-wait-timeout=60000",
-              "--file=" + archive,
-              "--dbname=" + source.url(database, Keepalives.forVersion(server.layout().version()))),
-          Map.of("PGPASSFILE", passwords.toString(), "PGAPPNAME", application),
-          "dumping the database '" + database + "'");
+      dump(database, archive, passwords, dumping);
       restore(database, archive, restoring);
     } finally {
       OwnedFiles.deleteTree(folder);
     }
   }
 
+  private void dump(String database, String archive, Path passwords, List<String> options)
+      throws InterruptedException {
+    List<String> arguments =
+        ImmutableList.<String>builder()
+            .addAll(options)
+            .add("--no-password", "--format=directory", "--no-sync", "--no-subscriptions")
+            .add("--lock-wait-timeout=60000", "--file=" + archive)
+            .add(
+                "--dbname="
+                    + source.url(database, Keepalives.forVersion(server.layout().version())))
+            .build();
+    run(
+        server
+            .programs()
+            .command("pg_dump", arguments)
+            .withEnvironment(site.dumpEnvironment(database))
+            .withEnvironment(Map.of("PGPASSFILE", passwords.toString())),
+        site.application(),
+        "dumping the database '" + database + "'");
+  }
+
   private void restore(String database, String archive, List<String> options)
       throws InterruptedException {
-    PostmasterPidFile running =
-        server
-            .processes()
-            .postmaster()
-            .orElseThrow(
-                () ->
-                    new EnvironmentException(
-                        "this node's server has stopped: start it, then repeat the command"));
+    List<String> arguments =
+        ImmutableList.<String>builder()
+            .addAll(options)
+            .add("--create", "--exit-on-error", "--no-tablespaces", archive)
+            .build();
+    LocalSql sql = server.sql();
     run(
-        "pg_restore",
-        options,
-        List.of(
-            "--create",
-            "--exit-on-error",
-            "--no-tablespaces",
-            "--host=" + running.socketDirectory().orElseThrow(),
-            "--port=" + running.port(),
-            "--dbname=" + Site.MAINTENANCE,
-            archive),
-        Map.of(
-            "PGAPPNAME",
-            Site.APPLICATION,
-            "PGOPTIONS",
-            LocalSql.options(server.layout().version())
-                + " -c default_transaction_read_only=off -c synchronous_commit=local"),
+        sql.client("pg_restore", Site.MAINTENANCE, arguments)
+            .withEnvironment(
+                sql.options().forDumps().with("synchronous_commit", "local").environment()),
+        Site.APPLICATION,
         "restoring the database '" + database + "'");
   }
 
-  private void run(
-      String program,
-      List<String> options,
-      List<String> arguments,
-      Map<String, String> environment,
-      String purpose)
+  private void run(Command command, String application, String purpose)
       throws InterruptedException {
-    List<String> all =
-        ImmutableList.<String>builder()
-            .add("--no-password")
-            .addAll(options)
-            .addAll(arguments)
-            .build();
-    server
-        .programs()
-        .require(
-            server
-                .programs()
-                .command(program, all)
-                .withEnvironment(environment)
-                .withEnvironment(Map.of("PGCONNECT_TIMEOUT", "10"))
-                .within(Site.LONG),
-            purpose);
+    Map<String, String> environment = Map.of("PGAPPNAME", application, "PGCONNECT_TIMEOUT", "10");
+    server.programs().require(command.withEnvironment(environment).within(Site.LONG), purpose);
   }
 
   /** Deletes the folders of commands that were killed. */

@@ -85,10 +85,11 @@ final class LocalSite implements Site {
       throws InterruptedException {
     return server
         .sql(timeout)
-        .rows(
-            (database.equals(MAINTENANCE) ? "" : LocalSql.connect(database))
-                + "\\o /dev/null\n"
-                + SESSION
+        .rowsIn(
+            database,
+            server.sql().options().without(OF_USERS),
+            "\\o /dev/null\n"
+                + Site.session(server.layout().version())
                 + "SET session_replication_role = replica;\n"
                 + ("SET application_name = " + literal(application) + ";\n")
                 + preamble

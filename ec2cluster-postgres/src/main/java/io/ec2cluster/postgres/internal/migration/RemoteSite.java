@@ -6,6 +6,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -110,7 +111,7 @@ final class RemoteSite implements Site, AutoCloseable {
   private Connection open(String database) throws SQLException {
     Connection session = ServerConnection.connect(properties(database));
     try {
-      read(session, SESSION);
+      read(session, Site.session(session.getMetaData().getDatabaseMajorVersion()));
       String found =
           read(session, "SELECT system_identifier FROM pg_control_system()").get(0).get(0);
       if (!system.orElse(found).equals(found)) {
@@ -122,6 +123,24 @@ final class RemoteSite implements Site, AutoCloseable {
     } catch (SQLException failure) {
       session.close();
       throw failure;
+    }
+  }
+
+  /** The environment in which pg_dump logs in. A pooler refuses the options, so they are tried. */
+  Map<String, String> dumpEnvironment(String database) throws InterruptedException {
+    SessionOptions options =
+        (isSuperuser() ? SessionOptions.ofSuperuser(version()) : SessionOptions.of(version()))
+            .forDumps();
+    Properties properties = properties(database);
+    PGProperty.OPTIONS.set(properties, options.parameter());
+    try {
+      Background.start(() -> ServerConnection.connect(properties)).await(SHORT).close();
+      return options.environment();
+    } catch (SQLException failure) {
+      // A protocol violation, or an unsupported feature. pg_dump reports any other failure itself.
+      return List.of("08P01", "0A000").contains(String.valueOf(failure.getSQLState()))
+          ? SessionOptions.noEnvironment()
+          : options.environment();
     }
   }
 
@@ -137,7 +156,8 @@ final class RemoteSite implements Site, AutoCloseable {
             CONNECT_TIMEOUT,
             database);
     properties.putAll(endpoint.tls());
-    // Without options, pg_settings.reset_val shows what a subscription's session would get.
+    // Without options, pg_settings.reset_val shows what a subscription's session would get,
+    // and a pooler lets us in.
     properties.remove(PGProperty.OPTIONS.getName());
     PGProperty.SOCKET_TIMEOUT.set(properties, 0);
     PGProperty.TCP_KEEP_ALIVE.set(properties, true);

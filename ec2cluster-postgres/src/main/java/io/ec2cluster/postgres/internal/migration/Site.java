@@ -2,7 +2,9 @@ package io.ec2cluster.postgres.internal.migration;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
+import com.google.common.collect.ImmutableList;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,23 +31,29 @@ interface Site {
   Duration LONG = Duration.ofDays(7);
 
   /**
-   * Makes a session independent of the defaults of its role and database. Both servers then write
-   * equal values as equal text, and a policy causes an error instead of hiding rows. A comparison
-   * takes one processor, and its 15 MB of sums need no temporary files.
+   * The settings that the queries of users may rely on. A session sets them only after its login,
+   * so that RESET gives the database's own values.
    */
-  String SESSION =
-      """
-      SET search_path = pg_catalog;
-      SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
-        ('statement_timeout', '0'), ('lock_timeout', '0'), ('transaction_timeout', '0'),
-        ('idle_in_transaction_session_timeout', '0'), ('idle_session_timeout', '0'),
-        ('default_transaction_read_only', 'off'), ('default_transaction_isolation', 'read committed'),
-        ('synchronous_commit', 'local'), ('row_security', 'off'), ('DateStyle', 'ISO, MDY'),
-        ('IntervalStyle', 'postgres'), ('TimeZone', 'UTC'), ('extra_float_digits', '3'),
-        ('bytea_output', 'hex'), ('lc_monetary', 'C'), ('quote_all_identifiers', 'off'), ('jit', 'off'),
-        ('max_parallel_workers_per_gather', '0'), ('work_mem', '32MB')
-      ) AS fixed (name, value) USING (name);
-      """;
+  ImmutableList<String> OF_USERS =
+      ImmutableList.of(
+          "search_path",
+          "TimeZone",
+          "row_security",
+          "lc_monetary",
+          "max_parallel_workers_per_gather",
+          "work_mem");
+
+  /**
+   * The statements that begin a session. It waits for no replica. A comparison takes one processor,
+   * and its 15 MB of sums need no temporary files.
+   */
+  static String session(int version) {
+    return SessionOptions.of(version)
+        .with("synchronous_commit", "local")
+        .with("max_parallel_workers_per_gather", "0")
+        .with("work_mem", "32MB")
+        .statements();
+  }
 
   /** What messages call it. */
   String name();

@@ -12,6 +12,7 @@ import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -371,7 +372,7 @@ public final class PgBouncer implements Pooler {
   }
 
   private Command psql(String input, Duration timeout) {
-    Map<String, String> environment = new HashMap<>();
+    Map<String, String> environment = new HashMap<>(SessionOptions.noEnvironment());
     environment.put("PGCONNECT_TIMEOUT", "3");
     if (settings.passwordFile().isPresent()) {
       environment.put(

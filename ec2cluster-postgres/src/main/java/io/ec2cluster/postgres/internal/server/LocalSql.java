@@ -1,11 +1,14 @@
 package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.net.PercentEscaper;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -22,6 +25,7 @@ import java.util.Optional;
  */
 public final class LocalSql {
   private static final String SEPARATOR = "\t";
+  private static final ImmutableList<String> PLAIN_ROWS = ImmutableList.of("-qAt", "-F", SEPARATOR);
 
   /** psql's exit code if it could not connect or lost the server (psql(1), "Exit Status"). */
   private static final int NO_CONNECTION = 2;
@@ -32,16 +36,9 @@ public final class LocalSql {
   /** libpq's message if nothing answers within PGCONNECT_TIMEOUT. */
   private static final String TIMED_OUT = "timeout expired";
 
-  /** The first version with {@code idle_session_timeout} (release notes). */
-  private static final int IDLE_SESSION_TIMEOUT = 14;
-
-  /** The first version with {@code transaction_timeout} (release notes). */
-  private static final int TRANSACTION_TIMEOUT = 17;
-
-  /** Sets whichever of these the server has, and keeps functions of users out of the session. */
+  /** Sets whichever of these the server has. */
   public static final String UNRECORDED =
       """
-      SET search_path = pg_catalog;
       SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
         ('log_statement', 'none'), ('log_min_error_statement', 'panic'),
         ('log_min_duration_statement', '-1'), ('log_min_duration_sample', '-1'),
@@ -201,55 +198,80 @@ public final class LocalSql {
   }
 
   private Command command(PostmasterPidFile server, String sql) {
+    return client(server, "psql", ServerConnection.DATABASE, PLAIN_ROWS)
+        .withEnvironment(options().forQuestions().environment())
+        .withInput(sql);
+  }
+
+  /** The options of the superuser's sessions on this server. */
+  public SessionOptions options() {
+    return SessionOptions.ofSuperuser(layout.version());
+  }
+
+  /** Runs a script in any database, each statement in its own transaction. */
+  public List<List<String>> rowsIn(String database, SessionOptions options, String sql)
+      throws InterruptedException {
+    return required(
+        programs.run(
+            client("psql", database, PLAIN_ROWS)
+                .withEnvironment(options.environment())
+                .withInput(sql)));
+  }
+
+  /**
+   * A command by which psql, pg_dump or pg_restore connects to a database of the running server. It
+   * has the {@link SessionOptions} and this object's time limit.
+   *
+   * @throws EnvironmentException if no server listens
+   */
+  public Command client(String program, String database, List<String> arguments) {
+    PostmasterPidFile server =
+        processes
+            .postmaster()
+            .filter(file -> !file.isBeforeListening())
+            .orElseThrow(() -> failed(notAsked("no server runs in " + layout.dataDirectory())));
+    return client(server, program, database, arguments);
+  }
+
+  private Command client(
+      PostmasterPidFile server, String program, String database, List<String> arguments) {
+    List<String> all =
+        ImmutableList.<String>builder()
+            .addAll(program.equals("psql") ? List.of("-X", "-v", "ON_ERROR_STOP=1") : List.of())
+            .add("-w", "-h", socket(server), "-p", String.valueOf(server.port()))
+            .add("-d", uri(database))
+            .addAll(arguments)
+            .build();
     return programs
-        .command("psql", arguments(server))
+        .command(program, all)
         .withEnvironment(
             Map.of(
                 "PGCONNECT_TIMEOUT",
                 String.valueOf(timeout.toSeconds()),
-                "PGCLIENTENCODING",
-                "UTF8",
                 "PGREQUIREPEER",
-                layout.user(),
-                "PGOPTIONS",
-                options(layout.version())))
-        .withInput(sql)
+                layout.user()))
         .within(timeout);
   }
 
-  private List<String> arguments(PostmasterPidFile server) {
-    String host =
-        server
-            .socketDirectory()
-            .orElseThrow(
-                () ->
-                    new EnvironmentException(
-                        "the server of "
-                            + layout.dataDirectory()
-                            + " has no Unix socket, which ec2cluster needs: remove unix_socket_directories = '' from its settings"));
-    return List.of(
-        "-X",
-        "-q",
-        "-A",
-        "-t",
-        "-w",
-        "-F",
-        SEPARATOR,
-        "-v",
-        "ON_ERROR_STOP=1",
-        "-h",
-        host,
-        "-p",
-        String.valueOf(server.port()),
-        "-d",
-        "postgres");
+  /** A bare name could be taken for a connection string, or be spoilt by this process's locale. */
+  private static String uri(String database) {
+    return "postgresql:///" + new PercentEscaper("_", false).escape(database);
+  }
+
+  private String socket(PostmasterPidFile server) {
+    return server
+        .socketDirectory()
+        .orElseThrow(
+            () ->
+                new EnvironmentException(
+                    "the server of "
+                        + layout.dataDirectory()
+                        + " has no Unix socket, which ec2cluster needs: remove unix_socket_directories = '' from its settings"));
   }
 
   /** The time-outs that protect a server from its clients must not end our sessions. */
   public static String options(int version) {
-    return ServerConnection.UNBOUNDED
-        + (version >= IDLE_SESSION_TIMEOUT ? " -c idle_session_timeout=0" : "")
-        + (version >= TRANSACTION_TIMEOUT ? " -c transaction_timeout=0" : "");
+    return SessionOptions.ofSuperuser(version).forDumps().parameter();
   }
 
   private static List<List<String>> rows(CommandResult result) {

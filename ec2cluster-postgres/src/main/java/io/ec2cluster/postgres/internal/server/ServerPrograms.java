@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -32,13 +33,26 @@ public final class ServerPrograms {
   /**
    * A command that runs as the server's user, in a directory that every user can enter. It does not
    * inherit libpq's environment variables (PGUSER, PGSERVICE, …), which are meant for a person's
-   * own programs.
+   * own programs. A client gets the {@link SessionOptions}.
    */
   public Command command(String program, List<String> arguments) {
     return as(Stream.concat(Stream.of(path(program).toString()), arguments.stream()).toList())
         .withoutInherited("PG")
         .withEnvironment(PLAIN)
+        .withEnvironment(session(program))
         .withWholeOutput();
+  }
+
+  /** A server would pass the options on to its own connections, such as those of dblink. */
+  private Map<String, String> session(String program) {
+    int version = layout.version();
+    return switch (program) {
+      case "postgres", "pg_ctl", "initdb" -> Map.of();
+      case "psql" -> SessionOptions.ofSuperuser(version).environment();
+      case "pg_dump", "pg_dumpall", "pg_restore" ->
+          SessionOptions.ofSuperuser(version).forDumps().environment();
+      default -> SessionOptions.of(version).environment();
+    };
   }
 
   /** Any argument vector as the server's user. */
