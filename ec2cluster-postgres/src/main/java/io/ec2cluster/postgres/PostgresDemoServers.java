@@ -86,7 +86,7 @@ final class PostgresDemoServers implements DemoServers {
   public void write(DemoNode primary, int rows) throws InterruptedException {
     sql(primary)
         .execute(
-            "CREATE TABLE demo AS SELECT n, 'row ' || n AS text FROM generate_series(1, "
+            "CREATE TABLE public.demo AS SELECT n, 'row ' || n AS text FROM generate_series(1, "
                 + rows
                 + ") n;");
   }
@@ -94,7 +94,7 @@ final class PostgresDemoServers implements DemoServers {
   @Override
   public OptionalLong read(DemoNode node) throws InterruptedException {
     return sql(node)
-        .rowIfAnswered("SELECT count(*) FROM demo;")
+        .rowIfAnswered("SELECT count(*) FROM public.demo;")
         .map(row -> Longs.tryParse(row.get(0)))
         .map(OptionalLong::of)
         .orElse(OptionalLong.empty());
