@@ -4,7 +4,6 @@ import com.google.common.base.Suppliers;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
-import com.google.common.io.MoreFiles;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
@@ -12,9 +11,11 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.SnapshotStore;
 import io.ec2cluster.spi.Cloud;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +26,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -104,7 +105,7 @@ public final class S3SnapshotStore implements SnapshotStore {
 
   @Override
   public void keep(String name, Path file, Map<String, String> facts) {
-    ByteSource content = MoreFiles.asByteSource(file, LinkOption.NOFOLLOW_LINKS);
+    ByteSource content = content(file);
     String sha256 = Objects.requireNonNull(facts.get("sha256"), "the fact sha256");
     try {
       long size = content.size();
@@ -240,6 +241,32 @@ public final class S3SnapshotStore implements SnapshotStore {
     return client.get().headObject(r -> r.bucket(bucket).key(prefix + name)).metadata();
   }
 
+  private static ByteSource content(Path file) {
+    return new ByteSource() {
+      @Override
+      public InputStream openStream() throws IOException {
+        return OwnedFiles.input(file);
+      }
+
+      @Override
+      public long size() throws IOException {
+        return Files.size(file);
+      }
+    };
+  }
+
+  private static void save(InputStream body, Path to) throws IOException {
+    // An earlier attempt may have left a part.
+    OwnedFiles.delete(to);
+    OutputStream out = Channels.newOutputStream(OwnedFiles.create(to));
+    try (out) {
+      body.transferTo(out);
+    } catch (IOException cut) {
+      OwnedFiles.delete(to);
+      throw RetryableException.create("cannot save the object as " + to + ": " + cut, cut);
+    }
+  }
+
   private static RequestBody body(ByteSource content, long size) {
     return RequestBody.fromContentProvider(
         ContentStreamProvider.fromInputStreamSupplier(
@@ -279,17 +306,18 @@ public final class S3SnapshotStore implements SnapshotStore {
         AwsCall.reading("get " + uri(name), "s3:GetObject"),
         earlier -> {
           try {
-            // An earlier attempt may have left a part.
-            Files.deleteIfExists(to);
+
             return client
                 .get()
-                .getObject(r -> r.bucket(bucket).key(prefix + name), ResponseTransformer.toFile(to))
-                .metadata();
+                .getObject(
+                    r -> r.bucket(bucket).key(prefix + name),
+                    (response, body) -> {
+                      save(body, to);
+                      return response.metadata();
+                    });
           } catch (NoSuchKeyException missing) {
             throw new UsageException(
                 "there is no object " + uri(name) + ": expected a snapshot", missing);
-          } catch (IOException failure) {
-            throw OwnedFiles.failed("deleting", to, failure);
           }
         });
   }

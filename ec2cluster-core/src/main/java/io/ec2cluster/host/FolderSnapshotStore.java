@@ -5,23 +5,19 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.internal.json.JsonTree;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
+import java.io.StringWriter;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** Keeps snapshots in a folder: {@code NAME}, and {@code NAME.json} with the facts about it. */
 record FolderSnapshotStore(Path folder) implements SnapshotStore {
@@ -33,12 +29,12 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
     Path target = folder.resolve(name);
     Path partial = folder.resolve("." + name + ".partial");
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(OwnedFiles.resolve(folder));
       if (Files.exists(target)) {
         throw taken(target);
       }
-      Files.deleteIfExists(partial);
-      copy(file, partial);
+      OwnedFiles.delete(partial);
+      OwnedFiles.copy(file, partial);
       Files.createLink(target, partial);
       write(facts, folder.resolve(name + FACTS));
       // The name is on the disk before an older snapshot is deleted.
@@ -53,22 +49,6 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
       throw OwnedFiles.failed("writing", target, failure);
     } finally {
       delete(partial);
-    }
-  }
-
-  /**
-   * A snapshot holds every value of a cluster. Nobody else may read it, even while it is written.
-   */
-  private static void copy(Path from, Path to) throws IOException {
-    try (InputStream in = Files.newInputStream(from, LinkOption.NOFOLLOW_LINKS);
-        FileChannel out =
-            FileChannel.open(
-                to,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rw-------")))) {
-      in.transferTo(Channels.newOutputStream(out));
-      out.force(true);
     }
   }
 
@@ -93,7 +73,7 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   public Map<String, String> fetch(String name, Path to) {
     Path file = folder.resolve(name);
     try {
-      Files.copy(file, to);
+      OwnedFiles.copy(file, to);
       Path facts = folder.resolve(name + FACTS);
       return Files.exists(facts) ? read(facts) : Map.of();
     } catch (NoSuchFileException missing) {
@@ -104,18 +84,20 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   }
 
   private static void write(Map<String, String> facts, Path file) throws IOException {
-    try (JsonGenerator json = new JsonFactory().createGenerator(Files.newBufferedWriter(file))) {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       json.useDefaultPrettyPrinter().writeStartObject();
       for (Map.Entry<String, String> fact : facts.entrySet()) {
         json.writeStringField(fact.getKey(), fact.getValue());
       }
       json.writeEndObject();
     }
+    new AtomicFile(file).write(text.toString(), AtomicFile.WORLD_READABLE);
   }
 
   private static Map<String, String> read(Path file) throws IOException {
     Map<String, String> facts = new HashMap<>();
-    String text = Files.readString(file);
+    String text = OwnedFiles.read(file);
     try {
       // A crash can leave the file empty.
       if (!text.isBlank() && JsonTree.parse(text) instanceof JsonTree.Members object) {
@@ -135,7 +117,7 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
 
   private static void delete(Path file) {
     try {
-      Files.deleteIfExists(file);
+      OwnedFiles.delete(file);
     } catch (IOException failure) {
       throw OwnedFiles.failed("deleting", file, failure);
     }

@@ -1,7 +1,6 @@
 package io.ec2cluster.host;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.internal.file.OpenFolder;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -35,7 +34,7 @@ public final class LogTail {
     if (!Files.isReadable(file)) {
       return "";
     }
-    try (SeekableByteChannel channel = OpenFolder.open(file)) {
+    try (SeekableByteChannel channel = OwnedFiles.open(file)) {
       channel.position(Math.min(channel.size(), Math.max(from, channel.size() - BYTES)));
       byte[] bytes = Channels.newInputStream(channel).readNBytes(BYTES);
       return new String(bytes, StandardCharsets.UTF_8);

@@ -7,7 +7,9 @@ import io.ec2cluster.internal.file.LockFile;
 import io.ec2cluster.internal.file.OpenFolder;
 import io.ec2cluster.internal.file.TrustedPath;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -24,6 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -35,7 +39,8 @@ import java.util.stream.Stream;
  * are set when the temporary file is created, and ownership is set without following links, so that
  * the owner of the folder cannot redirect the write to another file. Both reads and writes follow a
  * link only if root or this process's user created it, or if its target belongs to the link's
- * owner. Any other link is refused with a message that names it.
+ * owner. Any other link is refused with a message that names it. Only regular files are read. A
+ * path that comes from the server must pass {@link UserRights} first.
  */
 public final class OwnedFiles {
   private static final Set<PosixFilePermission> PRIVATE =
@@ -56,6 +61,27 @@ public final class OwnedFiles {
     this.random = random;
   }
 
+  /** The rights of the owner. */
+  public UserRights rights() {
+    return owner.map(UserRights::of).orElse(UserRights.OWN);
+  }
+
+  /** The path without links; it need not exist. Fails for a link that must not be followed. */
+  public static Path resolve(Path path) throws IOException {
+    return TrustedPath.resolve(
+        path,
+        (link, placedBy, target) -> {
+          TrustedPath.requireTrusted(link, placedBy, target);
+          if (!UserRights.of(placedBy).mayReach(target, link)) {
+            throw new FileSystemException(
+                link.toString(),
+                null,
+                "this link was placed by user %s and leads to %s, which that user cannot reach"
+                    .formatted(placedBy.getName(), target));
+          }
+        });
+  }
+
   /** A new random name for a temporary file in the same folder. */
   public Path sibling(Path path, String mark) {
     byte[] bytes = new byte[6];
@@ -67,7 +93,7 @@ public final class OwnedFiles {
   /** Whether a file has this content, belongs to the owner and is accessible to nobody else. */
   public boolean holds(Path path, String content) {
     try {
-      Path real = TrustedPath.resolve(path);
+      Path real = resolve(path);
       try (OpenFolder folder = OpenFolder.of(real)) {
         return folder
                 .attributes(real.getFileName())
@@ -87,7 +113,7 @@ public final class OwnedFiles {
   /** Writes a file that only its owner can read and write. */
   public void write(Path path, String content) {
     try {
-      Path real = TrustedPath.resolve(path);
+      Path real = resolve(path);
       try (OpenFolder folder = OpenFolder.of(real)) {
         replaceable(folder, real);
         replace(folder, real, content.getBytes(StandardCharsets.UTF_8), this::setOwner);
@@ -104,7 +130,7 @@ public final class OwnedFiles {
    */
   public void rewrite(Path path, String content) {
     try {
-      Path real = TrustedPath.resolve(path);
+      Path real = resolve(path);
       try (OpenFolder folder = OpenFolder.of(real)) {
         Optional<PosixFileAttributes> before = replaceable(folder, real);
         if (before.isEmpty()) {
@@ -112,14 +138,14 @@ public final class OwnedFiles {
           return;
         }
         byte[] bytes = content.getBytes(encoding(folder.bytes(real.getFileName()), content));
-        replace(folder, real, bytes, view -> copy(before.get(), view));
+        replace(folder, real, bytes, view -> copyAttributes(before.get(), view));
       }
     } catch (IOException failure) {
       throw failed("writing", path, failure);
     }
   }
 
-  private static void copy(PosixFileAttributes before, PosixFileAttributeView view)
+  private static void copyAttributes(PosixFileAttributes before, PosixFileAttributeView view)
       throws IOException {
     if (!view.readAttributes().owner().equals(before.owner())) {
       view.setOwner(before.owner());
@@ -164,7 +190,7 @@ public final class OwnedFiles {
   /** Creates an empty directory that only its owner can enter. */
   public void createDirectory(Path path) {
     try {
-      Path real = TrustedPath.resolve(path);
+      Path real = resolve(path);
       Files.createDirectories(real.resolveSibling(""));
       Files.createDirectory(real, PosixFilePermissions.asFileAttribute(PRIVATE_FOLDER));
       try (OpenFolder folder = OpenFolder.of(real)) {
@@ -180,8 +206,8 @@ public final class OwnedFiles {
    * folder.
    */
   public static void rename(Path from, Path to) {
-    try (OpenFolder before = OpenFolder.of(from);
-        OpenFolder after = OpenFolder.of(to)) {
+    try (OpenFolder before = folderOf(from);
+        OpenFolder after = folderOf(to)) {
       before.move(from.getFileName(), after, to.getFileName());
       after.sync();
     } catch (IOException failure) {
@@ -221,7 +247,7 @@ public final class OwnedFiles {
 
   /** Deletes a directory tree without following links. */
   public static void deleteTree(Path tree) {
-    try (OpenFolder folder = OpenFolder.of(tree)) {
+    try (OpenFolder folder = folderOf(tree)) {
       folder.deleteTree(tree.getFileName());
     } catch (NoSuchFileException gone) {
       // Another process has already deleted it.
@@ -237,7 +263,7 @@ public final class OwnedFiles {
    */
   public static String read(Path path) {
     try {
-      return text(OpenFolder.read(path, Integer.MAX_VALUE));
+      return text(bytes(path));
     } catch (NoSuchFileException absent) {
       return "";
     } catch (IOException failure) {
@@ -251,7 +277,7 @@ public final class OwnedFiles {
    */
   public static String readVerbatim(Path path) {
     try {
-      byte[] bytes = OpenFolder.read(path, Integer.MAX_VALUE);
+      byte[] bytes = bytes(path);
       return new String(
           bytes, TextFile.isUtf8(bytes) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException absent) {
@@ -259,6 +285,81 @@ public final class OwnedFiles {
     } catch (IOException failure) {
       throw failed("reading", path, failure);
     }
+  }
+
+  private static byte[] bytes(Path path) throws IOException {
+    return OpenFolder.read(source(path), Integer.MAX_VALUE);
+  }
+
+  /** Opens a file for reading. */
+  public static FileChannel open(Path path) throws IOException {
+    return OpenFolder.open(source(path));
+  }
+
+  /** Like {@link #open}, as a stream. */
+  public static InputStream input(Path path) throws IOException {
+    return Channels.newInputStream(open(path));
+  }
+
+  /** A FIFO would block the reader, and a hard link could expose a file from elsewhere. */
+  private static Path source(Path path) throws IOException {
+    Path real = resolve(path);
+    Map<String, Object> file = Files.readAttributes(real, "unix:isOther,nlink");
+    if ((boolean) file.getOrDefault("isOther", true) && !real.equals(Path.of("/dev/null"))) {
+      throw new FileSystemException(real.toString(), null, "it is no regular file");
+    }
+    if ((int) file.getOrDefault("nlink", 1) > 1
+        && !UserRights.of(Files.getOwner(real.resolveSibling(""))).mayRead(real)) {
+      throw new FileSystemException(
+          real.toString(),
+          null,
+          "it is a hard link to a file that the folder's owner may not read");
+    }
+    return real;
+  }
+
+  /** Creates a file that only this process's user can read, and fails if the name is taken. */
+  public static FileChannel create(Path path) throws IOException {
+    try (OpenFolder folder = folderOf(path)) {
+      return folder.open(
+          path.getFileName(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    }
+  }
+
+  /** Copies a file to a new one, as {@link #create} makes it, and syncs that. */
+  public static void copy(Path from, Path to) throws IOException {
+    try (InputStream in = input(from);
+        FileChannel out = create(to)) {
+      in.transferTo(Channels.newOutputStream(out));
+      out.force(true);
+    }
+  }
+
+  /** Gives the owner a file that this process has just created. */
+  public void give(Path path) {
+    try (OpenFolder folder = folderOf(path)) {
+      replaceable(folder, path);
+      if (owner.isPresent() && (int) Files.getAttribute(path, "unix:nlink") > 1) {
+        throw new FileSystemException(path.toString(), null, "it is a hard link");
+      }
+      setOwner(folder.view(path.getFileName()));
+    } catch (IOException failure) {
+      throw failed("changing the owner of", path, failure);
+    }
+  }
+
+  /** Deletes a file or link, if it exists. */
+  public static void delete(Path path) throws IOException {
+    if (!Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      try (OpenFolder folder = folderOf(path)) {
+        folder.delete(path.getFileName());
+      }
+    }
+  }
+
+  private static OpenFolder folderOf(Path path) throws IOException {
+    return OpenFolder.of(
+        resolve(path.toAbsolutePath().resolveSibling("")).resolve(path.getFileName()));
   }
 
   private static String text(byte[] bytes) {

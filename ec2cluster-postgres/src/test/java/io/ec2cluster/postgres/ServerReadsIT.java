@@ -2,6 +2,7 @@ package io.ec2cluster.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.server.ConfigFiles;
 import java.io.IOException;
@@ -40,7 +41,7 @@ class ServerReadsIT {
       Files.createDirectories(folder);
       write(folder.resolve("postgresql.conf"), 0);
 
-      String read = ConfigFiles.userValues(folder, data).get("max_wal_senders");
+      String read = ConfigFiles.userValues(folder, data, UserRights.OWN).get("max_wal_senders");
 
       assertThat(printedSetting(folder))
           .as(folder.toString())

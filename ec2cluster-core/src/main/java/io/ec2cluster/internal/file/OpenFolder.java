@@ -12,10 +12,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -52,6 +54,10 @@ public final class OpenFolder implements Closeable {
     // Only root is allowed to list every folder on the way, and only root's access needs this
     // protection.
     if (isRoot()) {
+      // Java opens a folder without O_DIRECTORY, and so would wait for the writer of a FIFO.
+      if (!Files.readAttributes(real, BasicFileAttributes.class).isDirectory()) {
+        throw new NotDirectoryException(real.toString());
+      }
       try (DirectoryStream<Path> root = Files.newDirectoryStream(real.getRoot())) {
         if (root instanceof SecureDirectoryStream<Path> top) {
           return new OpenFolder(descend(top, real));
@@ -124,7 +130,7 @@ public final class OpenFolder implements Closeable {
   }
 
   /** Opens an entry. A new file is accessible only to this process's user. */
-  FileChannel open(Path name, OpenOption... options) throws IOException {
+  public FileChannel open(Path name, OpenOption... options) throws IOException {
     Set<OpenOption> all =
         ImmutableSet.<OpenOption>builder().add(options).add(LinkOption.NOFOLLOW_LINKS).build();
     FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(PRIVATE);

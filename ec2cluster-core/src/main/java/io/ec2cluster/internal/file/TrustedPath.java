@@ -7,9 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Resolves a path without following links by which another user could make root access a file that
@@ -20,7 +21,6 @@ import java.util.Optional;
  */
 public final class TrustedPath {
   private static final int MOST_LINKS = 40;
-  private static final int ROOT = 0;
 
   private TrustedPath() {}
 
@@ -30,26 +30,32 @@ public final class TrustedPath {
    * @throws FileSystemException if a link must not be followed; the message gives the reason
    */
   public static Path resolve(Path path) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    Deque<Path> rest = new ArrayDeque<>();
-    absolute.forEach(rest::addLast);
-    Path at = absolute.getRoot();
-    int links = 0;
-    while (!rest.isEmpty()) {
-      Path name = rest.removeFirst();
-      Path next = at.resolve(name).normalize();
-      if (!Files.isSymbolicLink(next) || isOpenHere(next)) {
-        at = next;
-        continue;
-      }
-      if (++links > MOST_LINKS) {
-        throw new FileSystemLoopException(path.toString());
-      }
-      requireTrusted(next);
-      Path target = Files.readSymbolicLink(next);
-      at = target.isAbsolute() ? target.getRoot() : at;
-      for (int index = target.getNameCount() - 1; index >= 0; index--) {
-        rest.addFirst(target.getName(index));
+    return resolve(path, TrustedPath::requireTrusted);
+  }
+
+  /** The path without links, for a caller that judges them by itself. */
+  public static Path resolve(Path path, LinkCheck check) throws IOException {
+    return resolve(path.toAbsolutePath(), check, new ArrayList<>());
+  }
+
+  /** Each link is read once, so that the target that is judged is the one that is used. */
+  private static Path resolve(Path path, LinkCheck check, List<Path> followed) throws IOException {
+    Path at = path.getRoot();
+    for (Path name : path) {
+      at = at.resolve(name).normalize();
+      if (Files.isSymbolicLink(at) && !isOpenHere(at)) {
+        Path link = at;
+        followed.add(link);
+        if (followed.size() > MOST_LINKS) {
+          throw new FileSystemLoopException(path.toString());
+        }
+        PosixFileAttributes placed =
+            Files.readAttributes(link, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (!placed.isSymbolicLink()) {
+          throw new FileSystemException(link.toString(), null, "it was replaced while it was read");
+        }
+        at = resolve(link.resolveSibling(Files.readSymbolicLink(link)), check, followed);
+        check.accept(link, placed.owner(), at);
       }
     }
     return at;
@@ -63,33 +69,36 @@ public final class TrustedPath {
     return link.startsWith("/proc/" + ProcessHandle.current().pid() + "/fd");
   }
 
-  private static void requireTrusted(Path link) throws IOException {
-    int placedBy = owner(link, LinkOption.NOFOLLOW_LINKS);
-    if (placedBy == ROOT || placedBy == owner(Path.of("/proc/self"))) {
+  /** The usual {@link LinkCheck}. */
+  public static void requireTrusted(Path link, UserPrincipal placedBy, Path target)
+      throws IOException {
+    if (placedBy.getName().equals("root")
+        || placedBy.equals(Files.getOwner(Path.of("/proc/self")))) {
       return;
     }
-    Optional<Integer> target = targetOwner(link);
-    if (target.isEmpty() || target.get() != placedBy) {
+    // A user's folder in /proc can hold links of root that lead where the user likes (proc(5)).
+    if (target.startsWith("/proc") || !belongsTo(target, placedBy)) {
       throw new FileSystemException(
           link.toString(),
           null,
           "this link was placed by user "
-              + Files.getOwner(link, LinkOption.NOFOLLOW_LINKS).getName()
+              + placedBy.getName()
               + " and leads to "
               + Files.readSymbolicLink(link)
               + ", which is not that user's: put the file itself there, or let root make the link");
     }
   }
 
-  private static Optional<Integer> targetOwner(Path link) throws IOException {
+  private static boolean belongsTo(Path file, UserPrincipal user) throws IOException {
     try {
-      return Optional.of(owner(link));
+      return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(user);
     } catch (NoSuchFileException dangling) {
-      return Optional.empty();
+      return false;
     }
   }
 
-  private static int owner(Path path, LinkOption... options) throws IOException {
-    return (Integer) Files.getAttribute(path, "unix:uid", options);
+  /** Sees each link on the way, with its resolved target, and throws to refuse it. */
+  public interface LinkCheck {
+    void accept(Path link, UserPrincipal placedBy, Path target) throws IOException;
   }
 }

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -69,7 +69,8 @@ public final class GatewaySnapshots {
 
   private static OutputStream output(Path file) {
     try {
-      return new BufferedOutputStream(Files.newOutputStream(file));
+      OwnedFiles.delete(file);
+      return new BufferedOutputStream(Channels.newOutputStream(OwnedFiles.create(file)));
     } catch (IOException failure) {
       throw OwnedFiles.failed("writing", file, failure);
     }

@@ -30,7 +30,7 @@ public record SnapshotFile(String sha256, long size) {
    * @throws RefusedException if it is not complete
    */
   public static SnapshotFile check(String where, Path file) {
-    try (InputStream content = Files.newInputStream(file)) {
+    try (InputStream content = OwnedFiles.input(file)) {
       long size = Files.size(file);
       if (size <= DIGEST || size % BLOCK != DIGEST) {
         throw damaged(where, "it has " + size + " bytes, and no snapshot has");

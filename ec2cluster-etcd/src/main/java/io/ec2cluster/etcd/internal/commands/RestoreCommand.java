@@ -135,7 +135,7 @@ public final class RestoreCommand {
     owner.createFolders(scratch.resolveSibling(""), random);
     owner.files(random).createDirectory(scratch);
     Optional<SnapshotFacts> facts = place.fetch(address.name(), file());
-    owner.give(file());
+    owner.files(random).give(file());
     SnapshotFile whole = SnapshotFile.check(address.toString(), file());
     if (facts.isPresent() && !facts.get().sha256().equals(whole.sha256())) {
       throw new RefusedException(

@@ -122,8 +122,8 @@ public final class SnapshotCommand {
     Path folder = Path.of(address.folder());
     owner.createFolders(folder, random);
     place.keep(address.name(), file, facts);
-    owner.give(folder.resolve(address.name()));
-    owner.give(folder.resolve(address.name() + ".json"));
+    owner.files(random).give(folder.resolve(address.name()));
+    owner.files(random).give(folder.resolve(address.name() + ".json"));
   }
 
   private boolean isAmongScheduled() {

@@ -8,12 +8,11 @@ import io.ec2cluster.etcd.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.snapshot.SnapshotFile;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
 import io.ec2cluster.host.OwnedFiles;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /**
  * Takes a snapshot of a member into a directory of this machine, and proves that it can be
@@ -65,13 +64,6 @@ record SnapshotTaker(MemberAccess.Clients clients, SnapshotTool tool, Time time,
 
   /** Nobody else may read the snapshot. */
   private void makeScratch() {
-    try {
-      Files.createDirectories(scratch.toAbsolutePath().resolveSibling(""));
-      Files.createDirectory(
-          scratch,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("making the directory", scratch, failure);
-    }
+    new OwnedFiles(Optional.empty(), new SecureRandom()).createDirectory(scratch);
   }
 }

@@ -3,7 +3,6 @@ package io.ec2cluster.etcd.internal.node;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -66,7 +65,7 @@ public final class LeaveRequest {
   /** Deletes the request and its answer. */
   public void forget() {
     try {
-      Files.deleteIfExists(file);
+      OwnedFiles.delete(file);
     } catch (IOException failure) {
       throw OwnedFiles.failed("deleting", file, failure);
     }

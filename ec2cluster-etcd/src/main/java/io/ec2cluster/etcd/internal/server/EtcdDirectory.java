@@ -75,7 +75,7 @@ public final class EtcdDirectory implements DataDirectory {
   }
 
   private static DataDirectory.Identity identity(Path log) {
-    try (InputStream file = Files.newInputStream(log)) {
+    try (InputStream file = OwnedFiles.input(log)) {
       byte[] head = file.readNBytes(HEAD);
       try {
         return WalHeader.identity(head);

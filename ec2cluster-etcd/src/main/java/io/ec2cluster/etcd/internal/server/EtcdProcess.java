@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * etcd as a process of this machine. Its output goes where ec2cluster's goes. It outlives a killed
@@ -246,7 +247,16 @@ public final class EtcdProcess implements EtcdServer {
     return ProcessHandle.of(Long.parseLong(tokens[0]))
         .filter(ProcessHandle::isAlive)
         .filter(process -> startOf(process).equals(tokens[1]))
+        .filter(this::mayBeOurs)
         .map(process -> new Running(process, tokens[2], tokens[3].equals("open")));
+  }
+
+  /** The service's user can write any process into the note, and root could end that. */
+  private boolean mayBeOurs(ProcessHandle process) {
+    return files.rights().maySignal(process.pid())
+        || process.info().arguments().stream()
+            .flatMap(Stream::of)
+            .anyMatch(("--data-dir=" + command.data())::equals);
   }
 
   private static String startOf(ProcessHandle process) {

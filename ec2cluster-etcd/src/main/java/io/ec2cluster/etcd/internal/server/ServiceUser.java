@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -34,7 +33,8 @@ public record ServiceUser(Optional<UserPrincipal> other) {
 
   private static Optional<UserPrincipal> findOwner(Path folder) {
     try {
-      return Optional.of(Files.getOwner(folder)).filter(owner -> !owner.getName().equals("root"));
+      return Optional.of(Files.getOwner(OwnedFiles.resolve(folder), LinkOption.NOFOLLOW_LINKS))
+          .filter(owner -> !owner.getName().equals("root"));
     } catch (NoSuchFileException missing) {
       return Optional.empty();
     } catch (IOException unreadable) {
@@ -57,19 +57,6 @@ public record ServiceUser(Optional<UserPrincipal> other) {
     if (other.isPresent() && !Files.exists(folder)) {
       createFolders(folder.toAbsolutePath().resolveSibling(""), random);
       files(random).createDirectory(folder);
-    }
-  }
-
-  /** Gives this user a file that was just written. A link is not followed. */
-  public void give(Path file) {
-    if (other.isEmpty()) {
-      return;
-    }
-    try {
-      Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-          .setOwner(other.get());
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("changing the owner of", file, failure);
     }
   }
 }

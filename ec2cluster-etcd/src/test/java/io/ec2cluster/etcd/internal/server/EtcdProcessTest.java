@@ -1,36 +1,50 @@
 package io.ec2cluster.etcd.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Set;
+import io.ec2cluster.etcd.internal.settings.EtcdSettings;
+import io.ec2cluster.host.Machine;
+import io.ec2cluster.host.OwnedFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Which variables of ours etcd gets. */
+@Tag("ci")
 class EtcdProcessTest {
-  @ParameterizedTest
-  @CsvSource({
-    "HTTP_PROXY, false",
-    "https_proxy, false",
-    "ALL_PROXY, false",
-    "no_proxy, false",
-    "ETCD_NAME, false",
-    "ETCD_QUOTA_BACKEND_BYTES, false",
-    "NOTIFY_SOCKET, false",
-    "ETCD_UNSUPPORTED_ARCH, true",
-    "GOMAXPROCS, true",
-    "PATH, true"
-  })
-  void etcdHasNeitherProxiesNorSettingsFromTheEnvironment(String variable, boolean may) {
-    assertThat(EtcdProcess.mayHave(variable)).isEqualTo(may);
+  @Test
+  void theNoteOfTheServiceNamesNoProcessOfAnotherUser(@TempDir Path folder) throws IOException {
+    assumeTrue(Machine.current().privileged(), "needs root");
+    ProcessHandle own = ProcessHandle.current();
+    Path note =
+        Files.writeString(
+            folder.resolve("note"),
+            own.pid() + " " + own.info().startInstant().orElseThrow() + " http://127.0.0.1:1 own");
+
+    assertThat(notedBy("root", note).runs()).isTrue();
+    assertThat(notedBy("nobody", note).runs()).isFalse();
   }
 
-  @Test
-  void settingsOfEtcdThatHaveNoEffectAreNamed() {
-    assertThat(EtcdProcess.ignoredVariablesNotice(Set.of("PATH", "HTTP_PROXY"))).isEmpty();
-    assertThat(EtcdProcess.ignoredVariablesNotice(Set.of("PATH", "ETCD_QUOTA_BACKEND_BYTES")))
-        .hasValueSatisfying(
-            message -> assertThat(message).contains("ETCD_QUOTA_BACKEND_BYTES", "extra-args"));
+  private static EtcdProcess notedBy(String user, Path note) {
+
+    EtcdCommand command =
+        new EtcdCommand(
+            note.resolveSibling("data"),
+            InetAddress.getLoopbackAddress(),
+            new EtcdSettings.Ports(1, 2, 3),
+            Optional.empty(),
+            List.of());
+    return new EtcdProcess(
+        command,
+        launch -> Path.of("etcd"),
+        note,
+        new OwnedFiles(Machine.current().findUser(user), new Random(1)));
   }
 }

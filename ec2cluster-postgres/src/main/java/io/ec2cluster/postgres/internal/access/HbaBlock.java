@@ -80,6 +80,9 @@ public final class HbaBlock {
 
   /** Refuses lines that are wrong for this node, though they may be right for another. */
   public void require() {
+    if (server.settings().manage() && !isWritten()) {
+      server.config().writableHbaFile();
+    }
     List<HbaLine> lines = configured();
     for (int index = 0; index < lines.size(); index++) {
       try {
@@ -159,7 +162,7 @@ public final class HbaBlock {
     Optional<HbaRules.Fault> fault =
         server.settings().hba().isEmpty() ? Optional.empty() : new HbaRules(server).findFault();
     if (fault.isPresent()) {
-      server.files().rewrite(file, before);
+      server.config().rewriteHba(before);
       // The block's first line is its mark.
       int index = fault.get().line() - 2 - (lines.size() - server.settings().hba().size());
       throw new UsageException(

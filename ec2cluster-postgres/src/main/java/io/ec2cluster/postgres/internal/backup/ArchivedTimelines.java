@@ -41,7 +41,7 @@ public final class ArchivedTimelines {
   /** Notes the first later timeline that the archive lacks, so that a promotion need not ask. */
   public void check() throws InterruptedException {
     try {
-      Files.deleteIfExists(note);
+      OwnedFiles.delete(note);
       int timeline = server.data().newestHistory() + 1;
       while (has(server.data().history(timeline))) {
         timeline++;
@@ -79,7 +79,7 @@ public final class ArchivedTimelines {
   public void markPromotion(boolean underWay) {
     try {
       if (!underWay) {
-        Files.deleteIfExists(commands.promoting());
+        OwnedFiles.delete(commands.promoting());
       } else if (commands.isOn() && checked().isEmpty()) {
         server.files().write(commands.promoting(), "");
       }

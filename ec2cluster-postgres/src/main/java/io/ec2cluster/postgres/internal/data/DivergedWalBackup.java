@@ -69,7 +69,9 @@ final class DivergedWalBackup {
       requireRoom(segments, data);
       server.files().createDirectory(place);
       for (Path segment : segments) {
-        Files.copy(segment, place.resolve(segment.getFileName()));
+        Path copy = place.resolve(segment.getFileName());
+        OwnedFiles.copy(segment, copy);
+        server.files().give(copy);
       }
     } catch (IOException failure) {
       throw OwnedFiles.failed("copying the WAL of", data, failure);

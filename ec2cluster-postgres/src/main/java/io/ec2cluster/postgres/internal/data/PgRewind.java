@@ -69,7 +69,7 @@ final class PgRewind {
     boolean inData = server.layout().configIsInData();
     Path conf = inData ? target.resolve("postgresql.conf") : server.layout().postgresqlConf();
     boolean restores =
-        ConfTree.read(conf).settings().stream()
+        ConfTree.read(conf, server.files().rights()).settings().stream()
             .anyMatch(found -> found.name().equals(RESTORE) && !found.value().isEmpty());
     if (!restores || (!inData && server.layout().version() < NAMES_CONFIG)) {
       return List.of();

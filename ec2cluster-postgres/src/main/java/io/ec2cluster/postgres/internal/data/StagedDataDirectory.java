@@ -187,7 +187,7 @@ public final class StagedDataDirectory {
   private static void removeUnusedConfiguration(Path fresh) {
     try {
       for (String name : List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf")) {
-        Files.deleteIfExists(fresh.resolve(name));
+        OwnedFiles.delete(fresh.resolve(name));
       }
     } catch (IOException failure) {
       throw OwnedFiles.failed("removing unused settings in", fresh, failure);

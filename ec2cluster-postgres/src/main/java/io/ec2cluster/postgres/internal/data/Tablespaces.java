@@ -31,7 +31,7 @@ public final class Tablespaces {
 
   /** Refuses a copy of the primary if tablespace directories here hold files. */
   void requireRoom(PrimaryLocation primary) {
-    List<Path> full = places(primary).stream().filter(Tablespaces::holdsFiles).toList();
+    List<Path> full = places(primary).stream().filter(this::holdsFiles).toList();
     if (!full.isEmpty()) {
       throw new RefusedException(
           "a fresh copy needs the folders of the primary's tablespaces, and "
@@ -72,8 +72,8 @@ public final class Tablespaces {
     return places;
   }
 
-  private static boolean holdsFiles(Path folder) {
-    if (!Files.isDirectory(folder)) {
+  private boolean holdsFiles(Path folder) {
+    if (server.files().rights().findReadable(folder).isEmpty() || !Files.isDirectory(folder)) {
       return false;
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {

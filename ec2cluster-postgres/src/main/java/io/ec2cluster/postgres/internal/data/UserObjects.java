@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.CatalogFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,8 +72,7 @@ final class UserObjects {
     }
     return CATALOGS.contains(id)
         && (Files.size(entry) > LARGEST_CATALOG
-            || CatalogFile.highestId(Files.readAllBytes(entry)).orElse(FIRST_USER_OID)
-                >= FIRST_USER_OID);
+            || CatalogFile.highestId(bytes(entry)).orElse(FIRST_USER_OID) >= FIRST_USER_OID);
   }
 
   private static List<Path> entries(Path folder) throws IOException {
@@ -83,5 +83,11 @@ final class UserObjects {
       }
     }
     return entries;
+  }
+
+  private static byte[] bytes(Path file) throws IOException {
+    try (InputStream in = OwnedFiles.input(file)) {
+      return in.readAllBytes();
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.format;
 
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -37,23 +39,32 @@ public record ConfTree(List<Found> settings, Set<Path> files) {
   /** A setting and the file that holds it. */
   public record Found(String name, String value, Path file) {}
 
-  /** Reads a file. A missing file has no settings. */
+  /** Reads a file while the server's user is not known: see {@link UserRights#within}. */
   public static ConfTree read(Path file) {
+    return read(file, UserRights.OWN);
+  }
+
+  /** Reads a file. One that is missing, or that the user may not read, has no settings. */
+  public static ConfTree read(Path file, UserRights rights) {
     List<Found> settings = new ArrayList<>();
     Set<Path> files = new LinkedHashSet<>();
-    collect(normal(file), 0, settings, files);
+    collect(normal(file), rights, 0, settings, files);
     return new ConfTree(settings, files);
   }
 
-  private static void collect(Path file, int depth, List<Found> settings, Set<Path> files) {
+  private static void collect(
+      Path file, UserRights rights, int depth, List<Found> settings, Set<Path> files) {
     files.add(file);
-    // Files that this process may not read are left to the server.
-    if (depth > DEEPEST || !Files.isReadable(file)) {
+    // The server skips such a file too, or refuses to start.
+    Optional<Path> readable = rights.findReadable(file).filter(Files::isReadable);
+    if (depth > DEEPEST || readable.isEmpty()) {
       return;
     }
-    for (ConfFile.Entry entry : ENTRIES.read(file)) {
+    for (ConfFile.Entry entry : ENTRIES.read(readable.get())) {
       if (INCLUDES.contains(entry.name())) {
-        included(file, entry).forEach(next -> collect(next, depth + 1, settings, files));
+        UserRights within = rights.within(file);
+        included(file, entry, within)
+            .forEach(next -> collect(next, within, depth + 1, settings, files));
       } else {
         settings.add(new Found(entry.name(), entry.value(), file));
       }
@@ -61,9 +72,12 @@ public record ConfTree(List<Found> settings, Set<Path> files) {
   }
 
   /** Included paths are relative to the file that includes them. */
-  private static List<Path> included(Path file, ConfFile.Entry entry) {
+  private static List<Path> included(Path file, ConfFile.Entry entry, UserRights rights) {
     Path named = normal(file.resolveSibling(entry.value()));
-    return entry.name().equals("include_dir") ? inFolder(named) : List.of(named);
+    if (!entry.name().equals("include_dir")) {
+      return List.of(named);
+    }
+    return rights.findReadable(named).isPresent() ? inFolder(named) : List.of();
   }
 
   /** By name in the order of the C locale, without hidden files. */

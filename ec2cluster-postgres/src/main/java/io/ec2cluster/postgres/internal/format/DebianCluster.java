@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.format;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,8 +21,10 @@ import java.util.Set;
  * @param name the name, {@code main} for the one that the package makes
  * @param configDirectory where its settings are
  * @param dataDirectory where its data is
+ * @param sources the files that decide where its data is
  */
-public record DebianCluster(int version, String name, Path configDirectory, Path dataDirectory) {
+public record DebianCluster(
+    int version, String name, Path configDirectory, Path dataDirectory, Set<Path> sources) {
   private static final String CONF = "postgresql.conf";
 
   /** The clusters of a machine, by version and name. */
@@ -59,15 +62,18 @@ public record DebianCluster(int version, String name, Path configDirectory, Path
   }
 
   /**
-   * The file to which pg_ctlcluster sends the server's log: the target of the link {@code log},
-   * else Debian's default.
+   * The file to which pg_ctlcluster sends the server's log: the target of the link {@code log} if
+   * the server's user may write it, else Debian's default.
    */
-  public Path logFile(Machine machine) {
+  public Path logFile(Machine machine, UserRights rights) {
     Path link = configDirectory.resolve("log");
     try {
-      return Files.isSymbolicLink(link)
-          ? configDirectory.resolve(Files.readSymbolicLink(link))
-          : machine.at("/var/log/postgresql/postgresql-" + version + "-" + name + ".log");
+      Optional<Path> linked =
+          Files.isSymbolicLink(link)
+              ? rights.findWritable(configDirectory.resolve(Files.readSymbolicLink(link)))
+              : Optional.empty();
+      return linked.orElseGet(
+          () -> machine.at("/var/log/postgresql/postgresql-" + version + "-" + name + ".log"));
     } catch (IOException failure) {
       throw OwnedFiles.failed("reading the link", link, failure);
     }
@@ -84,13 +90,17 @@ public record DebianCluster(int version, String name, Path configDirectory, Path
       return Optional.empty();
     }
     String name = config.getFileName().toString();
-    Path data =
-        ConfTree.read(conf).settings().stream()
+    ConfTree tree = ConfTree.read(conf);
+    Optional<ConfTree.Found> line =
+        tree.settings().stream()
             .filter(found -> found.name().equals("data_directory"))
-            .reduce((first, last) -> last)
-            .map(found -> Path.of(found.value()))
+            .reduce((first, last) -> last);
+    boolean included = line.isPresent() && !line.get().file().equals(conf);
+    Path data =
+        line.map(found -> Path.of(found.value()))
             .orElseGet(() -> machine.at("/var/lib/postgresql/" + version + "/" + name));
-    return Optional.of(new DebianCluster(version, name, config, data));
+    return Optional.of(
+        new DebianCluster(version, name, config, data, included ? tree.files() : Set.of(conf)));
   }
 
   private static List<Path> children(Path folder) {

@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.CertificatePair;
 import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -159,12 +160,13 @@ public final class Certificates {
   public Finding finding() {
     List<String> endings = new ArrayList<>();
     for (Path file : files("ssl_cert_file", "ssl_ca_file")) {
-      try (InputStream text = Files.newInputStream(file)) {
+      try (InputStream text =
+          OwnedFiles.input(server.files().rights().readable(file, "a TLS setting"))) {
         for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(text)) {
           CertificatePair.ending((X509Certificate) one, server.context().time().now())
               .ifPresent(message -> endings.add(file + " " + message));
         }
-      } catch (IOException | CertificateException unreadable) {
+      } catch (IOException | CertificateException | UsageException unreadable) {
         return Finding.notChecked(file + " cannot be read: " + unreadable);
       }
     }

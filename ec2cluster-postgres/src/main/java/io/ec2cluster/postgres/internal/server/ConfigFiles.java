@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.internal.connection.HbaFile;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.ConfTree;
@@ -95,13 +96,14 @@ public final class ConfigFiles {
 
   /** What the user's own files set. */
   public Map<String, String> userValues() {
-    return userValues(layout.configDirectory(), layout.dataDirectory());
+    return userValues(layout.configDirectory(), layout.dataDirectory(), files.rights());
   }
 
   /** Like {@link #userValues()}, for use before the rest of the layout is known. */
-  public static Map<String, String> userValues(Path configDirectory, Path dataDirectory) {
+  public static Map<String, String> userValues(
+      Path configDirectory, Path dataDirectory, UserRights rights) {
     Map<String, String> values = new LinkedHashMap<>();
-    for (Found found : all(configDirectory, dataDirectory)) {
+    for (Found found : all(configDirectory, dataDirectory, rights)) {
       if (!found.file().endsWith(NAME)) {
         values.put(found.name(), found.value());
       }
@@ -110,10 +112,11 @@ public final class ConfigFiles {
   }
 
   /** In the order in which the server reads them: postgresql.auto.conf is last. */
-  private static List<Found> all(Path configDirectory, Path dataDirectory) {
+  private static List<Found> all(Path configDirectory, Path dataDirectory, UserRights rights) {
     List<Found> all =
-        new ArrayList<>(ConfTree.read(configDirectory.resolve("postgresql.conf")).settings());
-    all.addAll(ConfTree.read(autoConf(dataDirectory)).settings());
+        new ArrayList<>(
+            ConfTree.read(configDirectory.resolve("postgresql.conf"), rights).settings());
+    all.addAll(ConfTree.read(autoConf(dataDirectory), rights).settings());
     return all;
   }
 
@@ -174,13 +177,42 @@ public final class ConfigFiles {
         Files.exists(hbaFile())
             ? OwnedFiles.read(hbaFile())
             : "local all all peer\nhost all all samenet scram-sha-256\n";
-    files.rewrite(hbaFile(), HbaFile.with(text, lines));
+    rewriteHba(HbaFile.with(text, lines));
   }
 
+  /** Replaces the text of pg_hba.conf, unless it has this text. */
+  public void rewriteHba(String text) {
+    if (!OwnedFiles.read(hbaFile()).equals(text)) {
+      files.rewrite(writableHbaFile(), text);
+    }
+  }
+
+  /** Where pg_hba.conf is, for reading. */
   public Path hbaFile() {
-    return Optional.ofNullable(userValues().get("hba_file"))
-        .map(layout.configDirectory()::resolve)
-        .orElseGet(() -> layout.configDirectory().resolve("pg_hba.conf"));
+    return hbaFile(false);
+  }
+
+  /** Where pg_hba.conf is; refuses a place where it must not be written. */
+  public Path writableHbaFile() {
+    return hbaFile(true);
+  }
+
+  /** The file may be root's if it is in its usual place, or in one that only root can choose. */
+  private Path hbaFile(boolean writing) {
+    Path usual = layout.configDirectory().resolve("pg_hba.conf");
+    Optional<Found> line =
+        all(layout.configDirectory(), layout.dataDirectory(), files.rights()).stream()
+            .filter(found -> found.name().equals("hba_file") && !found.file().endsWith(NAME))
+            .reduce((first, last) -> last);
+    Path named = line.map(Found::value).map(layout.configDirectory()::resolve).orElse(usual);
+    if (named.normalize().equals(usual.normalize())) {
+      return usual;
+    }
+    Path source = line.orElseThrow().file();
+    UserRights rights = files.rights();
+    return writing && (!source.equals(layout.postgresqlConf()) || rights.controls(source))
+        ? rights.writable(named, "hba_file of " + source)
+        : rights.readable(named, "hba_file of " + source);
   }
 
   private static String content(Map<String, String> values) {
@@ -196,7 +228,7 @@ public final class ConfigFiles {
   private boolean isIncluded() {
     boolean inFolder = !owned().resolveSibling("").equals(layout.configDirectory());
     return inFolder
-        || ConfTree.read(layout.postgresqlConf())
+        || ConfTree.read(layout.postgresqlConf(), files.rights())
             .files()
             .contains(owned().toAbsolutePath().normalize());
   }
@@ -215,7 +247,7 @@ public final class ConfigFiles {
   /** The lines outside our file that count, because no later one sets the same. */
   private List<Found> effective() {
     Map<String, Found> last = new LinkedHashMap<>();
-    all(layout.configDirectory(), layout.dataDirectory())
+    all(layout.configDirectory(), layout.dataDirectory(), files.rights())
         .forEach(found -> last.put(found.name(), found));
     return last.values().stream().filter(found -> !found.file().endsWith(NAME)).toList();
   }
@@ -248,7 +280,7 @@ public final class ConfigFiles {
    */
   public Map<String, String> withoutEnd() {
     Map<String, String> neutral = new LinkedHashMap<>();
-    for (Found found : ConfTree.read(layout.postgresqlConf()).settings()) {
+    for (Found found : ConfTree.read(layout.postgresqlConf(), files.rights()).settings()) {
       if (!found.file().endsWith(NAME)
           && ENDS_RECOVERY.contains(found.name())
           && !found.value().isEmpty()) {

@@ -8,6 +8,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerUser;
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,7 +54,8 @@ public final class LayoutFinder {
   public PostgresLayout find() throws InterruptedException {
     List<DebianCluster> clusters = DebianCluster.all(machine);
     Supplier<List<RpmUnit>> units = Suppliers.memoize(() -> RpmUnit.all(machine));
-    Path data = dataDirectory(clusters, units);
+    Place place = dataDirectory(clusters, units);
+    Path data = normal(place.path());
     Optional<DebianCluster> debian =
         clusters.stream().filter(cluster -> isOf(cluster, data)).findFirst();
     Path config =
@@ -77,15 +80,17 @@ public final class LayoutFinder {
       bin = binDirectory(wanted, data);
       version = version(bin);
     }
+    String user = user(place, data);
+    UserRights rights = UserRights.of(machine, user);
     return new PostgresLayout(
         version,
         bin,
         data,
         config,
         debian,
-        user(data),
-        port(config, data),
-        logFile(data, debian),
+        user,
+        port(config, data, rights),
+        logFile(data, debian, rights),
         unit.map(RpmUnit::name));
   }
 
@@ -122,9 +127,12 @@ public final class LayoutFinder {
         .orElseGet(() -> normal(cluster.dataDirectory()).equals(data));
   }
 
-  private Path dataDirectory(List<DebianCluster> clusters, Supplier<List<RpmUnit>> units) {
+  /** A path, and the files of the server that name it. */
+  private record Place(Path path, Set<Path> sources) {}
+
+  private Place dataDirectory(List<DebianCluster> clusters, Supplier<List<RpmUnit>> units) {
     if (settings.dataDirectory().isPresent()) {
-      return normal(settings.dataDirectory().get());
+      return new Place(settings.dataDirectory().get(), Set.of());
     }
     List<DebianCluster> candidates =
         clusters.stream()
@@ -133,7 +141,7 @@ public final class LayoutFinder {
                     settings.configDirectory().map(cluster.configDirectory()::equals).orElse(true))
             .toList();
     if (candidates.size() == 1) {
-      return normal(candidates.get(0).dataDirectory());
+      return new Place(candidates.get(0).dataDirectory(), candidates.get(0).sources());
     }
     if (!candidates.isEmpty()) {
       throw new UsageException(
@@ -149,17 +157,18 @@ public final class LayoutFinder {
                     .map(RpmUnit::dataDirectory)
                     .filter(path -> Files.exists(path) || Files.notExists(path)),
                 packagedDirectories().filter(Files::isDirectory))
-            .map(LayoutFinder::normal)
             .toList();
     // The package of another major version brings an empty directory, which must not win. Nor must
     // the data that pg_upgrade has left, while the directory of the enabled unit is being copied.
     Stream<Path> enabled =
         units.get().stream()
             .filter(unit -> machine.enabled(unit.name()).isPresent())
-            .map(unit -> normal(unit.dataDirectory()))
+            .map(RpmUnit::dataDirectory)
             .filter(packaged::contains);
-    return Stream.of(enabled, packaged.stream().filter(LayoutFinder::holdsData), packaged.stream())
+    return Stream.of(
+            enabled, packaged.stream().filter(path -> holdsData(normal(path))), packaged.stream())
         .flatMap(paths -> paths)
+        .map(path -> new Place(path, Set.of()))
         .findFirst()
         .orElseThrow(
             () ->
@@ -264,38 +273,40 @@ public final class LayoutFinder {
     return version;
   }
 
-  private String user(Path data) {
-    String user = new ServerUser("postgres.user", settings.user()).on(machine, data, "postgres");
+  private String user(Place place, Path data) {
+    ServerUser serverUser = new ServerUser("postgres.user", settings.user());
+    String user = serverUser.on(machine, data, "postgres");
     if (user.equals("root")) {
       throw new UsageException(
           "the server cannot run as 'root': PostgreSQL refuses to. Set postgres.user to an"
               + " unprivileged user");
     }
+    serverUser.requireOwn(machine, user, place.path(), data, place.sources());
     return user;
   }
 
   /**
    * A port that was given on the server's command line is not in its files, but in postmaster.pid.
    */
-  private int port(Path config, Path data) {
+  private int port(Path config, Path data, UserRights rights) {
     return settings
         .port()
         .or(
             () ->
-                Optional.ofNullable(ConfigFiles.userValues(config, data).get("port"))
+                Optional.ofNullable(ConfigFiles.userValues(config, data, rights).get("port"))
                     .map(Ints::tryParse))
         .or(() -> new ServerProcesses(data).postmaster().map(PostmasterPidFile::port))
         .filter(port -> port > 0)
         .orElse(DEFAULT_PORT);
   }
 
-  private Path logFile(Path data, Optional<DebianCluster> debian) {
+  private Path logFile(Path data, Optional<DebianCluster> debian, UserRights rights) {
     return settings
         .logFile()
         .orElseGet(
             () ->
                 debian
-                    .map(cluster -> cluster.logFile(machine))
+                    .map(cluster -> cluster.logFile(machine, rights))
                     .orElseGet(() -> data.resolveSibling(data.getFileName() + ".log")));
   }
 

@@ -1,11 +1,12 @@
 package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.host.LogTail;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
@@ -57,23 +58,12 @@ public final class ServerLog {
    * The first line names the log of stderr, the others those of {@code csvlog} and {@code jsonlog}.
    */
   private Optional<Path> collected() {
+    UserRights rights = UserRights.of(Machine.current(), layout.user());
     return OwnedFiles.read(names())
         .lines()
         .map(line -> layout.dataDirectory().resolve(line.substring(line.indexOf(' ') + 1)))
-        .filter(this::isOfServer)
+        .flatMap(file -> rights.findReadable(file).stream())
+        .filter(Files::isRegularFile)
         .findFirst();
-  }
-
-  /**
-   * Otherwise anybody who can write into the data directory could name any file and make root show
-   * it.
-   */
-  private boolean isOfServer(Path file) {
-    try {
-      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-          && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(layout.user());
-    } catch (IOException unreadable) {
-      return false;
-    }
   }
 }

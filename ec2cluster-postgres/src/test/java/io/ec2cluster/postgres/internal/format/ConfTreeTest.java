@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.internal.server.ConfigFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ class ConfTreeTest {
             text.getBytes(StandardCharsets.ISO_8859_1))) {
       Files.write(folder.resolve("postgresql.conf"), saved);
 
-      assertThat(ConfigFiles.userValues(folder, folder))
+      assertThat(ConfigFiles.userValues(folder, folder, UserRights.OWN))
           .containsEntry("port", "5433")
           .containsEntry("wal_level", "logical");
     }

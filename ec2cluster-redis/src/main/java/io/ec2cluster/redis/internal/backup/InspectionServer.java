@@ -9,7 +9,6 @@ import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,11 +34,7 @@ final class InspectionServer {
 
   /** Makes the folder, and gives the place for the snapshot in it. */
   RdbCopy prepare() {
-    Optional<UserPrincipal> owner =
-        server.machine().privileged()
-            ? server.machine().findUser(server.layout().user())
-            : Optional.empty();
-    new OwnedFiles(owner, server.context().random()).createDirectory(folder);
+    server.files().createDirectory(folder);
     return new RdbCopy(server, folder.resolve(SNAPSHOT));
   }
 

@@ -1,6 +1,7 @@
 package io.ec2cluster.redis.internal.backup;
 
 import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
 import com.google.common.io.MoreFiles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
@@ -10,19 +11,16 @@ import io.ec2cluster.spi.Backups.DamageException;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * An RDB file of ours beside the server's. The server's user may write in that folder, so no link
- * is followed. Its name begins like the server's temporary files, which do not count as data.
+ * An RDB file of ours beside the server's. The server's user may write in that folder, so links are
+ * made as that user. Its name begins like the server's temporary files, which do not count as data.
  */
 final class RdbCopy implements AutoCloseable {
   private final Server server;
@@ -48,7 +46,7 @@ final class RdbCopy implements AutoCloseable {
   /** Holds on to a file. The server replaces its RDB file by a rename, and never changes it. */
   void link(Path saved) {
     try {
-      Files.createLink(file, saved);
+      server.files().rights().run("ln", "-T", "--", saved.toString(), file.toString());
     } catch (IOException failure) {
       throw OwnedFiles.failed("linking " + saved + " as", file, failure);
     }
@@ -62,13 +60,9 @@ final class RdbCopy implements AutoCloseable {
       throw new DamageException(
           name + " is damaged: its SHA-256 is not the one that was kept with it", Set.of(name));
     }
-    try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
+    try (FileChannel channel = OwnedFiles.open(file)) {
       channel.force(true);
-      Optional<UserPrincipal> user = server.machine().findUser(server.layout().user());
-      if (server.machine().privileged() && user.isPresent()) {
-        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-            .setOwner(user.get());
-      }
+      server.files().give(file);
     } catch (IOException failure) {
       throw OwnedFiles.failed("writing", file, failure);
     }
@@ -76,10 +70,9 @@ final class RdbCopy implements AutoCloseable {
   }
 
   String sha256() {
-    try {
-      return MoreFiles.asByteSource(file, LinkOption.NOFOLLOW_LINKS)
-          .hash(Hashing.sha256())
-          .toString();
+    try (HashingInputStream in = new HashingInputStream(Hashing.sha256(), OwnedFiles.input(file))) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return in.hash().toString();
     } catch (IOException unreadable) {
       throw OwnedFiles.failed("reading", file, unreadable);
     }
@@ -92,7 +85,15 @@ final class RdbCopy implements AutoCloseable {
    */
   void check(String name) throws InterruptedException {
     try {
-      Files.createSymbolicLink(checker, server.layout().program().toAbsolutePath());
+      server
+          .files()
+          .rights()
+          .run(
+              "ln",
+              "-sT",
+              "--",
+              server.layout().program().toAbsolutePath().toString(),
+              checker.toString());
     } catch (IOException failure) {
       throw OwnedFiles.failed("making the link", checker, failure);
     }

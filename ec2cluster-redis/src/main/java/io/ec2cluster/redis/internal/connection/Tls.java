@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.connection;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.TextFile;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import java.io.ByteArrayInputStream;
@@ -11,6 +12,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
@@ -180,7 +182,11 @@ public final class Tls {
   }
 
   private Optional<Path> file(Optional<Path> given, String directive) {
-    return given.or(() -> conf.value(directive).map(Path::of));
+    return given.or(
+        () ->
+            conf.value(directive)
+                .map(Path::of)
+                .map(file -> conf.rights().readable(file, directive)));
   }
 
   private static KeyStore trusted(Path file) throws IOException, GeneralSecurityException {
@@ -223,15 +229,14 @@ public final class Tls {
   /** A certificate may also be in the binary form, which is not text. */
   private static InputStream pem(Path file) throws IOException {
     try {
-      return new ByteArrayInputStream(
-          TextFile.readPlain(file, LARGEST).getBytes(StandardCharsets.UTF_8));
+      return new ByteArrayInputStream(text(file).getBytes(StandardCharsets.UTF_8));
     } catch (CharacterCodingException binary) {
-      return Files.newInputStream(file);
+      return OwnedFiles.input(file);
     }
   }
 
   private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    String text = TextFile.readPlain(file, LARGEST);
+    String text = text(file);
     String body = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
     PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decoded(file, body));
     for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
@@ -261,5 +266,13 @@ public final class Tls {
     } catch (IllegalArgumentException noBase64) {
       throw new GeneralSecurityException(file + " is no PEM file", noBase64);
     }
+  }
+
+  private static String text(Path file) throws IOException {
+    // A FIFO would block the reader.
+    if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+      throw new IOException(file + " is no regular file");
+    }
+    return TextFile.readPlain(file, LARGEST);
   }
 }

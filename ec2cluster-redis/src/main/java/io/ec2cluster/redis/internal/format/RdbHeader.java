@@ -40,7 +40,7 @@ public record RdbHeader(Map<String, String> fields, boolean hasKeys) {
       return Optional.empty();
     }
     try (DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        new DataInputStream(new BufferedInputStream(OwnedFiles.input(file)))) {
       byte[] magic = in.readNBytes(9);
       String word = new String(magic, StandardCharsets.US_ASCII);
       if (!word.startsWith("REDIS") && !word.startsWith("VALKEY")) {

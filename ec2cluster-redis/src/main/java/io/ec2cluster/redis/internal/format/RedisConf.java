@@ -3,6 +3,7 @@ package io.ec2cluster.redis.internal.format;
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,8 +21,12 @@ public final class RedisConf {
   private static final int DEEPEST = 16;
 
   private final List<Directive> directives;
+  private final UserRights rights;
+  private final List<Path> denied;
 
-  private RedisConf(List<Directive> directives) {
+  private RedisConf(List<Directive> directives, UserRights rights, List<Path> denied) {
+    this.rights = rights;
+    this.denied = List.copyOf(denied);
     this.directives = List.copyOf(directives);
   }
 
@@ -38,25 +43,39 @@ public final class RedisConf {
     }
   }
 
-  /** Reads a file and everything that it includes. A missing file is empty. */
+  /** Reads a file while the server's user is not known: see {@link UserRights#within}. */
   public static RedisConf read(Path file) {
+    return read(file, UserRights.OWN);
+  }
+
+  /** Reads a file and all its includes that the user may read. A missing file is empty. */
+  public static RedisConf read(Path file, UserRights rights) {
     List<Directive> all = new ArrayList<>();
-    collect(file, all, 0);
-    return new RedisConf(all);
+    List<Path> denied = new ArrayList<>();
+    collect(lines(file, OwnedFiles.read(file)), rights, all, denied, 0);
+    return new RedisConf(all, rights, denied);
   }
 
   /** Parses a text without reading what it includes. */
   public static RedisConf of(Path file, String text) {
-    return new RedisConf(lines(file, text));
+    return new RedisConf(lines(file, text), UserRights.OWN, List.of());
   }
 
-  private static void collect(Path file, List<Directive> all, int depth) {
-    for (Directive directive : lines(file, OwnedFiles.read(file))) {
+  private static void collect(
+      List<Directive> lines, UserRights rights, List<Directive> all, List<Path> denied, int depth) {
+    for (Directive directive : lines) {
       all.add(directive);
       if (directive.name().equals("include") && depth < DEEPEST) {
+        UserRights within = rights.within(directive.file());
         for (String included : directive.arguments()) {
-          files(workingDirectory(all).resolve(included))
-              .forEach(path -> collect(path, all, depth + 1));
+          for (Path file : files(workingDirectory(all).resolve(included), within)) {
+            within
+                .findReadable(file)
+                .ifPresentOrElse(
+                    real ->
+                        collect(lines(file, OwnedFiles.read(real)), within, all, denied, depth + 1),
+                    () -> denied.add(file));
+          }
         }
       }
     }
@@ -64,7 +83,8 @@ public final class RedisConf {
 
   /** The server changes to its {@code dir} as soon as it reads that line (config.c). */
   private static Path workingDirectory(List<Directive> read) {
-    return Path.of("/").resolve(new RedisConf(read).value("dir").orElse(""));
+    return Path.of("/")
+        .resolve(new RedisConf(read, UserRights.OWN, List.of()).value("dir").orElse(""));
   }
 
   /** The directives of a text, in order. */
@@ -81,14 +101,14 @@ public final class RedisConf {
   }
 
   /** From version 7 on an include may be a pattern (glob(3)). */
-  private static List<Path> files(Path included) {
+  private static List<Path> files(Path included, UserRights rights) {
     Path folder = included.resolveSibling("");
     String name = String.valueOf(included.getFileName());
     if (!name.contains("*") && !name.contains("?") && !name.contains("[")) {
       return List.of(included);
     }
     List<Path> matching = new ArrayList<>();
-    if (Files.isDirectory(folder)) {
+    if (Files.isDirectory(folder) && rights.findReadable(folder).isPresent()) {
       try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, name)) {
         found.forEach(matching::add);
       } catch (IOException unreadable) {
@@ -102,7 +122,9 @@ public final class RedisConf {
   /** A copy without the directives of one file. */
   public RedisConf without(Path file) {
     return new RedisConf(
-        directives.stream().filter(directive -> !directive.file().equals(file)).toList());
+        directives.stream().filter(directive -> !directive.file().equals(file)).toList(),
+        rights,
+        denied);
   }
 
   /** A copy with further settings at its end, where they override others. */
@@ -110,7 +132,35 @@ public final class RedisConf {
     List<Directive> all = new ArrayList<>(directives);
     settings.forEach(
         (name, value) -> all.add(new Directive(file, name, ConfTokenizer.split(value))));
-    return new RedisConf(all);
+    return new RedisConf(all, rights, denied);
+  }
+
+  /** The rights for the files that it names. */
+  public UserRights rights() {
+    return rights;
+  }
+
+  /** The included files that the user may not read. The server would not start with them. */
+  public List<Path> denied() {
+    return denied;
+  }
+
+  /** The files that decide about a directive: the main one if it has the last, else all. */
+  public List<Path> sources(String name) {
+    List<Path> files = directives.stream().map(Directive::file).distinct().toList();
+    return directives.stream()
+        .filter(directive -> directive.name().equals(name))
+        .reduce((first, last) -> last)
+        .map(last -> last.file().equals(files.get(0)) ? List.of(last.file()) : files)
+        .orElse(List.of());
+  }
+
+  /** The file that a directive names, if the user may write it or only root could choose it. */
+  public Path writable(String name, Path file) {
+    List<Path> sources = sources(name);
+    return sources.stream().anyMatch(rights::controls)
+        ? rights.writable(file, name + " of " + sources.get(0))
+        : file;
   }
 
   /** Every directive, in the order in which the server reads them. */

@@ -28,7 +28,11 @@ final class AclFile {
   AclFile(Server server) {
     this.server = server;
     this.conf = server.conf();
-    this.aclFile = conf.value("aclfile").map(server.layout().directory()::resolve);
+    this.aclFile =
+        conf.value("aclfile")
+            .map(server.layout().directory()::resolve)
+            .map(
+                file -> conf.rights().readable(file, "aclfile of " + server.layout().configFile()));
     this.path =
         aclFile.orElseGet(
             () ->
@@ -93,14 +97,14 @@ final class AclFile {
         .filter(line -> AclUser.parse(line).filter(old -> names.contains(old.name())).isEmpty())
         .forEach(lines::add);
     String text = String.join("\n", lines) + "\n";
-    if (Files.exists(path)) {
-      server.files().rewrite(path, text);
+    if (isAclFile() || Files.exists(path)) {
+      server.files().rewrite(isAclFile() ? conf.writable("aclfile", path) : path, text);
     } else {
       server.files().write(path, text);
     }
   }
 
-  /** The server's user can choose this path, so root writes only into what is an ACL file. */
+  /** The server would not start with such a file. */
   private void requireAclFile(String text) {
     boolean usable =
         Files.isRegularFile(path)

@@ -1,7 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.host.BootGuard;
-import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +63,7 @@ public final class CrashDetector {
    * may lack writes, however late it was finished (server.c, {@code finishShutdown}).
    */
   public boolean hasSavedAtShutdown() {
-    String log = LogTail.text(server.layout().logFile(), 0).strip();
+    String log = server.logText(0).strip();
     int shutdown = log.lastIndexOf("User requested shutdown");
     return shutdown >= 0
         && log.indexOf("Saving the final RDB snapshot", shutdown) >= 0
@@ -74,7 +73,7 @@ public final class CrashDetector {
 
   /** All there is without systemd, or under the guard of an earlier version. */
   private boolean logBreaksOff() {
-    String log = LogTail.text(server.layout().logFile(), 0).strip();
+    String log = server.logText(0).strip();
     return !log.isEmpty() && !log.endsWith(FAREWELL);
   }
 }

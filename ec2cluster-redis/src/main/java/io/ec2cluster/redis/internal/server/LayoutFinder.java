@@ -6,6 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerUser;
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import io.ec2cluster.redis.internal.format.RedisLayout;
@@ -44,18 +45,28 @@ public final class LayoutFinder {
 
   public RedisLayout find() {
     Path config = configFile();
-    RedisConf conf = RedisConf.read(config);
+
     String name = config.getFileName() + "";
     String stem = name.endsWith(".conf") ? name.substring(0, name.length() - 5) : name;
     Path include = settings.includeFile().orElse(config.resolveSibling(stem + ".ec2cluster.conf"));
-    Path directory = normal(directory(config, conf.without(include), conf));
+    RedisConf naming = namingDirectory(config, include);
+    Path named = directory(config, naming);
+    Path directory = normal(named);
+    ServerUser serverUser = new ServerUser("redis.user", settings.user());
+    String user = serverUser.on(machine, directory, RedisPackages.user(machine));
+    serverUser.requireOwn(machine, user, named, directory, naming.sources("dir"));
+    RedisConf conf = RedisConf.read(config, UserRights.of(machine, user));
+    // Our own file gets its owner back when it is written.
+    conf.denied().stream()
+        .filter(file -> !file.equals(include))
+        .forEach(file -> conf.rights().readable(file, "an include of " + config));
     return new RedisLayout(
         program(config),
         config,
         include,
         directory,
         unit(config),
-        user(directory),
+        user,
         port(conf),
         logFile(conf, directory));
   }
@@ -85,10 +96,28 @@ public final class LayoutFinder {
   }
 
   /** The user's own line counts more than the one that we have written. */
-  private Path directory(Path config, RedisConf own, RedisConf conf) {
+  private RedisConf namingDirectory(Path config, Path include) {
+    if (settings.dataDirectory().isPresent()) {
+      return RedisConf.of(config, "");
+    }
+    UserRights rights =
+        settings
+            .user()
+            .filter(user -> machine.findUser(user).isPresent())
+            .map(user -> UserRights.of(machine, user))
+            .orElse(UserRights.OWN);
+    RedisConf conf = RedisConf.read(config, rights);
+    // What our file includes is not the user's own line, and our file is among its sources.
+    boolean nests =
+        conf.directives().stream()
+            .anyMatch(line -> line.file().equals(include) && line.name().equals("include"));
+    RedisConf own = conf.without(include);
+    return !nests && directoryIn(own).isPresent() ? own : conf;
+  }
+
+  private Path directory(Path config, RedisConf conf) {
     return settings
         .dataDirectory()
-        .or(() -> directoryIn(own))
         .or(() -> directoryIn(conf))
         .orElseThrow(
             () ->
@@ -161,11 +190,6 @@ public final class LayoutFinder {
                 software.equals("redis6")
                     ? Optional.empty()
                     : Optional.of(software + "-server.service"));
-  }
-
-  private String user(Path directory) {
-    return new ServerUser("redis.user", settings.user())
-        .on(machine, directory, RedisPackages.user(machine));
   }
 
   private int port(RedisConf conf) {

@@ -2,7 +2,9 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
 import io.ec2cluster.redis.internal.format.ConfTokenizer;
 import io.ec2cluster.redis.internal.format.RdbHeader;
 import io.ec2cluster.redis.internal.format.RedisConf;
@@ -24,6 +26,13 @@ import java.util.stream.Stream;
  * file the first one.
  */
 public final class PersistenceFiles {
+  /** A user cannot link a file that root has put there (proc(5), protected_hardlinks). */
+  private static final String LINK_OR_COPY =
+      """
+      ln -T -- "$1" "$2" && exit
+      [ ! -e "$2" ] && cp -pT -- "$1" "$2.new" && sync -- "$2.new" && mv -T -- "$2.new" "$2"
+      """;
+
   private final Path directory;
   private final RedisConf conf;
 
@@ -41,17 +50,47 @@ public final class PersistenceFiles {
   }
 
   public Path rdbFile() {
-    return directory.resolve(conf.value("dbfilename").orElse("dump.rdb"));
+    return entry("dbfilename", "dump.rdb");
   }
 
   /** The directory of the append-only files, from version 7 on. */
   private Path appendOnlyFolder() {
-    return directory.resolve(conf.value("appenddirname").orElse("appendonlydir"));
+    return entry("appenddirname", "appendonlydir");
   }
 
   /** The only append-only file before version 7. A later server takes it over. */
   private Path appendOnlyFile() {
-    return directory.resolve(conf.value("appendfilename").orElse("appendonly.aof"));
+    return entry("appendfilename", "appendonly.aof");
+  }
+
+  /** A wrong name is refused before a start. It must not hinder a probe or a stop. */
+  private Path entry(String directive, String otherwise) {
+    return directory.resolve(
+        conf.value(directive).filter(PersistenceFiles::isPlain).orElse(otherwise));
+  }
+
+  void requirePlainNames() {
+    for (String directive : List.of("dbfilename", "appenddirname", "appendfilename")) {
+      conf.value(directive)
+          .ifPresent(name -> plainName(name, directive + " of the server's configuration"));
+    }
+  }
+
+  /** The server takes no path for its data files (config.c and aof.c, {@code pathIsBaseName}). */
+  private static boolean isPlain(String name) {
+    return !name.contains("/") && !name.equals(".") && !name.equals("..");
+  }
+
+  private static String plainName(String name, String source) {
+    if (!isPlain(name)) {
+      throw new UsageException(
+          "%s names '%s': expected a name without a folder. Correct it".formatted(source, name));
+    }
+    return name;
+  }
+
+  UserRights rights() {
+    return conf.rights();
   }
 
   private Path manifest() {
@@ -75,7 +114,7 @@ public final class PersistenceFiles {
     for (String line : Splitter.on('\n').split(OwnedFiles.read(manifest))) {
       List<String> tokens = ConfTokenizer.split(line);
       if (tokens.size() >= 6 && tokens.get(0).equals("file") && !tokens.get(5).equals("h")) {
-        files.add(manifest.resolveSibling(tokens.get(1)));
+        files.add(manifest.resolveSibling(plainName(tokens.get(1), manifest.toString())));
       }
     }
     return files;
@@ -206,10 +245,15 @@ public final class PersistenceFiles {
               .formatted(rdbFile(), appendOnlyFile()));
     }
     try {
-      // Links are not followed: anybody who can write here could point one to a file of somebody
-      // else.
-      Files.createLink(appendOnlyFile(), rdbFile());
-    } catch (IOException | UnsupportedOperationException failure) {
+      rights()
+          .run(
+              "/bin/sh",
+              "-c",
+              LINK_OR_COPY,
+              "sh",
+              rdbFile().toString(),
+              appendOnlyFile().toString());
+    } catch (IOException failure) {
       throw new EnvironmentException(
           ("appendonly is yes, and there is no append-only file yet: making %s, which holds the "
                   + "data, the first one as %s failed (%s). Copy it there as the server's user, then run "

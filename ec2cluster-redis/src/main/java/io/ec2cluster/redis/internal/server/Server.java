@@ -5,6 +5,7 @@ import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.NodeMemory;
 import io.ec2cluster.host.OwnedFiles;
@@ -90,10 +91,12 @@ public final class Server {
     this.settings = settings;
     this.machine = machine;
     this.layout = layout;
-    this.processes = new ServerProcesses(layout.directory(), layout.program(), pidFile());
+
     Optional<UserPrincipal> owner =
         machine.privileged() ? machine.findUser(layout.user()) : Optional.empty();
     this.files = new OwnedFiles(owner, context.random());
+    this.processes =
+        new ServerProcesses(layout.directory(), layout.program(), pidFile(), files.rights());
     this.passwords = new Passwords(context);
     this.access = new Credentials(settings, machine, passwords, login::find);
     this.tls = Suppliers.memoize(() -> new Tls(settings, conf()).sockets());
@@ -119,7 +122,7 @@ public final class Server {
     return processes;
   }
 
-  OwnedFiles files() {
+  public OwnedFiles files() {
     return files;
   }
 
@@ -147,7 +150,7 @@ public final class Server {
 
   /** The configuration as the server would read it now. */
   public RedisConf conf() {
-    return RedisConf.read(layout.configFile());
+    return RedisConf.read(layout.configFile(), files.rights());
   }
 
   /** The data files as a start by ec2cluster would load them, after writing the settings. */
@@ -173,7 +176,10 @@ public final class Server {
   /** Which data a primary that starts now would leave unread. */
   public Optional<String> unreadData() {
     Optional<Path> before =
-        config().lastDirectory().filter(there -> !there.equals(layout.directory()));
+        config()
+            .lastDirectory()
+            .filter(there -> !there.equals(layout.directory()))
+            .flatMap(files.rights()::findReadable);
     return isRunning()
         ? Optional.empty()
         : new UnloadedDataGuard(persistence(), before.map(this::persistence)).find();
@@ -322,7 +328,7 @@ public final class Server {
 
   void deleteState(Path file) {
     try {
-      Files.deleteIfExists(file);
+      OwnedFiles.delete(file);
     } catch (IOException failure) {
       throw OwnedFiles.failed("removing", file, failure);
     }
@@ -341,7 +347,19 @@ public final class Server {
 
   /** The server's pid file, if its configuration names one. */
   public Optional<Path> pidFile() {
-    return conf().value("pidfile").map(layout.directory()::resolve);
+    return conf()
+        .value("pidfile")
+        .map(layout.directory()::resolve)
+        .flatMap(files.rights()::findReadable);
+  }
+
+  /** The end of the server's log after a position; empty if its user may not read it. */
+  public String logText(long from) {
+    return files
+        .rights()
+        .findReadable(layout.logFile())
+        .map(log -> LogTail.text(log, from))
+        .orElse("");
   }
 
   /** Refuses a server that ec2cluster cannot manage. */
@@ -360,6 +378,7 @@ public final class Server {
               + " redis.config-file to that of the server; nothing overrides this");
     }
     conf.directives().forEach(this::requireOwnName);
+    new PersistenceFiles(layout.directory(), conf).requirePlainNames();
     // These read the files now. Later, a bad file would be found only after the role was claimed.
     access.requirePasswords();
     address(LOOPBACK, layout.port());
@@ -446,7 +465,10 @@ public final class Server {
     }
     // The folder may not belong to the server's user, who must be able to append to the log.
     if (!Files.exists(layout.logFile())) {
-      files.write(layout.logFile(), "");
+      Path log = layout.logFile();
+      boolean ours =
+          settings.logFile().isPresent() || log.toString().equals(layout.directory() + ".log");
+      files.write(ours ? log : conf().writable("logfile", log), "");
     }
   }
 }

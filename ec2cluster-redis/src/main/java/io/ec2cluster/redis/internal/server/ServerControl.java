@@ -124,7 +124,7 @@ public final class ServerControl {
   }
 
   private String advice(long log) {
-    String text = LogTail.text(layout.logFile(), log);
+    String text = server.logText(log);
     return (text.contains("Address already in use")
             ? ": something else listens at port "
                 + layout.port()
@@ -145,7 +145,7 @@ public final class ServerControl {
   }
 
   private String logTail(long from) {
-    return LogTail.lastWords(layout.logFile(), LogTail.text(layout.logFile(), from));
+    return LogTail.lastWords(layout.logFile(), server.logText(from));
   }
 
   private Command startCommand() {

@@ -2,8 +2,10 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.Longs;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.host.UserRights;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -37,10 +39,11 @@ public final class ServerProcesses {
   private final Path directory;
   private final String ownName;
   private final Optional<Path> pidFile;
+  private final UserRights rights;
 
   /** The processes that work in a directory, without a pid file. */
   public ServerProcesses(Path directory, Path program) {
-    this(directory, program, Optional.empty());
+    this(directory, program, Optional.empty(), UserRights.OWN);
   }
 
   /**
@@ -48,8 +51,10 @@ public final class ServerProcesses {
    *
    * @param program the configured program, which may have any name
    * @param pidFile the server's pid file, if it has one
+   * @param rights those of the server's user, who can write any process id into that file
    */
-  public ServerProcesses(Path directory, Path program, Optional<Path> pidFile) {
+  public ServerProcesses(Path directory, Path program, Optional<Path> pidFile, UserRights rights) {
+    this.rights = rights;
     this.pidFile = pidFile;
     this.directory = directory;
     String name = String.valueOf(program.getFileName());
@@ -88,14 +93,15 @@ public final class ServerProcesses {
     return pidFile
         .flatMap(ServerProcesses::read)
         .filter(this::isServer)
+        .filter(rights::maySignal)
         .filter(pid -> ProcessStat.of(pid).filter(stat -> !stat.hasEnded()).isPresent())
         .filter(pid -> began(pid).isBefore(written(pidFile.orElseThrow()).plus(CLOCK_TOLERANCE)));
   }
 
   private static Optional<Long> read(Path file) {
     try {
-      return Optional.ofNullable(Longs.tryParse(Files.readString(file).strip()));
-    } catch (IOException endedOrHidden) {
+      return Optional.ofNullable(Longs.tryParse(OwnedFiles.read(file).strip()));
+    } catch (EnvironmentException endedOrHidden) {
       return Optional.empty();
     }
   }

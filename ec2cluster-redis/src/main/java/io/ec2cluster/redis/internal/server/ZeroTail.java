@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 
@@ -36,16 +35,18 @@ final class ZeroTail {
         || !Files.isRegularFile(last, LinkOption.NOFOLLOW_LINKS)) {
       return 0;
     }
-    try (FileChannel file =
-        FileChannel.open(
-            last, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+    try (FileChannel file = OwnedFiles.open(last)) {
       long end = endOfData(file);
       long zeros = file.size() - end;
       if (zeros > 0) {
         // The time says how recent the data is.
         FileTime written = Files.getLastModifiedTime(last);
-        file.truncate(end);
-        Files.setLastModifiedTime(last, written);
+        persistence
+            .rights()
+            .run("truncate", "-c", "-s", String.valueOf(end), "--", last.toString());
+        persistence
+            .rights()
+            .run("touch", "-c", "-m", "-d", written.toString(), "--", last.toString());
       }
       return zeros;
     } catch (IOException failure) {

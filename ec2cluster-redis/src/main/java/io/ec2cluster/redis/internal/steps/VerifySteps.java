@@ -194,7 +194,7 @@ public final class VerifySteps {
   }
 
   private Optional<String> fullSyncFailure(long log) {
-    Optional<String> reason = FullSyncFailure.reason(LogTail.text(server.layout().logFile(), log));
+    Optional<String> reason = FullSyncFailure.reason(server.logText(log));
     return reason.isPresent() && isLinked() ? Optional.empty() : reason;
   }
 
@@ -207,7 +207,7 @@ public final class VerifySteps {
   }
 
   private String linkDescription() {
-    return LogTail.lastWords(server.layout().logFile(), LogTail.text(server.layout().logFile(), 0));
+    return LogTail.lastWords(server.layout().logFile(), server.logText(0));
   }
 
   /**
