@@ -16,10 +16,38 @@ public record RestoreOptions(
             defaultValue = "false")
         boolean acceptDataLoss,
     @Setting("leave the cluster alone, and start a separate server in this new folder")
-        Optional<Path> into) {
-  /** Refuses a time that is ambiguous. */
+        Optional<Path> into,
+    @Setting("restore only this table, TABLE or SCHEMA.TABLE, into a new schema on the primary")
+        Optional<String> table,
+    @Setting("the database of --table; by default the only one that has such a table")
+        Optional<String> database,
+    @Setting(
+            value =
+                "with --table: also add the missing rows to today's table, or bring it back if it was dropped",
+            defaultValue = "false")
+        boolean merge) {
+
+  /** Refuses a time that is ambiguous, and options that do not go together. */
   public RestoreOptions {
     Optional<Instant> unused = parse(to);
+    if (table.isEmpty() && (merge || database.isPresent())) {
+      throw new InvalidSettingException(
+          merge ? "merge" : "database",
+          "found it without --table, expected both. Name the table to get back");
+    }
+    if (table.isPresent() && (into.isPresent() || acceptDataLoss)) {
+      throw new InvalidSettingException(
+          "table",
+          "found it with %s, expected only one of the two. A table is restored on the primary, and nothing is discarded"
+              .formatted(into.isPresent() ? "--into" : "--accept-data-loss"));
+    }
+    table.ifPresent(name -> requireName("table", name));
+    database.ifPresent(name -> requireName("database", name));
+  }
+
+  /** A restore of all data, in the cluster or into a folder. */
+  public RestoreOptions(String to, boolean acceptDataLoss, Optional<Path> into) {
+    this(to, acceptDataLoss, into, Optional.empty(), Optional.empty(), false);
   }
 
   /** A restore of the whole cluster. */
@@ -30,6 +58,13 @@ public record RestoreOptions(
   /** The time; empty for the latest state. */
   public Optional<Instant> time() {
     return parse(to);
+  }
+
+  private static void requireName(String option, String name) {
+    if (name.isBlank() || name.indexOf('\0') >= 0) {
+      throw new InvalidSettingException(
+          option, "found " + SafeText.of(name) + ", expected the name of a " + option);
+    }
   }
 
   private static Optional<Instant> parse(String text) {

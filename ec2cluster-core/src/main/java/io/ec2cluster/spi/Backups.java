@@ -110,6 +110,36 @@ public interface Backups {
     }
   }
 
+  /**
+   * What {@code restore --table} asks for.
+   *
+   * @param location {@code backup.to} or {@code backup.from}
+   * @param time empty for the latest state
+   * @param table the table's name, as the user has typed it
+   * @param database empty for the only one that has such a table
+   * @param merge whether today's table gets the rows that it lacks
+   */
+  record TableRequest(
+      String location,
+      Optional<Instant> time,
+      String table,
+      Optional<String> database,
+      boolean merge) {}
+
+  /** Gets single tables back on the running primary, without the node's lock. */
+  interface Tables {
+    /** Refuses what is wrong without a look into the backup. Changes nothing. */
+    void check(TableRequest request, StepContext step) throws InterruptedException;
+
+    /**
+     * Puts a copy of the table beside today's. {@link Backups#discard} deletes what a killed call
+     * has left.
+     *
+     * @return where the copy is and how it differs, for people
+     */
+    String restore(TableRequest request, StepContext step) throws InterruptedException;
+  }
+
   /** A backup's files are damaged or missing, as opposed to out of reach. */
   final class DamageException extends EnvironmentException {
     private static final long serialVersionUID = 1L;
@@ -230,6 +260,11 @@ public interface Backups {
   default String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
       throws InterruptedException {
     throw new UsageException("--into: this engine cannot restore into a folder");
+  }
+
+  /** Empty by default, for an engine without tables. */
+  default Optional<Tables> tables() {
+    return Optional.empty();
   }
 
   /** Deletes what was fetched and not installed. */

@@ -74,13 +74,20 @@ public final class BackupOperations {
             .onOtherNodes(),
         new Change<>(
                 "restore",
-                "Bring the whole cluster back to a point in time, from its backups",
+                "Bring a table or the whole cluster back to a point in time, from the backups",
                 RestoreOptions.class,
-                (context, options) ->
-                    options.into().isPresent()
-                        ? RestoreIntoPlan.of(BackupRepository.of(engine, context), options)
-                        : new RestorePlan(engine, context, options).plan())
+                (context, options) -> restore(engine, context, options))
             .onOtherNodes());
+  }
+
+  private static Plan restore(RoleEngine engine, OperationContext context, RestoreOptions options)
+      throws InterruptedException {
+    if (options.table().isPresent()) {
+      return RestoreTablePlan.of(engine, context, options);
+    }
+    return options.into().isPresent()
+        ? RestoreIntoPlan.of(BackupRepository.of(engine, context), options)
+        : new RestorePlan(engine, context, options).plan();
   }
 
   private static Plan plan(Step step) {
@@ -141,16 +148,21 @@ public final class BackupOperations {
     if (keep && !repository.backups().keepsNotes()) {
       throw new UsageException("--keep: the engine '" + engine.id() + "' cannot keep a backup");
     }
+    requirePrimary(engine, context, "backups are taken");
+    return plan(taking(repository, keep, Optional.empty()));
+  }
+
+  static void requirePrimary(RoleEngine engine, OperationContext context, String work) {
     Optional<RoleRecord> record = RoleSteps.lease(context).view().record();
     if (record.isEmpty()
         || !record.get().entitles(context.cloud().metadata().instanceId())
         || !ServerStatus.at(context, engine.node(context)).runsAs(Role.PRIMARY)) {
       throw new RefusedException(
-          "backups are taken on the running primary, and the role record names "
+          work
+              + " on the running primary, and the role record names "
               + record.map(found -> found.owner().toString()).orElse("nobody")
               + ": run this there; nothing overrides this");
     }
-    return plan(taking(repository, keep, Optional.empty()));
   }
 
   private static Step taking(

@@ -25,6 +25,9 @@ final class RestoreIntoPlan {
   /** The server's socket lies in the folder, and its path has at most 107 bytes (unix(7)). */
   private static final Pattern FOLDER = Pattern.compile("/[\\w./+=@-]{1,84}");
 
+  /** The part of the disk that is left to whatever else runs there. */
+  private static final double RESERVE = 0.05;
+
   private RestoreIntoPlan() {}
 
   static Plan of(BackupRepository repository, RestoreOptions options) throws InterruptedException {
@@ -36,7 +39,7 @@ final class RestoreIntoPlan {
     Backup backup =
         source.require(
             options.time(), source.catalog().logUntil().isEmpty() ? now : Optional.empty());
-    BackupRepository.requireRoom(backup, folder, 0);
+    BackupRepository.requireRoom(backup, folder, RESERVE);
     Coverage coverage = source.coverageAtBest();
     return Plan.builder()
         .step(

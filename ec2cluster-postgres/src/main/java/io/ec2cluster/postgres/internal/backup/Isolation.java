@@ -25,11 +25,11 @@ final class Isolation {
 
   /**
    * Prints the statements that undo it, then switches off. A subscription also forgets its slot, or
-   * dropping it would drop the original's (documentation, "DROP SUBSCRIPTION").
+   * dropping it would drop the original's (documentation, "DROP SUBSCRIPTION"). A user can have a
+   * cron.job too, and reading that could run the user's code.
    */
   private static final String SWITCH_OFF =
       """
-      SET search_path = pg_catalog;
       SET session_replication_role = replica;
       SET default_transaction_read_only = off;
       CREATE TEMPORARY TABLE outward AS
@@ -39,7 +39,8 @@ final class Isolation {
         UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %I NO HANDLER', fdwname),
           format('the foreign tables of %I (ALTER FOREIGN DATA WRAPPER %1$I HANDLER %s)', fdwname, fdwhandler::regproc)
           FROM pg_foreign_data_wrapper WHERE fdwhandler <> 0;
-      SELECT to_regclass('cron.job') IS NOT NULL AS has_jobs \\gset
+      SELECT EXISTS (SELECT FROM pg_class c JOIN pg_roles r ON r.oid = relowner, pg_extension
+        WHERE c.oid = to_regclass('cron.job') AND rolsuper AND extname = 'pg_cron') AS has_jobs \\gset
       \\if :has_jobs
       INSERT INTO pg_temp.outward SELECT 'UPDATE cron.job SET active = false',
         format('the jobs of pg_cron (UPDATE cron.job SET active = true WHERE jobid IN (%s))', string_agg(jobid::text, ', '))

@@ -3,20 +3,24 @@ package io.ec2cluster.postgres.internal.backup;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
-import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.MajorVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.postgres.internal.table.TableRestore;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Backups;
+import io.ec2cluster.spi.Backups.Catalog;
+import io.ec2cluster.spi.Backups.Request;
+import io.ec2cluster.spi.Backups.TableRequest;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
@@ -33,7 +37,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The backups of this node's server. Not thread-safe. */
-public final class PostgresBackups implements Backups {
+public final class PostgresBackups implements Backups, Backups.Tables {
   /** For whatever moves the data. pgBackRest itself ends if its peers are silent. */
   static final Duration TRANSFER_TIMEOUT = Duration.ofDays(2);
 
@@ -247,16 +251,19 @@ public final class PostgresBackups implements Backups {
         new ScratchServer(server, survey.stanza(), Purpose.REPLACEMENT, beside())) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
       reservedTimeline().ifPresent(recovery::skipTimeline);
-      // Sound data has what a hole in the archive lacks.
-      Route route = recovery.unpack(recovery.routes(sound));
-      if (flushed && time.isEmpty()) {
-        recovery.addUnfinishedSegment(route);
-      }
-      recovery.replay(route);
       boolean copy = !location.equals(program().to());
-      if (copy) {
-        Isolation.apply(scratch.server(), step);
-      }
+      scratch.guard(
+          () -> {
+            // Sound data has what a hole in the archive lacks.
+            Route route = recovery.unpack(recovery.routes(sound));
+            if (flushed && time.isEmpty()) {
+              recovery.addUnfinishedSegment(route);
+            }
+            recovery.replay(route);
+            if (copy) {
+              Isolation.apply(scratch.server(), step);
+            }
+          });
       scratch.finish();
       if (copy) {
         Isolation.applyToSettings(server, scratch.data(), step);
@@ -297,12 +304,17 @@ public final class PostgresBackups implements Backups {
   public String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
       throws InterruptedException {
     Server server = servers.get();
+    if (folder.startsWith(server.data().path())) {
+      throw new UsageException(
+          "--into: found %s, expected a folder outside of the data directory, because every backup and new replica would copy it"
+              .formatted(folder));
+    }
     Survey survey = forRestore(location, OptionalInt.empty());
     boolean running = false;
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.INSPECTION, folder)) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
-      recovery.replay(recovery.unpack(recovery.routes(false)));
+      scratch.guard(() -> recovery.replay(recovery.unpack(recovery.routes(false))));
       Isolation.apply(scratch.server(), step);
       scratch.finish();
       running = true;
@@ -311,28 +323,53 @@ public final class PostgresBackups implements Backups {
         remove(folder);
       }
     }
-    // The sequences of a table that still exists must not be set back.
     return """
         the restored server runs in %1$s
           connect:   %2$spsql -h %1$s -p %3$d DATABASE
           remove it: %2$s%4$s stop -D %1$s && sudo rm -r %1$s
-        to get a dropped table back, save it:
-          %2$spg_dump -h %1$s -p %3$d -t TABLE DATABASE >restored.sql
-        or, to get deleted rows back into a table with a primary key, save its rows:
-          %2$spg_dump -h %1$s -p %3$d -t TABLE --data-only --inserts --on-conflict-do-nothing --exclude-table-data='*_seq' DATABASE >restored.sql
-        then add what is missing, on the primary:
-          %2$spsql %5$s-p %3$d -1 -v ON_ERROR_STOP=1 -q -f - DATABASE <restored.sql"""
+        to get rows or a table back, with its partitions and without firing triggers, run this on the primary:
+          ec2cluster restore --to %5$s --table TABLE --merge"""
         .formatted(
             folder,
             "sudo -u " + server.layout().user() + " ",
             server.layout().port(),
             server.layout().binDirectory().resolve("pg_ctl"),
-            server
-                .processes()
-                .postmaster()
-                .flatMap(PostmasterPidFile::socketDirectory)
-                .map("-h %s "::formatted)
-                .orElse(""));
+            time.map(Instant::toString).orElse("latest"));
+  }
+
+  @Override
+  public Optional<Tables> tables() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public void check(TableRequest request, StepContext step) throws InterruptedException {
+    new TableRestore(servers.get(), request, step).check();
+  }
+
+  @Override
+  public String restore(TableRequest request, StepContext step) throws InterruptedException {
+    Server server = servers.get();
+    Survey survey = forRestore(request.location(), OptionalInt.of(ownTimeline()));
+    TableRestore table = new TableRestore(server, request, step);
+    Path folder = beside();
+    try (ScratchServer scratch =
+        new ScratchServer(server, survey.stanza(), Purpose.EXTRACTION, folder)) {
+      table.cancel();
+      Recovery recovery = new Recovery(server, survey, scratch, request.time(), step);
+      scratch.guard(
+          () -> {
+            recovery.replay(recovery.unpack(recovery.routes(false)));
+            table.save(scratch.server(), folder.resolve("rows"));
+          });
+      remove(scratch.data());
+      Path data = server.data().path();
+      new DiskGuard(List.of(data, data.resolve("pg_wal")), table::cancel).run(table::apply);
+      return table.result();
+    } finally {
+      evenIfInterrupted(table::cancel);
+      remove(folder);
+    }
   }
 
   @Override
@@ -342,11 +379,14 @@ public final class PostgresBackups implements Backups {
     }
   }
 
-  /** Works after Ctrl-C too. */
   private void remove(Path folder) throws InterruptedException {
+    evenIfInterrupted(() -> ScratchServer.remove(servers.get(), folder));
+  }
+
+  private static void evenIfInterrupted(DiskGuard.Work work) throws InterruptedException {
     boolean interrupted = Thread.interrupted();
     try {
-      ScratchServer.remove(servers.get(), folder);
+      work.run();
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -362,7 +402,7 @@ public final class PostgresBackups implements Backups {
       Recovery recovery = new Recovery(servers.get(), survey, scratch, Optional.empty(), step);
       Route route = recovery.routes(true).get(0);
       try {
-        recovery.replay(recovery.unpack(List.of(route)));
+        scratch.guard(() -> recovery.replay(recovery.unpack(List.of(route))));
       } catch (EnvironmentException failed) {
         noteDamage(survey, recovery.damagedSegment(), step);
         throw failed;

@@ -3,14 +3,12 @@ package io.ec2cluster.postgres.internal.backup;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
-import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
@@ -44,15 +42,10 @@ final class ScratchServer implements AutoCloseable {
       "%s --no-config --stanza=%s archive-get %%f \"%%p\"; code=$?; [ $code -le 1 ] || code=126; exit $code";
 
   /**
-   * Gives way to the node's server when memory runs out (proc(5)), and has the lowest priority
-   * whatever ours is.
+   * Gives way to the node's server when memory runs out (proc(5)). $0 is added to its nice value.
    */
-  private static final List<String> YIELDING =
-      List.of(
-          "/bin/sh",
-          "-c",
-          "{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; exec nice -n 39 \"$@\"",
-          "sh");
+  private static final String YIELDING =
+      "{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; exec nice -n $0 \"$@\"";
 
   /** The control file does not say how many replication origins the original allowed. */
   private static final String ORIGINS = "1000";
@@ -60,15 +53,14 @@ final class ScratchServer implements AutoCloseable {
   /** Up to the version before it, max_replication_slots limits the origins too (release notes). */
   private static final int LIMIT_OF_ORIGINS = 18;
 
-  /** A trial ends when less than this part of the disk is free. */
-  private static final double LAST_RESERVE = 0.05;
-
   /** What the data is restored for. */
   enum Purpose {
     /** To become the node's. What would be archived stays marked for the server that runs next. */
     REPLACEMENT,
     /** To be read and deleted, at low priority. */
     TRIAL,
+    /** To be read and deleted, while a person waits. */
+    EXTRACTION,
     /** To stay, in a folder that also has its settings and its socket. */
     INSPECTION
   }
@@ -126,6 +118,24 @@ final class ScratchServer implements AutoCloseable {
       kill(node, folder.resolve("data"));
       OwnedFiles.deleteTree(folder);
     }
+  }
+
+  /**
+   * Runs work with this server, and ends it before its disk is full. Data that replaces a stopped
+   * server's may use all of it.
+   */
+  void guard(DiskGuard.Work work) throws InterruptedException {
+    if (purpose == Purpose.REPLACEMENT && node.processes().postmaster().isEmpty()) {
+      work.run();
+      return;
+    }
+    new DiskGuard(
+            List.of(folder.resolveSibling("")),
+            () -> {
+              kill(node, data());
+              kill(node, folder);
+            })
+        .run(work);
   }
 
   Server server() {
@@ -222,20 +232,10 @@ final class ScratchServer implements AutoCloseable {
         "the restored server to replay the archived WAL",
         PostgresBackups.TRANSFER_TIMEOUT,
         () -> {
-          requireReserve();
           Optional<PostmasterPidFile> postmaster = server.processes().postmaster();
           return postmaster.isEmpty() || postmaster.get().status().equals("ready");
         });
     return new RecoveryLog(OwnedFiles.read(log));
-  }
-
-  private void requireReserve() {
-    if (purpose == Purpose.TRIAL
-        && folder.toFile().getUsableSpace() < LAST_RESERVE * folder.toFile().getTotalSpace()) {
-      throw new RefusedException(
-          "the trial restore was ended, because the disk of %s is nearly full: make room or enlarge it"
-              .formatted(folder));
-    }
   }
 
   private void configure(Map<String, String> recovery) throws InterruptedException {
@@ -263,7 +263,8 @@ final class ScratchServer implements AutoCloseable {
     values.put("lc_messages", "C");
     // Both have to be twice a segment at least (source, ReadControlFile).
     values.put("min_wal_size", 2 * (stanza.segmentSize() >> 20) + "MB");
-    values.put("max_wal_size", Math.max(1024, 4 * (stanza.segmentSize() >> 20)) + "MB");
+    long room = Math.min(1024, (folder.toFile().getUsableSpace() >> 20) / 10);
+    values.put("max_wal_size", Math.max(room, 4 * (stanza.segmentSize() >> 20)) + "MB");
     values.putAll(recovery);
     node.files().write(server.layout().postgresqlConf(), lines(values));
     node.files().write(folder.resolve("pg_hba.conf"), "local all all peer\n");
@@ -297,8 +298,7 @@ final class ScratchServer implements AutoCloseable {
                     "-w",
                     "--no-sync",
                     "-f",
-                    "/dev/null"))
-            .withEnvironment(Map.of("PGOPTIONS", LocalSql.options(server.layout().version()))));
+                    "/dev/null")));
   }
 
   /** Stops the server in order. One for inspection starts again, knowing no repository. */
@@ -308,7 +308,7 @@ final class ScratchServer implements AutoCloseable {
             pgCtl("stop", "-m", "fast", "-D", data().toString()), "stopping the restored server");
     if (purpose == Purpose.INSPECTION) {
       configure(Map.of());
-      node.programs().require(start(), "starting the restored server");
+      node.programs().require(yielding(start()), "starting the restored server");
     } else {
       OwnedFiles.rename(keptSettings(), data().resolve(AUTO_CONF));
     }
@@ -331,14 +331,19 @@ final class ScratchServer implements AutoCloseable {
   }
 
   private CommandResult run(Command command) throws InterruptedException {
-    Command chosen =
-        purpose == Purpose.TRIAL
-            ? node.programs()
-                .as(Stream.concat(YIELDING.stream(), command.arguments().stream()).toList())
-                .withoutInherited("PG")
-                .withEnvironment(command.environment())
-            : command;
-    return node.programs().run(chosen.in(folder).within(PostgresBackups.TRANSFER_TIMEOUT));
+    return node.programs().run(yielding(command));
+  }
+
+  /** A trial has the lowest priority, whatever ours is. */
+  private Command yielding(Command command) {
+    Stream<String> shell =
+        Stream.of("/bin/sh", "-c", YIELDING, purpose == Purpose.TRIAL ? "39" : "0");
+    return node.programs()
+        .as(Stream.concat(shell, command.arguments().stream()).toList())
+        .withoutInherited("PG")
+        .withEnvironment(command.environment())
+        .in(folder)
+        .within(PostgresBackups.TRANSFER_TIMEOUT);
   }
 
   @Override

@@ -1,0 +1,186 @@
+package io.ec2cluster.postgres.internal.table;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import com.google.common.collect.Multimaps;
+import io.ec2cluster.postgres.internal.table.ColumnPairs.Pair;
+import io.ec2cluster.postgres.internal.table.Table.Column;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Matches the rows of the copy with today's: by a key, or else by all their values. The server does
+ * the work, and spills to its disk.
+ */
+final class Comparison {
+  /**
+   * The columns of each unique index that identifies every row, the primary key first. Each comes
+   * with its own equality, which is strategy 3 of a B-tree (documentation, "Index Method
+   * Strategies").
+   */
+  private static final String KEYS =
+      """
+      SELECT indexrelid, attnum, attnotnull, format('OPERATOR(%%s.%%s)', oprnamespace::regnamespace, oprname) AS equals
+      FROM pg_index CROSS JOIN generate_series(0, indnkeyatts - 1) place
+        JOIN pg_attribute ON (attrelid, attnum) = (indrelid, indkey[place])
+        JOIN pg_opclass class ON class.oid = indclass[place] JOIN pg_am am ON am.oid = opcmethod AND amname = 'btree'
+        JOIN pg_amop ON (amopfamily, amoplefttype, amoprighttype, amopstrategy) = (opcfamily, opcintype, opcintype, 3)
+        JOIN pg_operator o ON o.oid = amopopr
+      WHERE indrelid = %d AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
+      ORDER BY indisprimary DESC, indexrelid, place
+      """;
+
+  private static final String COUNT =
+      """
+      INSERT INTO ec2cluster_work.counts
+      SELECT count(earlier.present), count(*) FILTER (WHERE later.present IS NULL),
+        count(*) FILTER (WHERE earlier.present AND later.present AND %s <> %s), count(*) FILTER (WHERE earlier.present IS NULL)
+      FROM %s FULL JOIN %s ON %s
+      """;
+
+  /**
+   * The result.
+   *
+   * @param rows how many the copy has
+   * @param missing those that the table lacks
+   * @param differing those that it has with other values; none without a key
+   * @param newer the table's rows that the copy lacks
+   */
+  record Counts(long rows, long missing, long differing, long newer) {}
+
+  private final ColumnPairs columns;
+  private final Optional<String> sameKey;
+
+  private Comparison(ColumnPairs columns, Optional<String> sameKey) {
+    this.columns = columns;
+    this.sameKey = sameKey;
+  }
+
+  /** A parent's key does not hold across its child tables (documentation, "Inheritance"). */
+  static Comparison of(Database database, ColumnPairs columns) throws InterruptedException {
+    List<Database.Row> parts =
+        columns.today().hasChildTables()
+            ? List.of()
+            : database.rows(KEYS.formatted(columns.today().root().oid()));
+    return new Comparison(
+        columns,
+        Multimaps.index(parts, part -> part.text("indexrelid")).asMap().values().stream()
+            .flatMap(key -> condition(key, columns).stream())
+            .findFirst());
+  }
+
+  private static Optional<String> condition(Collection<Database.Row> key, ColumnPairs columns) {
+    List<String> equal = new ArrayList<>();
+    for (Database.Row part : key) {
+      columns.pairs().stream()
+          .filter(pair -> pair.today().number() == part.number("attnum"))
+          .filter(pair -> pair.isCompatible() && part.is("attnotnull"))
+          .forEach(
+              pair ->
+                  equal.add(
+                      "later.%1$s %2$s earlier.%1$s%3$s"
+                          .formatted(
+                              alias(pair.today()), part.text("equals"), pair.today().collation())));
+    }
+    return equal.size() == key.size() ? Optional.of(String.join(" AND ", equal)) : Optional.empty();
+  }
+
+  boolean hasKey() {
+    return sameKey.isPresent();
+  }
+
+  /** The name of one of today's columns in both views, which no name of a user can clash with. */
+  static String alias(Column today) {
+    return "c" + today.number();
+  }
+
+  /** Shows the copy as {@code earlier} and the table as {@code later}. */
+  static void createViews(Sandbox sandbox, ColumnPairs columns, String copy) {
+    String earlier =
+        columns.pairs().stream()
+            .map(pair -> ", " + pair.then().name() + " AS " + alias(pair.today()))
+            .collect(Collectors.joining());
+    String later =
+        columns.today().columns().stream()
+            .map(column -> ", " + column.name() + " AS " + alias(column))
+            .collect(Collectors.joining());
+    sandbox.view(
+        "earlier",
+        "SELECT true AS present%s FROM %s".formatted(earlier, copy),
+        "SELECT",
+        sandbox.actor());
+    sandbox.view(
+        "later",
+        "SELECT true AS present, tableoid AS leaf%s FROM %s"
+            .formatted(later, columns.today().name()),
+        "SELECT, INSERT",
+        sandbox.actor());
+  }
+
+  /** Counts the copy of a table that is gone. */
+  static long rowsOf(Database database, Table then, String copy) throws InterruptedException {
+    Sandbox sandbox = Sandbox.begin(database, List.of(then), List.of());
+    sandbox.view("earlier", "SELECT FROM " + copy, "SELECT", sandbox.actor());
+    sandbox.table("counts", "total bigint");
+    sandbox.run("INSERT INTO ec2cluster_work.counts SELECT count(*) FROM ec2cluster_work.earlier");
+    sandbox.asSuperuser(Database.print("TABLE ec2cluster_work.counts"));
+    return sandbox.commit(database).get(0).number("total");
+  }
+
+  Counts count(Database database, String copy) throws InterruptedException {
+    Sandbox sandbox = Sandbox.begin(database, List.of(columns.today(), columns.then()), List.of());
+    createViews(sandbox, columns, copy);
+    sandbox.table("counts", "total bigint, missing bigint, differing bigint, newer bigint");
+    sandbox.run(
+        COUNT.formatted(
+            content("earlier"), content("later"), side("earlier"), side("later"), match()));
+    sandbox.asSuperuser(Database.print("TABLE ec2cluster_work.counts"));
+    Database.Row row = sandbox.commit(database).get(0);
+    return new Counts(
+        row.number("total"), row.number("missing"), row.number("differing"), row.number("newer"));
+  }
+
+  /**
+   * What follows FROM in a query for the missing rows. Without a key a changed row looks like a
+   * missing one beside a new one, and would be doubled. So that query fails if there is a new one.
+   */
+  String missingRows() {
+    String missing = unmatched("earlier", "later");
+    return hasKey()
+        ? missing
+        : missing
+            + " AND CASE WHEN EXISTS (SELECT FROM %s) THEN ec2cluster_work.fail(%s) ELSE true END"
+                .formatted(
+                    unmatched("later", "earlier"),
+                    literal(
+                        "the table has no primary key, so a row that was changed since cannot be told from one that was deleted, and would be there twice"));
+  }
+
+  private String unmatched(String one, String other) {
+    return "%s WHERE NOT EXISTS (SELECT FROM %s WHERE %s)"
+        .formatted(side(one), side(other), match());
+  }
+
+  /** Without a key, equal rows are numbered, so that each has one partner at most. */
+  private String side(String view) {
+    return hasKey()
+        ? "ec2cluster_work." + view
+        : "(SELECT *, %1$s AS content, row_number() OVER (PARTITION BY %1$s) AS repeat FROM ec2cluster_work.%2$s) %2$s"
+            .formatted(content(view), view);
+  }
+
+  private String match() {
+    return sameKey.orElse("later.content = earlier.content AND later.repeat = earlier.repeat");
+  }
+
+  /** Every type has a text, while some, such as json and point, have no equality. */
+  private String content(String view) {
+    return columns.written().stream()
+        .map(Pair::today)
+        .map(column -> view + "." + alias(column))
+        .collect(Collectors.joining(", ", "(ROW(", ")::text COLLATE \"C\")"));
+  }
+}

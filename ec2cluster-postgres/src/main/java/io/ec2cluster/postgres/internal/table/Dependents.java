@@ -1,0 +1,56 @@
+package io.ec2cluster.postgres.internal.table;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a DELETE or DROP takes from other objects, and a restore of one table does not bring back.
+ */
+record Dependents(List<Database.Row> foreignKeys, List<String> views, boolean largeObjects) {
+  private static final String FOREIGN_KEYS =
+      """
+      SELECT conrelid::regclass AS referencing, confdeltype IN ('c', 'n', 'd') AS cascades,
+        format('ALTER TABLE %%s ADD CONSTRAINT %%I %%s', conrelid::regclass, conname, pg_get_constraintdef(oid)) AS definition
+      FROM pg_constraint WHERE confrelid IN %1$s AND conrelid NOT IN %1$s AND conparentid = 0 ORDER BY oid
+      """;
+
+  private static final String VIEWS =
+      """
+      SELECT DISTINCT ev_class::regclass FROM pg_rewrite r JOIN pg_depend ON (classid, objid) = (r.tableoid, r.oid)
+      WHERE refclassid = 'pg_class'::regclass AND refobjid IN %s AND ev_type = '1' ORDER BY 1
+      """;
+
+  static Dependents of(Database database, Table table) throws InterruptedException {
+    return new Dependents(
+        database.rows(FOREIGN_KEYS.formatted(table.oids())),
+        database.texts(VIEWS.formatted(table.oids())),
+        table.columns().stream()
+            .anyMatch(column -> column.type().equals("oid") || column.type().endsWith(".lo")));
+  }
+
+  /** What may still be missing after a merge, for people. */
+  List<String> notes(Dependents today) {
+    List<String> notes = new ArrayList<>();
+    for (Database.Row key : foreignKeys) {
+      if (!today.foreignKeys().contains(key)) {
+        notes.add(
+            "a foreign key to this table is gone. To add it again: " + key.text("definition"));
+      } else if (key.is("cascades")) {
+        notes.add(
+            "deleting rows here also deletes or changes rows in %s: restore that table next"
+                .formatted(key.text("referencing")));
+      }
+    }
+    List<String> gone = views.stream().filter(view -> !today.views().contains(view)).toList();
+    if (!gone.isEmpty()) {
+      notes.add(
+          "views of this table are gone: %s. Look their definitions up with --into"
+              .formatted(String.join(", ", gone)));
+    }
+    if (largeObjects) {
+      notes.add(
+          "if large objects were deleted with these rows, they are not back: export them with --into");
+    }
+    return notes;
+  }
+}

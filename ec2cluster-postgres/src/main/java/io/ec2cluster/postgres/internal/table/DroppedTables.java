@@ -1,0 +1,179 @@
+package io.ec2cluster.postgres.internal.table;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import io.ec2cluster.postgres.internal.table.DumpScript.Statement;
+import io.ec2cluster.postgres.internal.table.Table.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Creates a dropped table, or dropped partitions, as pg_dump describes them.
+ *
+ * <p>A role that exists only within the transaction creates them and then hands them to their
+ * owners. An owner itself may lack the right to create tables, and its default privileges would add
+ * grants that the table never had.
+ */
+final class DroppedTables {
+  private static final String BUILDER = "ec2cluster_restore";
+
+  private static final Pattern STORAGE = Pattern.compile("SET default_");
+  private static final Pattern SESSION = Pattern.compile("SET \\w+ =|SELECT pg_catalog.set_config");
+  private static final Pattern FOREIGN_KEY =
+      Pattern.compile("ALTER TABLE (ONLY )?\\S+\\s+ADD CONSTRAINT \\S+ FOREIGN KEY");
+  private static final Pattern ATTACH_TABLE =
+      Pattern.compile("ALTER TABLE ONLY \\S+ ATTACH PARTITION");
+  private static final Pattern ATTACH_INDEX = Pattern.compile("ALTER INDEX \\S+ ATTACH PARTITION");
+
+  /** These need more than an owner's rights, and evaluate no expression of a user. */
+  private static final Pattern PRIVILEGED =
+      Pattern.compile(
+          "ALTER \\w+ \\S+ OWNER TO \\S+$|GRANT |REVOKE |(RE)?SET SESSION AUTHORIZATION|ALTER PUBLICATION |COMMENT ON |SECURITY LABEL ");
+
+  private static final String SCHEMAS =
+      """
+      SELECT quote_ident(nspname) AS name, format('CREATE SCHEMA %%I AUTHORIZATION %%s; %%s', nspname, nspowner::regrole, (
+          SELECT string_agg(format('GRANT %%s ON SCHEMA %%I TO %%s%%s;', privilege_type, nspname,
+            CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END), ' ')
+          FROM aclexplode(nspacl))) AS definition
+      FROM pg_namespace WHERE oid IN (SELECT relnamespace FROM pg_class WHERE oid IN %s)
+      """;
+
+  /** The tables that their foreign keys refer to, and the functions of their triggers. */
+  private static final String NEEDS =
+      """
+      SELECT 'REFERENCES' AS privilege, 'table' AS kind, confrelid::regclass::text AS name, relnamespace::regnamespace AS schema, relowner::regrole AS owner
+        FROM pg_constraint JOIN pg_class c ON c.oid = confrelid WHERE conrelid IN %1$s AND confrelid NOT IN %1$s AND conparentid = 0
+      UNION SELECT 'EXECUTE', 'function', tgfoid::regprocedure::text, pronamespace::regnamespace, NULL
+        FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE tgrelid IN %1$s AND NOT tgisinternal
+      """;
+
+  private static final String CREATE_BUILDER =
+      """
+      SELECT format('CREATE ROLE %s %%s', CASE WHEN rolsuper THEN 'SUPERUSER' ELSE 'IN ROLE ' || oid::regrole END)
+        FROM pg_roles WHERE oid = %s::regrole \\gexec
+      """;
+
+  private final List<Relation> relations;
+  private final List<Database.Row> schemas;
+  private final List<Database.Row> needs;
+  private final List<String> tables = new ArrayList<>();
+  private final List<String> indexes = new ArrayList<>();
+  private final List<String> attachments = new ArrayList<>();
+  private final List<String> foreignKeys = new ArrayList<>();
+  private final List<String> privileged = new ArrayList<>();
+
+  private DroppedTables(
+      List<Relation> relations, List<Database.Row> schemas, List<Database.Row> needs) {
+    this.relations = relations;
+    this.schemas = schemas;
+    this.needs = needs;
+  }
+
+  static DroppedTables read(Database restored, List<Relation> relations)
+      throws InterruptedException {
+    String oids = Table.oids(relations);
+    DroppedTables dropped =
+        new DroppedTables(
+            relations,
+            restored.rows(SCHEMAS.formatted(oids)),
+            restored.rows(NEEDS.formatted(oids)));
+    List<String> parents =
+        restored.texts(
+            """
+            SELECT format('ALTER %%s %%s ATTACH', CASE relkind WHEN 'p' THEN 'TABLE ONLY' ELSE 'INDEX' END, oid::regclass) FROM pg_class
+              WHERE relkind IN ('p', 'I') AND (oid IN %1$s OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid IN %1$s))
+            """
+                .formatted(oids));
+    for (Statement statement : DumpScript.parse(restored.dump(dropped.names(), "pre-data"))) {
+      dropped.sort(statement, dropped.tables, parents);
+    }
+    for (Statement statement : DumpScript.parse(restored.dump(dropped.names(), "post-data"))) {
+      dropped.sort(statement, dropped.indexes, parents);
+    }
+    return dropped;
+  }
+
+  /**
+   * A partition joins a parent that still exists only once it has its indexes, which that attaches
+   * too. Otherwise it would get a second set (documentation, "ALTER TABLE").
+   *
+   * @param parents how the statements begin that attach something to a dropped parent
+   */
+  private void sort(Statement statement, List<String> section, List<String> parents) {
+    String text = statement.text();
+    if (statement.matches(PRIVILEGED)) {
+      privileged.add(text);
+    } else if (statement.matches(FOREIGN_KEY)) {
+      foreignKeys.add(text);
+    } else if (statement.matches(STORAGE) || parents.stream().anyMatch(text::startsWith)) {
+      section.add(text);
+    } else if (statement.matches(ATTACH_TABLE)) {
+      attachments.add(text);
+    } else if (!statement.matches(SESSION) && !statement.matches(ATTACH_INDEX)) {
+      section.add(text);
+    }
+  }
+
+  List<String> names() {
+    return relations.stream().map(Relation::name).toList();
+  }
+
+  /** The owners of the tables that the new foreign keys will read. */
+  List<String> referencedOwners() {
+    return needs.stream()
+        .map(need -> need.text("owner"))
+        .filter(owner -> !owner.isEmpty())
+        .toList();
+  }
+
+  /** Creates them, without what would slow their rows down. */
+  void create(Sandbox sandbox) {
+    sandbox.asSuperuser(CREATE_BUILDER.formatted(BUILDER, literal(sandbox.actor())));
+    for (Database.Row schema : schemas) {
+      sandbox.asSuperuser(
+          "SELECT %s WHERE to_regnamespace(%s) IS NULL \\gexec"
+              .formatted(literal(schema.text("definition")), literal(schema.text("name"))));
+      lend(sandbox, "USAGE", "schema", schema.text("name"));
+      lend(sandbox, "CREATE", "schema", schema.text("name"));
+    }
+    for (Database.Row need : needs) {
+      lend(sandbox, "USAGE", "schema", need.text("schema"));
+      lend(sandbox, need.text("privilege"), need.text("kind"), need.text("name"));
+    }
+    sandbox.runAs(BUILDER, tables);
+  }
+
+  private static void lend(Sandbox sandbox, String privilege, String kind, String name) {
+    sandbox.asSuperuser(
+        "SELECT %s WHERE NOT has_%s_privilege('%s', %s::%s::oid, '%s') \\gexec"
+            .formatted(
+                literal("GRANT %s ON %s %s TO %s".formatted(privilege, kind, name, BUILDER)),
+                kind,
+                BUILDER,
+                literal(name),
+                switch (kind) {
+                  case "schema" -> "regnamespace";
+                  case "table" -> "regclass";
+                  default -> "regprocedure";
+                },
+                privilege));
+  }
+
+  /** Adds their indexes, triggers and policies, and attaches partitions. */
+  void equip(Sandbox sandbox) {
+    sandbox.runAs(BUILDER, indexes);
+    sandbox.runAs(BUILDER, attachments);
+  }
+
+  /**
+   * Adds their foreign keys, owners and grants. A new foreign key locks the table that it refers
+   * to.
+   */
+  void finish(Sandbox sandbox) {
+    sandbox.runAs(BUILDER, foreignKeys);
+    privileged.forEach(statement -> sandbox.asSuperuser(statement + ";"));
+    sandbox.asSuperuser("DROP OWNED BY %1$s; DROP ROLE %1$s;".formatted(BUILDER));
+  }
+}

@@ -1,0 +1,150 @@
+package io.ec2cluster.postgres.internal.table;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One transaction of the superuser, in which everything that could call a user's code runs as an
+ * ordinary role. Checks, domains, generated columns and indexes call such code, the last even while
+ * a query is planned.
+ *
+ * <p>SET ROLE would not do, because that code can reset it. Instead the statements run while a
+ * materialized view of the role is refreshed. That is a security-restricted operation, which can
+ * change no role and leaves no setting, temporary table or deferred trigger behind (source,
+ * matview.c and miscinit.c). The role reaches the rows through the superuser's views, so row
+ * security hides none. The schema with these objects is never committed.
+ */
+final class Sandbox {
+  /**
+   * Clients queue behind a lock that is waited for, so the wait is short. Of two transactions in a
+   * deadlock, the one that looks first gives way. Up to version 12 a hashed aggregate ignores
+   * work_mem. A replica's session fires no ordinary trigger or rule.
+   */
+  private static final String BEGIN =
+      """
+      BEGIN;
+      SET LOCAL lock_timeout = '2s';
+      SET LOCAL deadlock_timeout = '100ms';
+      SET LOCAL work_mem = '16MB';
+      SET LOCAL enable_hashagg = off;
+      SET LOCAL enable_hashjoin = on;
+      SET LOCAL max_parallel_workers_per_gather = 0;
+      SET LOCAL session_replication_role = replica;
+      SET CONSTRAINTS ALL IMMEDIATE;
+      CREATE SCHEMA ec2cluster_work;
+      CREATE FUNCTION ec2cluster_work.run(path text, statements text[]) RETURNS boolean LANGUAGE plpgsql AS $$
+        DECLARE statement text;
+        BEGIN
+          PERFORM set_config('search_path', path, true);
+          FOREACH statement IN ARRAY statements LOOP EXECUTE statement; END LOOP;
+          RETURN true;
+        END $$;
+      CREATE FUNCTION ec2cluster_work.fail(why text, state text DEFAULT 'P0001') RETURNS boolean LANGUAGE plpgsql AS
+        'BEGIN RAISE USING MESSAGE = why, ERRCODE = state; END';
+      GRANT USAGE ON SCHEMA ec2cluster_work TO PUBLIC;
+      GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA ec2cluster_work TO PUBLIC;
+      """;
+
+  /**
+   * Users' functions often leave out the schema of what they call. A superuser gets no schema in
+   * which somebody else could put a function in the place of another.
+   */
+  private static final String RUN =
+      """
+      SELECT concat_ws(', ', 'pg_catalog', string_agg(quote_ident(nspname), ', ' ORDER BY nspname = 'public'), 'pg_temp') AS path
+        FROM pg_namespace n WHERE quote_ident(nspname) IN (%s, 'public') AND NOT EXISTS (
+          SELECT FROM pg_roles actor, pg_roles other WHERE actor.oid = %s::regrole AND actor.rolsuper
+            AND NOT other.rolsuper AND other.rolname !~ '^pg_'
+            AND (has_schema_privilege(other.oid, n.oid, 'CREATE') OR pg_has_role(other.oid, nspowner, 'MEMBER'))) \\gset
+      CREATE MATERIALIZED VIEW ec2cluster_work.sandbox AS SELECT ec2cluster_work.run(:'path', %s) WITH NO DATA;
+      ALTER MATERIALIZED VIEW ec2cluster_work.sandbox OWNER TO %s;
+      REFRESH MATERIALIZED VIEW ec2cluster_work.sandbox;
+      DROP MATERIALIZED VIEW ec2cluster_work.sandbox;
+      """;
+
+  private static final String ACTOR =
+      """
+      SELECT r.oid::regrole FROM pg_roles r JOIN (
+          SELECT to_regrole(name)::oid, 1, place FROM unnest(%s) WITH ORDINALITY owners (name, place)
+          UNION ALL SELECT owner, 2, 0 FROM %s WHERE name = ANY (%s)
+          UNION ALL SELECT oid, 3, 0 FROM pg_roles WHERE rolname = session_user
+        ) involved (id, kind, place) ON id = r.oid ORDER BY rolsuper, kind, place, id LIMIT 1
+      """;
+
+  private final StringBuilder script = new StringBuilder(BEGIN);
+  private final String schema;
+  private final String actor;
+
+  private Sandbox(String schema, String actor) {
+    this.schema = schema;
+    this.actor = actor;
+  }
+
+  /**
+   * Begins the transaction for these versions of a table. Its role is their owner. If that is a
+   * superuser, and they use the code of an ordinary role, it is that role.
+   *
+   * @param others the owners of further tables that the role will read
+   */
+  static Sandbox begin(Database database, List<Table> versions, List<String> others)
+      throws InterruptedException {
+    List<String> owners =
+        Stream.concat(
+                versions.stream()
+                    .flatMap(table -> table.tree().stream())
+                    .map(Table.Relation::owner),
+                others.stream())
+            .distinct()
+            .toList();
+    List<String> code = versions.stream().flatMap(table -> table.code().stream()).toList();
+    return new Sandbox(
+        versions.get(0).root().schema(),
+        database
+            .texts(ACTOR.formatted(Database.array(owners), Table.CODE, Database.array(code)))
+            .get(0));
+  }
+
+  String actor() {
+    return actor;
+  }
+
+  /** Adds statements that evaluate nothing that a user has defined. */
+  void asSuperuser(String statements) {
+    script.append(statements).append('\n');
+  }
+
+  /** Adds a statement of the {@link #actor}. */
+  void run(String statement) {
+    runAs(actor, List.of(statement));
+  }
+
+  void runAs(String role, List<String> statements) {
+    if (!statements.isEmpty()) {
+      asSuperuser(RUN.formatted(literal(schema), literal(role), Database.array(statements), role));
+    }
+  }
+
+  /**
+   * Lets a role use a query as {@code ec2cluster_work.NAME}, with the superuser's right to its
+   * rows.
+   */
+  void view(String name, String query, String privileges, String role) {
+    asSuperuser(
+        "CREATE VIEW ec2cluster_work.%s AS %s; GRANT %s ON ec2cluster_work.%1$s TO %s;"
+            .formatted(name, query, privileges, role));
+  }
+
+  /** Makes a table for the actor's results. It is unlogged, so that no subscriber hears of it. */
+  void table(String name, String columns) {
+    asSuperuser(
+        "CREATE UNLOGGED TABLE ec2cluster_work.%s (%s); GRANT SELECT, INSERT ON ec2cluster_work.%1$s TO %s;"
+            .formatted(name, columns, actor));
+  }
+
+  /** Runs it all, and returns what it has {@linkplain Database#print printed}. */
+  List<Database.Row> commit(Database database) throws InterruptedException {
+    return database.run(script + "DROP SCHEMA ec2cluster_work CASCADE;\nCOMMIT;\n");
+  }
+}

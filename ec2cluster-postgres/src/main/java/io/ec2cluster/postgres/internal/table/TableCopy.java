@@ -1,0 +1,201 @@
+package io.ec2cluster.postgres.internal.table;
+
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
+
+import com.google.common.collect.Sets;
+import io.ec2cluster.postgres.internal.table.Table.Column;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Copies the rows of a restored table through a file into a new schema on the primary. The copy is
+ * one plain table: it has no constraint, default or trigger that would tie it to the application's.
+ */
+final class TableCopy {
+  /** The names of the schemas with copies, as a regular expression. */
+  static final String SCHEMAS = "^restored_[0-9]{8}_[0-9]{6}";
+
+  private static final DateTimeFormatter SCHEMA =
+      DateTimeFormatter.ofPattern("'restored_'uuuuMMdd_HHmmss", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /**
+   * COPY refuses stored generated columns, and a query could call a user's code. So they become
+   * ordinary ones, in a transaction that is never committed.
+   */
+  private static final String UNGENERATE =
+      "UPDATE pg_attribute SET attgenerated = '' WHERE attgenerated = 's' AND attrelid IN %s;\n";
+
+  /**
+   * Only base types and enums, and arrays of them, read their values without calling a user's code.
+   */
+  private static final String IS_INERT =
+      """
+      EXISTS (SELECT FROM pg_type t LEFT JOIN pg_type element ON element.oid = t.typelem WHERE t.oid = %s
+        AND (coalesce(element.typtype, t.typtype) IN ('b', 'e') OR t.typnamespace = 'pg_catalog'::regnamespace))
+      """;
+
+  /** A subscriber stops at the first row of a table that it lacks. */
+  private static final String IS_FOLLOWED =
+      """
+      SELECT EXISTS (SELECT FROM pg_publication WHERE puballtables)
+        OR EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database() AND plugin <> 'pgoutput') AS followed
+      """;
+
+  private static final String REQUIRE_INERT =
+      """
+      SELECT ec2cluster_work.fail('a type has changed meanwhile', '40001') FROM pg_attribute
+        WHERE attrelid = %s::regclass AND attnum > 0 AND NOT %s;
+      """;
+
+  /** ALTER DEFAULT PRIVILEGES may have given the copy to roles that cannot read the table. */
+  private static final String REVOKE =
+      """
+      SELECT DISTINCT format('REVOKE ALL ON %%s FROM %%s', object, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+        FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
+          LATERAL (VALUES ('TABLE ' || c.oid::regclass, relacl), ('SCHEMA ' || nspname, nspacl)) granted (object, acl), aclexplode(acl)
+        WHERE c.oid = %s::regclass AND grantee <> relowner \\gexec
+      """;
+
+  private final Table table;
+  private final Path file;
+  private final String encoding;
+
+  private TableCopy(Table table, Path file, String encoding) {
+    this.table = table;
+    this.file = file;
+    this.encoding = encoding;
+  }
+
+  /** Writes the rows of the table and of all its descendants to a file. */
+  static TableCopy save(Database restored, Table table, Path file) throws InterruptedException {
+    TableCopy copy =
+        new TableCopy(table, file, restored.texts("SELECT getdatabaseencoding()").get(0));
+    StringBuilder script = new StringBuilder("BEGIN;\n");
+    if (restored.server().layout().version() >= 12) {
+      script.append(UNGENERATE.formatted(table.oids()));
+    }
+    table.tree().stream()
+        .filter(Table.Relation::hasRows)
+        .forEach(leaf -> script.append(copy.statement(leaf.name(), "TO STDOUT")));
+    restored.write(script + "ROLLBACK;\n", file);
+    return copy;
+  }
+
+  private String statement(String relation, String direction) {
+    String columns =
+        table.columns().stream()
+            .filter(column -> column.virtual().isEmpty())
+            .map(Column::name)
+            .collect(Collectors.joining(", "));
+    return "COPY %s (%s) %s (ENCODING %s);\n"
+        .formatted(relation, columns, direction, literal(encoding));
+  }
+
+  /** Creates the copy in one transaction, and returns the name of its schema. */
+  String load(Database database, Instant time, Consumer<String> notes) throws InterruptedException {
+    String schema = newSchema(database, time);
+    String copy = schema + "." + table.root().bareName();
+    Table model = Table.find(database, table.name()).filter(table::isSameAs).orElse(table);
+    boolean followed = database.rows(IS_FOLLOWED).get(0).is("followed");
+    Set<String> known = types(database, "to_regtype(type) IS NOT NULL");
+    Set<String> inert = types(database, IS_INERT.formatted("to_regtype(type)"));
+
+    Sandbox sandbox = Sandbox.begin(database, List.of(model, table), List.of());
+    sandbox.asSuperuser(
+        "CREATE SCHEMA %s; CREATE %s TABLE %s (%s);"
+            .formatted(schema, followed ? "UNLOGGED" : "", copy, definitions(inert)));
+    sandbox.asSuperuser(REVOKE.formatted(literal(copy)));
+    sandbox.asSuperuser(REQUIRE_INERT.formatted(literal(copy), IS_INERT.formatted("atttypid")));
+    sandbox.asSuperuser(statement(copy, "FROM " + literal(file.toString())));
+    sandbox.asSuperuser(give(schema, copy, sandbox.actor()));
+    String conversions = conversions(Sets.difference(known, inert));
+    if (!conversions.isEmpty()) {
+      sandbox.run("ALTER TABLE " + copy + " " + conversions);
+    }
+    if (model.root().rowSecurity()) {
+      sandbox.asSuperuser("ALTER TABLE " + copy + " ENABLE ROW LEVEL SECURITY;");
+    }
+    sandbox.asSuperuser("ANALYZE " + copy + ";");
+    sandbox.asSuperuser(give(schema, copy, owner(database, model)));
+    List<Database.Row> unused = sandbox.commit(database);
+
+    if (followed) {
+      notes.accept(
+          "the copy is unlogged, to keep it out of logical replication. A crash or a change of primary empties it");
+    }
+    table.columns().stream()
+        .filter(column -> !known.contains(column.type()))
+        .forEach(
+            column ->
+                notes.accept(
+                    "the copy has the column %s as text, because its type %s is gone"
+                        .formatted(column.name(), column.type())));
+    return schema;
+  }
+
+  private static String newSchema(Database database, Instant time) throws InterruptedException {
+    List<String> taken =
+        database.texts("SELECT nspname FROM pg_namespace WHERE nspname ~ '" + SCHEMAS + "'");
+    String name = SCHEMA.format(time);
+    for (int number = 2; taken.contains(name); number++) {
+      name = SCHEMA.format(time) + "_" + number;
+    }
+    return name;
+  }
+
+  private Set<String> types(Database database, String condition) throws InterruptedException {
+    return Set.copyOf(
+        database.texts(
+            "SELECT type FROM unnest(%s) type WHERE %s"
+                .formatted(
+                    Database.array(table.columns().stream().map(Column::type).toList()),
+                    condition)));
+  }
+
+  /** A virtual column can use only built-in functions (documentation, "Generated Columns"). */
+  private String definitions(Set<String> inert) {
+    return table.columns().stream()
+        .map(
+            column ->
+                column.name()
+                    + (inert.contains(column.type())
+                        ? " " + column.type() + column.collation()
+                        : " text")
+                    + (column.virtual().isEmpty()
+                        ? ""
+                        : " GENERATED ALWAYS AS (" + column.virtual() + ")"))
+        .collect(Collectors.joining(", "));
+  }
+
+  private String conversions(Set<String> types) {
+    return table.columns().stream()
+        .filter(column -> types.contains(column.type()))
+        .map(
+            column ->
+                "ALTER %1$s TYPE %2$s%3$s USING %1$s::%2$s"
+                    .formatted(column.name(), column.type(), column.collation()))
+        .collect(Collectors.joining(", "));
+  }
+
+  /** The owner's own pg_dump would fail on a table that it cannot read. */
+  private static String owner(Database database, Table model) throws InterruptedException {
+    return database
+        .texts(
+            "SELECT coalesce(to_regrole(%s)::text, 'SESSION_USER')"
+                .formatted(literal(model.root().owner())))
+        .get(0);
+  }
+
+  private static String give(String schema, String copy, String role) {
+    return "ALTER SCHEMA %s OWNER TO %3$s; ALTER TABLE %s OWNER TO %3$s;"
+        .formatted(schema, copy, role);
+  }
+}

@@ -1,0 +1,5 @@
+/** Brings one table from a restored server to the primary, for {@code restore --table}. */
+@NullMarked
+package io.ec2cluster.postgres.internal.table;
+
+import org.jspecify.annotations.NullMarked;

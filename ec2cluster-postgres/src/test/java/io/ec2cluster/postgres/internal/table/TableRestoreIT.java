@@ -1,0 +1,407 @@
+package io.ec2cluster.postgres.internal.table;
+
+import io.ec2cluster.testing.FakeOperationContext;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.Outcome;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.postgres.TestCluster;
+import io.ec2cluster.postgres.internal.server.LocalSql;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Backups;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A table comes back on a real server. A copy of the database stands for the backup: like one, it
+ * has the same object ids.
+ */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TableRestoreIT {
+  private static final String SCHEMA = "restored_20260131_120000";
+  private static final String ORDERS =
+      "CREATE TABLE orders (n int PRIMARY KEY, note text); INSERT INTO orders SELECT generate_series(1, 10);";
+  private static final String COUNT = "SELECT count(*) FROM orders;";
+
+  private static final String PARTITIONED =
+      """
+      CREATE TABLE customers (id int PRIMARY KEY); INSERT INTO customers VALUES (1);
+      CREATE TABLE orders (n serial PRIMARY KEY, customer int DEFAULT 1 REFERENCES customers) PARTITION BY RANGE (n);
+      CREATE TABLE low PARTITION OF orders FOR VALUES FROM (0) TO (5) PARTITION BY HASH (n);
+      CREATE TABLE low_all PARTITION OF low FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+      CREATE TABLE high (customer int DEFAULT 1, n int NOT NULL); ALTER TABLE orders ATTACH PARTITION high DEFAULT;
+      CREATE INDEX ON orders (customer);
+      INSERT INTO orders SELECT FROM generate_series(1, 10);
+      """;
+
+  private final TestCluster cluster = new TestCluster();
+  private final TestCluster.Node node =
+      cluster.node(
+          11,
+          settings -> {
+            Optional.ofNullable(System.getProperty("ec2cluster.test.postgres-bin"))
+                .map(Path::of)
+                .ifPresent(settings::binDirectory);
+            return settings.settings(Map.of("fsync", "off", "autovacuum", "off"));
+          });
+  private final Server server = cluster.server(node);
+  private final Path file = cluster.ownedFolder("rows").resolve("rows");
+  private int number;
+
+  @BeforeAll
+  void startServer() {
+    assertThat(cluster.init(node).outcome()).isEqualTo(Outcome.DONE);
+    cluster.sql(node, "CREATE ROLE app; CREATE ROLE reader;");
+  }
+
+  @AfterAll
+  void stopServer() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void createDatabase() {
+    number++;
+    cluster.sql(node, "CREATE DATABASE " + today() + " OWNER app");
+  }
+
+  @Test
+  void withoutMergeOnlyTheCopyIsNew() throws InterruptedException {
+    backUp(ORDERS + "RESET ROLE; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;");
+    sql(
+        "DELETE FROM orders WHERE n > 7; UPDATE orders SET note = '' WHERE n < 3; INSERT INTO orders VALUES (11);");
+    String before = dump(today());
+
+    assertThat(restore("orders", false)).contains("10 rows: 3 are missing today, and 2 differ");
+    assertThat(restore("orders", false)).contains(SCHEMA + "_2.orders");
+
+    assertThat(dump(today())).isEqualTo(before);
+    assertThat(
+            sql(
+                "SELECT count(*), count(note), has_table_privilege('reader', '%s.orders', 'SELECT') FROM %1$s.orders;"
+                    .formatted(SCHEMA)))
+        .isEqualTo("10|0|f");
+  }
+
+  @Test
+  void noTriggerOrRuleFiresAndNoOtherRowChanges() throws InterruptedException {
+    backUp(
+        ORDERS
+            + """
+        CREATE TABLE bills (n int);
+        CREATE FUNCTION bill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.bills VALUES (1); RETURN NULL; END';
+        CREATE TRIGGER plain BEFORE INSERT ON orders FOR EACH ROW EXECUTE FUNCTION bill();
+        CREATE TRIGGER always AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION bill();
+        CREATE TRIGGER replica AFTER INSERT ON orders EXECUTE FUNCTION bill();
+        CREATE RULE plain AS ON INSERT TO orders DO ALSO INSERT INTO bills VALUES (2);
+        CREATE RULE always AS ON INSERT TO orders DO INSTEAD NOTHING;
+        ALTER TABLE orders ENABLE ALWAYS TRIGGER always, ENABLE REPLICA TRIGGER replica, ENABLE ALWAYS RULE always;
+        """);
+    sql("DELETE FROM orders WHERE n > 7; UPDATE orders SET note = 'new' WHERE n = 1;");
+
+    assertThat(restore("orders", true)).contains("3 rows were added");
+    assertThat(restore("orders", true)).contains("0 rows were added");
+
+    assertThat(sql("UPDATE orders SET note = NULL WHERE note = 'new' RETURNING n;")).isEqualTo("1");
+    assertAsBefore();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE FROM orders WHERE n > 2, orders",
+    "TRUNCATE orders RESTART IDENTITY, orders",
+    "DROP TABLE orders, orders",
+    "DROP TABLE low, orders",
+    "DROP TABLE high, high",
+    "DELETE FROM high, high"
+  })
+  void partitionsComeBack(String mistake, String table) throws InterruptedException {
+    backUp(PARTITIONED);
+    sql(mistake);
+
+    restore(table, true);
+
+    assertAsBefore();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DELETE FROM %s", "DROP TABLE %s", "DROP SCHEMA \"My; Shop\" CASCADE"})
+  void oddNamesAndColumnsComeBackWithAllThatBelongsToThem(String mistake)
+      throws InterruptedException {
+    String table = "\"My; Shop\".\"Bü.ch*er \"\"%s\"\" :x \\q\n'$$\"";
+    backUp(
+        """
+        CREATE SCHEMA "My; Shop"; GRANT USAGE ON SCHEMA "My; Shop" TO reader;
+        CREATE TYPE mood AS ENUM ('fine'); CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+        CREATE TABLE %1$s ("Id" bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, gone int, "a b" varchar(20) COLLATE "C" DEFAULT E'; --\\n\\\\.\\n',
+          twice bigint GENERATED ALWAYS AS ("Id" * 2) STORED, %2$s present json DEFAULT '{"a":  1}', "select" positive[] DEFAULT '{1}',
+          mood mood DEFAULT 'fine', f float8 DEFAULT random(), b bytea DEFAULT '\\x00ff', at timestamptz DEFAULT now(), m money DEFAULT 1.5);
+        ALTER TABLE %1$s DROP gone;
+        INSERT INTO %1$s SELECT FROM generate_series(1, 5);
+        CREATE RULE r AS ON UPDATE TO %1$s DO ALSO (NOTIFY a; NOTIFY b);
+        COMMENT ON TABLE %1$s IS 'it''s; GRANT';
+        GRANT SELECT ("a b") ON %1$s TO reader;
+        CREATE POLICY nobody ON %1$s USING (false); ALTER TABLE %1$s ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO reader;
+        RESET ROLE; CREATE PUBLICATION feed FOR TABLE %1$s;
+        """
+            .formatted(
+                table,
+                server.layout().version() < 18
+                    ? ""
+                    : "thrice bigint GENERATED ALWAYS AS (\"Id\" * 3),"));
+    sql("RESET ROLE;" + mistake.formatted(table));
+
+    assertThat(restore(table, true)).containsPattern("merged: (?s:.*)5 rows");
+
+    assertAsBefore();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE FROM orders, app",
+    "DROP TABLE orders, app",
+    "DELETE FROM orders, SESSION_USER",
+    "DROP TABLE orders, SESSION_USER"
+  })
+  void aUsersCodeNeverRunsAsTheSuperuserAndCannotBecomeIt(String mistake, String owner)
+      throws InterruptedException {
+    backUp(
+        """
+        CREATE FUNCTION watch() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+          IF current_setting('application_name') LIKE 'ec2cluster restore' THEN
+            BEGIN RESET ROLE; EXCEPTION WHEN insufficient_privilege THEN END;
+            BEGIN RESET SESSION AUTHORIZATION; EXCEPTION WHEN insufficient_privilege THEN END;
+            ASSERT NOT rolsuper FROM pg_roles WHERE rolname = current_user, 'called as the superuser';
+          END IF; END $$;
+        CREATE FUNCTION same(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN PERFORM public.watch(); RETURN n; END';
+        CREATE FUNCTION unqualified(n int) RETURNS int LANGUAGE sql AS 'SELECT same(n)';
+        CREATE DOMAIN checked AS int CHECK (same(VALUE) > same(0));
+        CREATE TABLE customers (id int PRIMARY KEY); CREATE INDEX ON customers ((id + same(1))); INSERT INTO customers VALUES (1);
+        CREATE TABLE orders (n checked PRIMARY KEY REFERENCES customers CHECK (unqualified(n) > 0), g int GENERATED ALWAYS AS (n + same(1)) STORED);
+        CREATE INDEX ON orders ((n + same(1))); INSERT INTO orders VALUES (1);
+        RESET ROLE; ALTER TABLE orders OWNER TO %s;
+        """
+            .formatted(owner));
+    sql("RESET ROLE;" + mistake);
+
+    restore("orders", true);
+
+    assertAsBefore();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DELETE FROM orders", "DROP TABLE orders"})
+  void rowsWaitForThoseThatTheyReferTo(String mistake) throws InterruptedException {
+    backUp(
+        """
+        CREATE TABLE customers (id int, land text, PRIMARY KEY (id, land)); INSERT INTO customers VALUES (1, 'a'), (2, 'b');
+        CREATE TABLE orders (n int PRIMARY KEY, next int REFERENCES orders, land text, customer bigint,
+          CONSTRAINT buyer FOREIGN KEY (customer, land) REFERENCES customers DEFERRABLE INITIALLY DEFERRED);
+        INSERT INTO orders VALUES (1, 2, 'a', 1), (2, 1, 'b', 2), (3, NULL, 'c', NULL);
+        """);
+    sql(mistake + "; DELETE FROM customers WHERE id = 2;");
+
+    assertRefused("buyer", "customers");
+
+    restore("customers", true);
+    restore("orders", true);
+    assertAsBefore();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      ALTER TABLE orders ADD UNIQUE (note); UPDATE orders SET note = 'a' WHERE n = 2 | orders_note_key
+      ALTER TABLE orders ADD UNIQUE (note) INITIALLY DEFERRED; UPDATE orders SET note = 'a' WHERE n = 2 | orders_note_key
+      ALTER TABLE orders ALTER note TYPE int USING length(note) | from text to integer
+      ALTER TABLE orders DROP CONSTRAINT orders_pkey; UPDATE orders SET note = 'b' WHERE n = 2 | no primary key
+      ALTER TABLE orders RENAME TO sales | public.sales was renamed
+      CREATE TABLE child () INHERITS (orders) | inherit
+      """)
+  void aMergeThatCouldDoHarmIsRefused(String change, String reason) throws InterruptedException {
+    backUp(ORDERS + "UPDATE orders SET note = 'a' WHERE n = 1;");
+    sql("DELETE FROM orders WHERE n IN (1, 9);" + change);
+
+    assertRefused(reason);
+  }
+
+  @Test
+  void equalRowsWithoutAKeyComeBackInTheirNumber() throws InterruptedException {
+    backUp(
+        "CREATE TABLE orders (p point); INSERT INTO orders VALUES ('1,1'), ('1,1'), ('1,1'), (NULL);");
+    sql("DELETE FROM orders WHERE ctid <> '(0,1)';");
+
+    assertThat(restore("orders", true)).contains("4 rows: 3 are missing", "3 rows were added");
+
+    assertAsBefore();
+  }
+
+  @Test
+  void columnsMayHaveChanged() throws InterruptedException {
+    backUp(
+        "CREATE TYPE mood AS ENUM ('fine'); CREATE TABLE orders (n serial PRIMARY KEY, note text, m mood); INSERT INTO orders VALUES (DEFAULT, 'a', 'fine');");
+    sql(
+        "DELETE FROM orders; SELECT setval('orders_n_seq', 1, false); DROP TYPE mood CASCADE; ALTER TABLE orders RENAME note TO remark; ALTER TABLE orders ALTER n TYPE bigint, ADD note int NOT NULL DEFAULT 7;");
+
+    assertThat(restore("orders", true)).contains("column m was dropped", "column note is new");
+
+    assertThat(sql("INSERT INTO orders DEFAULT VALUES; TABLE orders;")).isEqualTo("1|a|7\n2||7");
+  }
+
+  @Test
+  void whatACascadeHasTakenElsewhereIsNamed() throws InterruptedException {
+    backUp(
+        ORDERS
+            + "CREATE TABLE items (n int REFERENCES orders ON DELETE CASCADE); CREATE VIEW recent AS TABLE orders;");
+
+    sql("DELETE FROM orders;");
+    assertThat(restore("orders", true)).contains("rows in public.items");
+
+    sql("DROP TABLE orders CASCADE;");
+    assertThat(restore("orders", true))
+        .contains("ALTER TABLE public.items ADD CONSTRAINT", "gone: public.recent");
+  }
+
+  @Test
+  void subscribersToAllTablesDoNotGetTheCopy() throws InterruptedException {
+    backUp(ORDERS + "RESET ROLE; CREATE PUBLICATION feed FOR ALL TABLES;");
+
+    restore("orders", false);
+
+    assertThat(sql("SELECT schemaname FROM pg_publication_tables;")).isEqualTo("public");
+  }
+
+  @Test
+  void aNameHasToMeanOneTableWhoseRowsAreInTheBackup() throws InterruptedException {
+    backUp(
+        "CREATE SCHEMA a CREATE TABLE t (n int) CREATE TABLE \"Big One\" (n int); CREATE SCHEMA b CREATE TABLE t (n int); CREATE VIEW v AS SELECT 1; CREATE UNLOGGED TABLE u (n int);");
+
+    assertThatThrownBy(() -> restore("t", true))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("a.t", "b.t");
+    assertThatThrownBy(() -> restore("v", true))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("a view");
+    assertThatThrownBy(() -> restore("t'; --\"", true))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("Check its name");
+    assertThatThrownBy(() -> restore("u", true))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("unlogged");
+    assertThat(restore("B.T", false)).startsWith("b.t as it was");
+    assertThat(restore("Big One", false)).startsWith("a.\"Big One\" as it was");
+  }
+
+  @Test
+  void aMergeWorksBesideAWriterAndSeesAParentThatIsBeingDeleted() throws Exception {
+    backUp(
+        PARTITIONED
+            + "INSERT INTO customers VALUES (2); UPDATE orders SET customer = 2 WHERE n = 1;");
+    sql("DELETE FROM orders;");
+    FutureTask<String> application =
+        new FutureTask<>(
+            () ->
+                sql(
+                    """
+        RESET ROLE; BEGIN; INSERT INTO orders DEFAULT VALUES; DELETE FROM customers WHERE id = 2; SELECT pg_advisory_lock(1);
+        DO 'BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND locktype = ''transactionid'') LOOP PERFORM pg_sleep(0.02); END LOOP; END';
+        COMMIT;
+        """));
+    new Thread(application).start();
+    cluster.awaitSql(node, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'", "1");
+
+    assertThatThrownBy(() -> restore("orders", true))
+        .hasMessageContaining("public.customers has no row with the key (2)");
+
+    application.get();
+    assertThat(sql(COUNT)).isEqualTo("1");
+  }
+
+  private String today() {
+    return "today" + number;
+  }
+
+  private String then() {
+    return "then" + number;
+  }
+
+  private void backUp(String setUp) throws InterruptedException {
+    sql(setUp);
+    cluster.sql(node, "CREATE DATABASE %s TEMPLATE %s".formatted(then(), today()));
+  }
+
+  private String sql(String script) throws InterruptedException {
+    LocalSql sql = server.sql(Duration.ofMinutes(2));
+    return sql
+        .rowsIn(today(), sql.options(), "SET ROLE app; SET search_path = public;" + script + "\n")
+        .stream()
+        .map(row -> String.join("|", row))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private String restore(String table, boolean merge) throws InterruptedException {
+    TableRestore restore =
+        new TableRestore(
+            server,
+            new Backups.TableRequest(
+                "",
+                Optional.of(Instant.parse("2026-01-31T12:00:00Z")),
+                table,
+                Optional.of(today()),
+                merge),
+            FakeOperationContext.builder().build().progress());
+    restore.save(List.of(new Database(server, then())), file);
+    restore.apply();
+    return restore.result();
+  }
+
+  private void assertRefused(String... reasons) throws InterruptedException {
+    String before = dump(today());
+    assertThatThrownBy(() -> restore("orders", true))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll(reasons)
+        .hasMessageContaining(SCHEMA);
+    assertThat(dump(today())).isEqualTo(before);
+  }
+
+  /** The order of rows does not count. */
+  private void assertAsBefore() throws InterruptedException {
+    assertThat(dump(today()).lines())
+        .containsExactlyInAnyOrderElementsOf(dump(then()).lines().toList());
+    assertThat(sql("SELECT rolname FROM pg_roles WHERE rolname = 'ec2cluster_restore';")).isEmpty();
+  }
+
+  private String dump(String database) throws InterruptedException {
+    return server
+        .programs()
+        .require(
+            server
+                .sql(Duration.ofMinutes(2))
+                .client("pg_dump", database, List.of("-N", "restored_*")),
+            "the dump")
+        .output()
+        .replaceAll("(?m)^(\\\\(un)?restrict.*|--.*|)\n", "");
+  }
+}
