@@ -29,7 +29,7 @@ final class DroppedTables {
   /** These need more than an owner's rights, and evaluate no expression of a user. */
   private static final Pattern PRIVILEGED =
       Pattern.compile(
-          "ALTER \\w+ \\S+ OWNER TO \\S+$|GRANT |REVOKE |(RE)?SET SESSION AUTHORIZATION|ALTER PUBLICATION |COMMENT ON |SECURITY LABEL ");
+          "ALTER \\w+ \\S+ OWNER TO \\S+$|GRANT |REVOKE |(RE)?SET SESSION AUTHORIZATION|COMMENT ON |SECURITY LABEL ");
 
   private static final String SCHEMAS =
       """
@@ -47,6 +47,28 @@ final class DroppedTables {
         FROM pg_constraint JOIN pg_class c ON c.oid = confrelid WHERE conrelid IN %1$s AND confrelid NOT IN %1$s AND conparentid = 0
       UNION SELECT 'EXECUTE', 'function', tgfoid::regprocedure::text, pronamespace::regnamespace, NULL
         FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE tgrelid IN %1$s AND NOT tgisinternal
+      """;
+
+  /** pg_dump leaves these two kinds out of a dump of single tables. */
+  private static final String STATISTICS =
+      """
+      SELECT pg_get_statisticsobjdef(oid) AS definition,
+        format('ALTER STATISTICS %%s.%%I OWNER TO %%s;', stxnamespace::regnamespace, stxname, stxowner::regrole) AS owner
+      FROM pg_statistic_ext WHERE stxrelid IN %s
+      """;
+
+  private static final String PUBLICATIONS =
+      """
+      SELECT format('SELECT %%L FROM pg_publication WHERE pubname = %%L \\gexec',
+          concat(format('ALTER PUBLICATION %%I ADD TABLE ONLY %%s', pubname, prrelid::regclass) %s), pubname)
+      FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid IN %s
+      """;
+
+  /** From version 15 on, a publication can choose columns and rows. */
+  private static final String FILTERS =
+      """
+      , (SELECT ' (' || string_agg(quote_ident(attname), ', ') || ')' FROM pg_attribute WHERE attrelid = prrelid AND attnum = ANY (prattrs)),
+        ' WHERE (' || pg_get_expr(prqual, prrelid) || ')'
       """;
 
   private static final String CREATE_BUILDER =
@@ -92,6 +114,14 @@ final class DroppedTables {
     for (Statement statement : DumpScript.parse(restored.dump(dropped.names(), "post-data"))) {
       dropped.sort(statement, dropped.indexes, parents);
     }
+    for (Database.Row statistics : restored.rows(STATISTICS.formatted(oids))) {
+      dropped.indexes.add(statistics.text("definition"));
+      dropped.privileged.add(statistics.text("owner"));
+    }
+    dropped.privileged.addAll(
+        restored.texts(
+            PUBLICATIONS.formatted(
+                restored.server().layout().version() >= 15 ? FILTERS : "", oids)));
     return dropped;
   }
 
@@ -104,7 +134,7 @@ final class DroppedTables {
   private void sort(Statement statement, List<String> section, List<String> parents) {
     String text = statement.text();
     if (statement.matches(PRIVILEGED)) {
-      privileged.add(text);
+      privileged.add(text + ";");
     } else if (statement.matches(FOREIGN_KEY)) {
       foreignKeys.add(text);
     } else if (statement.matches(STORAGE) || parents.stream().anyMatch(text::startsWith)) {
@@ -143,6 +173,24 @@ final class DroppedTables {
       lend(sandbox, need.text("privilege"), need.text("kind"), need.text("name"));
     }
     sandbox.runAs(BUILDER, tables);
+    setIfPublished(sandbox, "UNLOGGED");
+  }
+
+  /**
+   * A DROP does not reach subscribers, so they still have the rows, and would stop at the first
+   * that came again. They get neither the rows of an unlogged table nor its rewrite (documentation,
+   * "CREATE PUBLICATION").
+   */
+  private void setIfPublished(Sandbox sandbox, String persistence) {
+    sandbox.asSuperuser(
+        "SELECT EXISTS (TABLE pg_publication) AS published \\gset\n\\if :published");
+    sandbox.runAs(
+        BUILDER,
+        relations.stream()
+            .filter(Relation::hasRows)
+            .map(leaf -> "ALTER TABLE %s SET %s".formatted(leaf.name(), persistence))
+            .toList());
+    sandbox.asSuperuser("\\endif");
   }
 
   private static void lend(Sandbox sandbox, String privilege, String kind, String name) {
@@ -172,8 +220,9 @@ final class DroppedTables {
    * to.
    */
   void finish(Sandbox sandbox) {
+    setIfPublished(sandbox, "LOGGED");
     sandbox.runAs(BUILDER, foreignKeys);
-    privileged.forEach(statement -> sandbox.asSuperuser(statement + ";"));
+    privileged.forEach(sandbox::asSuperuser);
     sandbox.asSuperuser("DROP OWNED BY %1$s; DROP ROLE %1$s;".formatted(BUILDER));
   }
 }

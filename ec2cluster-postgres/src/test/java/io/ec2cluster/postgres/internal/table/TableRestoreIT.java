@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres.internal.table;
 
-import io.ec2cluster.testing.FakeOperationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Backups;
+import io.ec2cluster.testing.FakeOperationContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +60,8 @@ class TableRestoreIT {
             Optional.ofNullable(System.getProperty("ec2cluster.test.postgres-bin"))
                 .map(Path::of)
                 .ifPresent(settings::binDirectory);
-            return settings.settings(Map.of("fsync", "off", "autovacuum", "off"));
+            return settings.settings(
+                Map.of("fsync", "off", "autovacuum", "off", "wal_level", "logical"));
           });
   private final Server server = cluster.server(node);
   private final Path file = cluster.ownedFolder("rows").resolve("rows");
@@ -157,6 +158,7 @@ class TableRestoreIT {
         ALTER TABLE %1$s DROP gone;
         INSERT INTO %1$s SELECT FROM generate_series(1, 5);
         CREATE RULE r AS ON UPDATE TO %1$s DO ALSO (NOTIFY a; NOTIFY b);
+        CREATE STATISTICS "My; Shop".related ON f, at FROM %1$s;
         COMMENT ON TABLE %1$s IS 'it''s; GRANT';
         GRANT SELECT ("a b") ON %1$s TO reader;
         CREATE POLICY nobody ON %1$s USING (false); ALTER TABLE %1$s ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
@@ -284,13 +286,22 @@ class TableRestoreIT {
         .contains("ALTER TABLE public.items ADD CONSTRAINT", "gone: public.recent");
   }
 
-  @Test
-  void subscribersToAllTablesDoNotGetTheCopy() throws InterruptedException {
-    backUp(ORDERS + "RESET ROLE; CREATE PUBLICATION feed FOR ALL TABLES;");
+  @ParameterizedTest
+  @CsvSource({"DELETE FROM orders WHERE n > 7, 3", "DROP TABLE orders, 0", "DROP TABLE low, 0"})
+  void subscribersGetOnlyTheRowsThatTheyLack(String mistake, String inserts)
+      throws InterruptedException {
+    backUp(PARTITIONED + "RESET ROLE; CREATE PUBLICATION feed FOR ALL TABLES;");
+    sql(
+        mistake
+            + "; RESET ROLE; SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput');");
 
-    restore("orders", false);
+    restore("orders", true);
 
-    assertThat(sql("SELECT schemaname FROM pg_publication_tables;")).isEqualTo("public");
+    assertThat(
+            sql(
+                "RESET ROLE; SELECT count(*) FROM pg_logical_slot_get_binary_changes(current_database(), NULL, NULL, 'proto_version', '1', 'publication_names', 'feed') WHERE data LIKE 'I%';"))
+        .isEqualTo(inserts);
+    assertAsBefore();
   }
 
   @Test
