@@ -61,6 +61,14 @@ public record RestoreOptions(
   }
 
   private static void requireName(String option, String name) {
+    // Java puts this character in the place of bytes that the locale does not have.
+    if (name.indexOf('\uFFFD') >= 0) {
+      throw new InvalidSettingException(
+          option,
+          "found "
+              + SafeText.of(name)
+              + ", expected characters of this shell's locale. Put LC_ALL=C.UTF-8 before the command");
+    }
     if (name.isBlank() || name.indexOf('\0') >= 0) {
       throw new InvalidSettingException(
           option, "found " + SafeText.of(name) + ", expected the name of a " + option);

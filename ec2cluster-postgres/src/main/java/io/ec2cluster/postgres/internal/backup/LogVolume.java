@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class LogVolume {
   /** Empty if a folder beside it would not be on its volume. */
   private static Optional<Path> oldFolder(Path link) {
     try {
-      Path folder = link.toRealPath();
+      Path folder = OwnedFiles.resolve(link);
       return Files.getAttribute(folder, "unix:dev")
               .equals(Files.getAttribute(folder.resolveSibling(""), "unix:dev"))
           ? Optional.of(folder)
