@@ -4,6 +4,7 @@ import io.ec2cluster.cli.DocumentedProgram;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.config.DocumentedSetting;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +22,11 @@ class OfferedTest {
   @Test
   void everyCommandAndOptionIsStillThere() throws IOException {
     Promise.assertKept("commands", program.offeredCommands());
+  }
+
+  @Test
+  void everyParameterAndOutputOfATemplateIsStillThere() throws IOException {
+    Promise.assertKept("templates", OfferedTemplates.lines(Path.of("deploy")));
   }
 
   @Test

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,14 +33,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 class UpgradeUnderWritesIT {
   private static final Path EARLIER = Path.of(System.getProperty("ec2cluster.test.earlier", ""));
-  private static final String LATEST = "e12adad7";
+  private static final String LATEST = "15f93a47";
+  private static final String LAST_WITH_FORMAT_1 = "e12adad7";
   private static final int OK = 200;
 
   private final int agentPort = LoopbackPorts.free();
   private final Map<Node, ToolRun> agents = new HashMap<>();
 
   @ParameterizedTest
-  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true"})
+  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true", "15f93a47, true"})
   void writesGoOnAndAReplicaTakesOverOnceAllNodesAreArmed(String version, boolean armed)
       throws Exception {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\"}".formatted(agentPort);
@@ -77,7 +77,7 @@ class UpgradeUnderWritesIT {
           }
         }
         nodes.awaitSuccess(second, "failover");
-        if (version.equals(LATEST)) {
+        if (version.equals(LAST_WITH_FORMAT_1)) {
           moveToTheTable(nodes, first, second);
         }
         assertThat(nodes.server(first.data())).as("never restarted").isPresent().isEqualTo(server);
@@ -97,18 +97,19 @@ class UpgradeUnderWritesIT {
     assertThat(nodes.awaitSuccess(primary, "status").toString()).contains("lease move --to table");
     nodes.run(primary, "lease", "move", "--to", "table").expect(0);
 
-    nodes.launcher(replica, EARLIER.resolve(LATEST).resolve("ec2cluster"));
+    nodes.launcher(replica, EARLIER.resolve(LAST_WITH_FORMAT_1).resolve("ec2cluster"));
     nodes.run(replica, "promote", "--force").expect(3);
     nodes.launcher(replica, Tool.launcher());
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({LAST_WITH_FORMAT_1, LATEST})
   @Tag("full")
-  void anEarlierPrimaryHandsOverToAnUpgradedReplica() throws IOException {
+  void anEarlierPrimaryHandsOverToAnUpgradedReplica(String version) throws IOException {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort))) {
       Node first = nodes.node(11);
       Node second = nodes.node(12);
-      nodes.launcher(first, EARLIER.resolve(LATEST).resolve("ec2cluster"));
+      nodes.launcher(first, EARLIER.resolve(version).resolve("ec2cluster"));
       for (Node node : List.of(first, second)) {
         nodes.init(node).expect(0);
         agents.put(node, nodes.start(node, "agent"));
