@@ -26,7 +26,7 @@ final class SsmParameters {
   /** Six random characters follow the name (Secrets Manager User Guide, "What's in a secret"). */
   private static final Pattern ARN =
       Pattern.compile(
-          "arn:[a-z-]{1,20}:secretsmanager:([a-z0-9-]{1,30}):([0-9]{12}):secret:([^:]{1,512})-[A-Za-z0-9]{6}");
+          "arn:[a-z-]{1,20}:secretsmanager:([a-z0-9-]{1,30}):([0-9]{12}):secret:([^:]{1,512})-[A-Za-z0-9]{6}(|:AWSPREVIOUS)");
 
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
@@ -92,7 +92,7 @@ final class SsmParameters {
     return arn.matches()
             && metadata.get().region().equals(Optional.of(arn.group(1)))
             && metadata.get().account().equals(Optional.of(arn.group(2)))
-        ? arn.group(3)
+        ? arn.group(3) + arn.group(4)
         : nameOrArn;
   }
 

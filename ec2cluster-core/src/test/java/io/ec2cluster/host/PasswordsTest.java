@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,46 @@ class PasswordsTest {
     assertThatThrownBy(() -> passwords().current(KEY, SECRET))
         .isInstanceOf(UsageException.class)
         .hasMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void aNewMemberLogsInWithTheVersionBeforeOnceThatCanBeRead() throws IOException {
+    Path previous = store(login("member_clone", "second")).resolveSibling("db:AWSPREVIOUS");
+    Files.createDirectory(previous);
+    assertThat(passwords().keptOf("member", KEY, SECRET)).isEmpty();
+
+    Files.delete(previous);
+    Files.writeString(previous, login("member", "first"));
+
+    assertThat(members().current()).isEmpty();
+    assertThat(members().kept()).isEqualTo(Secret.of("first"));
+  }
+
+  @Test
+  void membersFollowASecretThatHasNeverNamedThem() throws IOException {
+    store(login("admin", "first"));
+
+    assertThat(members().current()).contains(Secret.of("first"));
+    assertThat(members().kept()).isEqualTo(Secret.of("first"));
+  }
+
+  @Test
+  void aPasswordThatWasReplacedByOneWithoutANameNeverComesBack() throws IOException {
+    for (String value : List.of(login("app", "first"), "second", login("app_clone", "third"))) {
+      store(value);
+      assertThat(passwords().current(KEY, SECRET)).isPresent();
+    }
+
+    assertThat(passwords().keptOf("app", KEY, SECRET)).isEmpty();
+    assertThat(passwords().currentOf("app", KEY, SECRET)).isEmpty();
+  }
+
+  private MembersPassword members() {
+    return new MembersPassword(passwords(), "member", KEY, SECRET);
+  }
+
+  private static String login(String user, String password) {
+    return "{\"username\": \"%s\", \"password\": \"%s\"}".formatted(user, password);
   }
 
   private Path store(String value) throws IOException {

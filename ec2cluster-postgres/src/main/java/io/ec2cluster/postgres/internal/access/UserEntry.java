@@ -61,7 +61,7 @@ record UserEntry(String name, PostgresSettings.User user, Passwords passwords) i
   Optional<Secret> password() {
     String setting = UserPasswords.setting(name);
     return user.password()
-        .map(reference -> passwords.kept(setting, reference))
+        .flatMap(reference -> passwords.keptOf(name, setting, reference))
         .or(() -> user.passwordFile().map(file -> PasswordFile.read(setting + "-file", file)));
   }
 }

@@ -5,6 +5,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.host.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
@@ -14,6 +15,7 @@ import io.ec2cluster.spi.StepContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -41,7 +43,7 @@ public final class UserPasswords {
   /** The password that a user's entry leads to now. */
   public Optional<Secret> declared(String name, PostgresSettings.User user) {
     return user.password()
-        .flatMap(reference -> server.passwords().current(setting(name), reference))
+        .flatMap(reference -> server.passwords().currentOf(name, setting(name), reference))
         .or(() -> new UserEntry(name, user, server.passwords()).password());
   }
 
@@ -64,14 +66,28 @@ public final class UserPasswords {
 
   private boolean areSet() throws InterruptedException {
     RoleAndDatabaseCatalog catalog = RoleAndDatabaseCatalog.get(server);
-    return references.entrySet().stream()
-        .allMatch(
-            user ->
-                server
-                    .passwords()
-                    .current(setting(user.getKey()), user.getValue())
-                    .filter(password -> catalog.hasPassword(user.getKey(), password))
-                    .isPresent());
+    for (Map.Entry<String, PasswordReference> user : references.entrySet()) {
+      if (!isSet(user.getKey(), user.getValue(), catalog)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isSet(String name, PasswordReference reference, RoleAndDatabaseCatalog catalog)
+      throws InterruptedException {
+    Optional<Secret> password = server.passwords().current(setting(name), reference);
+    if (password.isEmpty()) {
+      return false;
+    }
+    String owner = server.passwords().owner(reference).orElse(name);
+    return Objects.equals(reference, references.get(owner))
+        ? catalog.hasPassword(owner, password.get())
+        : isAlternate(owner, name) && new AlternateUser(server, name).hasPassword(password.get());
+  }
+
+  private boolean isAlternate(String owner, String name) {
+    return owner.equals(Passwords.alternate(name)) && !server.settings().users().containsKey(owner);
   }
 
   private void set(StepContext step) throws InterruptedException {
@@ -80,7 +96,19 @@ public final class UserPasswords {
       String name = user.getKey();
       Optional<Secret> password =
           catalog.hasRole(name) ? current(name, user.getValue(), step) : Optional.empty();
-      if (password.isEmpty() || catalog.hasPassword(name, password.get())) {
+      if (password.isEmpty()) {
+        continue;
+      }
+      String owner = server.passwords().owner(user.getValue()).orElse(name);
+      if (isAlternate(owner, name)) {
+        new AlternateUser(server, name).setPassword(password.get(), step);
+      } else if (!Objects.equals(user.getValue(), references.get(owner))) {
+        server
+            .passwords()
+            .mismatch(name, user.getValue())
+            .ifPresent(why -> step.notDone("the user '" + name + "' gets no new password: " + why));
+      }
+      if (!owner.equals(name) || catalog.hasPassword(name, password.get())) {
         continue;
       }
       // Whoever may change the cluster's configuration must not get a shell.

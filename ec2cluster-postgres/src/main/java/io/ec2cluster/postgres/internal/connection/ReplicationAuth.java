@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.connection;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.host.MembersPassword;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.host.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
@@ -48,7 +49,7 @@ public final class ReplicationAuth {
   /** The configured password, if there is one. The login in use may still have an earlier one. */
   public Optional<Secret> password() {
     if (settings.password().isPresent()) {
-      return Optional.of(passwords.kept(REFERENCE, settings.password().get()));
+      return byReference().map(MembersPassword::kept);
     }
     return settings
         .passwordFile()
@@ -62,13 +63,22 @@ public final class ReplicationAuth {
   }
 
   /**
-   * The password by reference that its store has now; empty without a reference, or during an
-   * outage.
+   * The password by reference that its store has now; empty without a reference, during an outage,
+   * or while it is that of another user.
    *
    * @throws UsageException if the reference cannot be used
    */
   public Optional<Secret> currentPassword() {
-    return settings.password().flatMap(reference -> passwords.current(REFERENCE, reference));
+    return byReference().flatMap(MembersPassword::current);
+  }
+
+  /** Empty without a reference. */
+  public Optional<MembersPassword> byReference() {
+    return settings
+        .password()
+        .map(
+            reference ->
+                new MembersPassword(passwords, settings.replicationUser(), REFERENCE, reference));
   }
 
   /** Refuses a configuration with which no replica could ever connect. */

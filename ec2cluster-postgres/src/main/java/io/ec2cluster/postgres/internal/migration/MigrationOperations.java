@@ -2,7 +2,9 @@ package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.postgres.MigrateEndOptions;
@@ -91,6 +93,7 @@ public final class MigrationOperations {
 
   private Plan start(MigrateStartOptions options) throws InterruptedException {
     Clusters.Found source = Clusters.find(options.from(), password(options));
+    options.password().ifPresent(reference -> requireOwner(source.endpoint().user(), reference));
     boolean reverse = options.reverse() || source.cluster().isPresent();
     Migration.Method method =
         options.offline()
@@ -104,6 +107,14 @@ public final class MigrationOperations {
         source.cluster().map(migration::withSourceCluster).orElse(migration),
         source.endpoint(),
         sides -> new StartPlan(sides, options).plan());
+  }
+
+  private void requireOwner(String user, PasswordReference reference) {
+    Optional<String> mismatch = server.passwords().mismatch(user, reference);
+    if (mismatch.isPresent()) {
+      throw new UsageException(
+          "--password: " + mismatch.get() + ". To log in as its user, name that in --from");
+    }
   }
 
   private Optional<Secret> password(MigrateStartOptions options) {

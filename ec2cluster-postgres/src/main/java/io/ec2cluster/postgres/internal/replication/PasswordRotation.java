@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.MembersPassword;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
@@ -83,6 +84,7 @@ public final class PasswordRotation {
   private void follow(StepContext step) throws InterruptedException {
     Optional<Secret> current = server.auth().currentPassword();
     server.passwords().outage().ifPresent(step::notDone);
+    server.auth().byReference().flatMap(MembersPassword::mismatch).ifPresent(step::notDone);
     server.login().write();
     Optional<ServerState> state =
         server.login().rotates() ? ServerState.reply(server).answer() : Optional.empty();

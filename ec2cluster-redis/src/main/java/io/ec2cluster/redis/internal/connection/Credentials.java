@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.connection;
 
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.host.MembersPassword;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.host.Passwords;
 import io.ec2cluster.redis.RedisSettings;
@@ -94,19 +95,28 @@ public final class Credentials {
   }
 
   /**
-   * The password by reference that its store has now; empty without a reference, or during an
-   * outage.
+   * The password by reference that its store has now; empty without a reference, during an outage,
+   * or while it is that of another user.
    *
    * @throws io.ec2cluster.UsageException if the reference cannot be used
    */
   public Optional<Secret> currentPassword() {
-    return settings.password().flatMap(reference -> passwords.current(REFERENCE, reference));
+    return byReference().flatMap(MembersPassword::current);
+  }
+
+  /** Empty without a reference. */
+  public Optional<MembersPassword> byReference() {
+    return settings
+        .password()
+        .map(
+            reference ->
+                new MembersPassword(passwords, settings.adminUser(), REFERENCE, reference));
   }
 
   /** The password of the settings. The one in use may still be an earlier one. */
   public Optional<Secret> configuredPassword() {
     if (settings.password().isPresent()) {
-      return Optional.of(passwords.kept(REFERENCE, settings.password().get()));
+      return byReference().map(MembersPassword::kept);
     }
     return settings
         .passwordFile()

@@ -3,9 +3,10 @@ package io.ec2cluster.redis.internal.server;
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.config.Secret;
+import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.host.Passwords;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
@@ -14,11 +15,14 @@ import io.ec2cluster.redis.internal.format.ConfTokenizer;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The users of {@code redis.users}. Redis does not replicate users, so each node writes them into
@@ -59,17 +63,79 @@ public final class ApplicationUsers {
   /** Reads the users' passwords. */
   public List<AclUser> wanted() {
     return server.settings().users().entrySet().stream()
-        .map(entry -> user(entry.getKey(), entry.getValue()))
+        .flatMap(entry -> users(entry.getKey(), entry.getValue()))
         .toList();
   }
 
-  private AclUser user(String name, RedisSettings.User user) {
-    Secret password =
-        user.password()
-            .map(reference -> server.passwords().kept(setting(name), reference))
-            .orElseGet(() -> PasswordFile.read(setting(name) + "-file", user.passwordFile()));
+  private Stream<AclUser> users(String name, RedisSettings.User user) {
     List<String> own = user.rules().isEmpty() ? USUAL_RIGHTS : user.rules();
-    return AclUser.of(name, password, user.admin() ? ADMIN_RIGHTS : own);
+    List<String> rights = user.admin() ? ADMIN_RIGHTS : own;
+    if (user.password().isEmpty()) {
+      return Stream.of(
+          AclUser.of(
+              name, PasswordFile.read(setting(name) + "-file", user.passwordFile()), rights));
+    }
+    List<String> rules = Stream.concat(Stream.of("on"), rights.stream()).toList();
+    return logins(name, user.password().get()).entrySet().stream()
+        .map(login -> new AclUser(login.getKey(), rules).withHashes(login.getValue()));
+  }
+
+  /**
+   * The hashes of a user's password, and of its alternate's once the secret has named that. A user
+   * of whose password the secret tells nothing keeps what it has.
+   */
+  private Map<String, Set<String>> logins(String name, PasswordReference reference) {
+    Map<String, Set<String>> logins = new LinkedHashMap<>();
+    logins.put(
+        name,
+        hashes(name, name, reference)
+            .or(() -> new AclFile(server).find(name).map(AclUser::hashes))
+            .orElse(Set.of()));
+    String alternate = Passwords.alternate(name);
+    if (server.passwords().owner(reference).isPresent() && !isConfigured(alternate)) {
+      hashes(alternate, name, reference).ifPresent(hashes -> logins.put(alternate, hashes));
+    }
+    return logins;
+  }
+
+  private Optional<Set<String>> hashes(String login, String entry, PasswordReference reference) {
+    return server
+        .passwords()
+        .keptOf(login, setting(entry), reference)
+        .map(AclUser::hashRule)
+        .map(Set::of);
+  }
+
+  private boolean isConfigured(String name) {
+    RedisSettings settings = server.settings();
+    return settings.users().containsKey(name)
+        || settings.adminUser().equals(name)
+        || settings.replicationUser().equals(Optional.of(name));
+  }
+
+  private Optional<PasswordReference> reference(String name) {
+    return Optional.ofNullable(server.settings().users().get(name))
+        .flatMap(RedisSettings.User::password);
+  }
+
+  /** A note for each user whose secret, as it was last read, names somebody who does not get it. */
+  public List<String> mismatches() {
+    return server.settings().users().keySet().stream()
+        .flatMap(name -> reference(name).flatMap(reference -> mismatch(name, reference)).stream())
+        .toList();
+  }
+
+  private Optional<String> mismatch(String name, PasswordReference reference) {
+    return server
+        .passwords()
+        .owner(reference)
+        .filter(
+            owner ->
+                isConfigured(owner)
+                    ? !reference(owner).equals(Optional.of(reference))
+                    : !owner.equals(Passwords.alternate(name)))
+        .flatMap(any -> server.passwords().mismatch(name, reference))
+        .map(why -> "the user '" + name + "' gets no new password: " + why);
   }
 
   private static String setting(String user) {
@@ -152,6 +218,7 @@ public final class ApplicationUsers {
   private boolean havePasswords() {
     fetchPasswords();
     return server.passwords().outage().isEmpty()
+        && mismatches().isEmpty()
         && server.settings().users().keySet().stream()
             .allMatch(name -> withNewPassword(name).isEmpty());
   }
@@ -160,39 +227,53 @@ public final class ApplicationUsers {
   private void setPasswords(StepContext step) {
     for (String name : server.settings().users().keySet()) {
       try {
-        Optional<AclUser> changed = withNewPassword(name);
-        if (changed.isPresent()) {
-          setPassword(changed.get());
-          step.note("the user '" + name + "' has its new password");
+        for (AclUser changed : withNewPassword(name)) {
+          setPassword(changed);
+          step.note("the user '" + changed.name() + "' has its new password");
         }
       } catch (UsageException | EnvironmentException failed) {
         // One password that cannot be read must not hold up the others.
         step.notDone("the user '" + name + "' keeps its password: " + failed.getMessage());
       }
     }
+    mismatches().forEach(step::notDone);
     server.passwords().outage().ifPresent(step::notDone);
   }
 
-  /** Empty unless the file has the user, and the store another password for it. */
-  private Optional<AclUser> withNewPassword(String name) {
+  /** Empty unless the file has the user, and the store another password for it or its alternate. */
+  private List<AclUser> withNewPassword(String name) {
     AclFile file = new AclFile(server);
-    return Optional.ofNullable(server.settings().users().get(name))
-        .flatMap(RedisSettings.User::password)
-        .flatMap(reference -> server.passwords().current(setting(name), reference))
+    return reference(name)
+        .filter(reference -> server.passwords().current(setting(name), reference).isPresent())
+        .stream()
+        .flatMap(reference -> logins(name, reference).entrySet().stream())
         .flatMap(
-            password ->
-                file.find(name).map(user -> user.withHashes(Set.of(AclUser.hashRule(password)))))
-        .filter(user -> !file.find(name).map(AclUser::hashes).equals(Optional.of(user.hashes())));
+            login ->
+                file
+                    .find(login.getKey())
+                    .or(() -> file.find(name))
+                    .map(
+                        like ->
+                            new AclUser(login.getKey(), like.rules()).withHashes(login.getValue()))
+                    .stream())
+        .filter(
+            user -> !file.find(user.name()).map(AclUser::hashes).equals(Optional.of(user.hashes())))
+        .toList();
   }
 
   /** The file comes last, because it shows a later run what is left to do. */
   private void setPassword(AclUser user) {
+    AclFile file = new AclFile(server);
+    if (file.find(user.name()).isEmpty()) {
+      file.requireNotElsewhere("redis.users, " + user.name(), user);
+      applyToServer(List.of(user));
+    }
     try (ServerConnection connection = server.open()) {
       connection.setPasswords(user);
     } catch (ServerException refused) {
       throw new EnvironmentException(refused.text(), refused);
     }
-    new AclFile(server).put(List.of(user));
+    file.put(List.of(user));
   }
 
   private void applyToServer(List<AclUser> users) {

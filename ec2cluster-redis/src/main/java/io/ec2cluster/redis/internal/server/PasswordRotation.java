@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.MembersPassword;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
@@ -75,6 +76,7 @@ public final class PasswordRotation {
   private void follow(StepContext step) throws InterruptedException {
     Optional<Secret> current = server.access().currentPassword();
     server.passwords().outage().ifPresent(step::notDone);
+    server.access().byReference().flatMap(MembersPassword::mismatch).ifPresent(step::notDone);
     if (current.isEmpty()) {
       return;
     }

@@ -22,7 +22,11 @@ final class UserSteps {
     return Step.named("set the passwords")
         .description("Create the users of redis.users, and let nobody in without a password")
         .check(step -> hasUsers() && guard.gaps().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
-        .action(step -> apply());
+        .action(
+            step -> {
+              apply();
+              users.mismatches().forEach(step::notDone);
+            });
   }
 
   void apply() throws InterruptedException {
