@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrations that succeed, on real servers. */
 @Tag("ci")
@@ -93,6 +95,91 @@ class MigrationIT {
     assertThatThrownBy(() -> servers.sql(servers.source, SHOP, "SELECT 1"))
         .hasMessageContaining("not currently accepting connections");
     servers.assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--reverse", "--offline"})
+  @Tag("full")
+  void defaultsOfTheOwnerChangeNoValue(String method) {
+    servers.useSuperuser();
+    servers.asApp(
+        servers.source,
+        """
+        CREATE TABLE kinds AS SELECT 1 AS id, '€' AS sign, pi(), interval '-1 day -2 hours' AS span,
+          to_timestamp(86000) AS moment, ARRAY[NULL] AS nulls, 'part'::xml;
+        ALTER TABLE kinds ADD PRIMARY KEY (id);
+        CREATE MATERIALIZED VIEW days AS SELECT extract(day FROM moment) FROM kinds;
+        """
+            + UsersDefaults.of(SHOP));
+
+    if (!method.equals("--offline")) {
+      assertThat(servers.start(3, method).message()).contains("role=app", "RESET role");
+      servers.asApp(servers.source, "ALTER DATABASE shop RESET role");
+    }
+    servers.start(0, method);
+    servers.switchOver(0);
+
+    servers.sql(servers.target, "postgres", "ALTER DATABASE shop RESET ALL");
+    assertThat(
+            servers.asApp(
+                servers.target,
+                "SELECT concat_ws(' ', sign, pi = pi(), span, (TABLE days)) FROM kinds"))
+        .isEqualTo("€ t -1 days -02:00:00 2");
+    assertThat(servers.asApp(servers.target, "SELECT count(*) FROM pg_db_role_setting"))
+        .isEqualTo("0");
+  }
+
+  @Test
+  @Tag("full")
+  void superuserRunsNoFunctionOfAUserOnTheSourceAndThoseOfTheCopyAreNamed() {
+    servers.useSuperuser();
+    servers.asApp(
+        servers.source,
+        UsersDefaults.TRIPWIRE
+            + """
+            CREATE FUNCTION on_source() RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
+              IF inet_server_addr() = '%s' AND current_setting('application_name') ~ 'ec2cluster migrate' THEN
+                PERFORM public.tripwire();
+              END IF;
+              RETURN 0;
+            END $$;
+            CREATE FUNCTION audit() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM public.on_source(); END';
+            CREATE TABLE keyless (n int);
+            ALTER TABLE keyless REPLICA IDENTITY FULL;
+            CREATE INDEX ON keyless ((n + on_source()));
+            REVOKE SELECT ON keyless FROM app;
+            """
+                .formatted(servers.source.address()));
+    servers.sql(
+        servers.source,
+        SHOP,
+        "CREATE EVENT TRIGGER audit ON ddl_command_start EXECUTE FUNCTION audit()");
+
+    assertThat(servers.run(servers.target, "start", servers.startOptions(), true).toString())
+        .contains("public.on_source() of app");
+    assertThat(servers.start(0).notes())
+        .anyMatch(note -> note.contains("public.on_source() of app"));
+    assertThat(
+            servers.sql(
+                servers.target,
+                SHOP,
+                "SELECT tableowner FROM pg_tables WHERE tablename = 'marker'"))
+        .isEqualTo(TestCluster.serverUser());
+    servers.switchOver(0);
+
+    assertThat(servers.asApp(servers.target, "SELECT has_table_privilege('keyless', 'SELECT')"))
+        .isEqualTo("f");
+  }
+
+  @Test
+  @Tag("full")
+  void recordIsNotKeptInASchemaOfAUser() {
+    servers.sql(
+        servers.target,
+        "postgres",
+        "CREATE ROLE app; CREATE SCHEMA ec2cluster_migration AUTHORIZATION app");
+
+    assertThat(servers.start(3).message()).contains("belongs to 'app', expected a superuser");
   }
 
   @Test

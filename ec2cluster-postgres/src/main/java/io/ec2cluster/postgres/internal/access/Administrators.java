@@ -19,10 +19,6 @@ import java.util.stream.Stream;
 final class Administrators {
   private static final String GROUP = "ec2cluster_admin";
 
-  private static final String MIGHTY =
-      MachineAccess.conditionOr(
-          "mighty.rolreplication OR mighty.oid IN (SELECT oid FROM admin) OR mighty.rolcreaterole AND mighty.oid NOT IN (SELECT oid FROM member)");
-
   /**
    * Lists the statements that are still needed, in their order. An administrator can become each
    * user whose data it works on, so one that leads to the operating system or to other roles'
@@ -30,7 +26,6 @@ final class Administrators {
    */
   private static final String CHANGES =
       """
-      SET search_path = pg_catalog;
       WITH admin AS (SELECT * FROM pg_roles WHERE rolname = ANY (ARRAY[%2$s]::name[])),
       team AS (SELECT oid FROM pg_roles WHERE rolname = '%1$s'),
       member AS (
@@ -43,7 +38,10 @@ final class Administrators {
         SELECT rolname FROM pg_roles r
         WHERE EXISTS (TABLE admin)
           AND rolname = ANY (ARRAY['pg_monitor', 'pg_signal_backend', %3$s]::name[])
-          AND NOT %6$s)
+          AND NOT %6$s
+          AND NOT EXISTS (SELECT FROM pg_roles other WHERE pg_has_role(r.oid, other.oid, 'MEMBER')
+            AND (other.oid IN (SELECT oid FROM admin)
+              OR other.rolcreaterole AND other.oid NOT IN (SELECT oid FROM member))))
       SELECT statement FROM (
         SELECT 1, 'CREATE ROLE %1$s;' WHERE EXISTS (TABLE admin) AND NOT EXISTS (TABLE team)
         UNION ALL
@@ -83,7 +81,7 @@ final class Administrators {
             literals(Stream.concat(users.keySet().stream(), owners)),
             createsUsers ? WITH_USERS : "NOCREATEROLE",
             createsUsers,
-            MIGHTY);
+            MachineAccess.condition(server.layout().version()));
     return server.sql().rows(question).stream().map(row -> String.join("\t", row)).toList();
   }
 

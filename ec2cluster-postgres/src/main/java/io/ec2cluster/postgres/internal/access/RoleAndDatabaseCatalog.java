@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 final class RoleAndDatabaseCatalog {
   private static final String QUESTION =
       """
-      SET search_path = pg_catalog;
       SELECT 'role', rolname, rolcanlogin, rolpassword, %s
       FROM pg_authid r
       WHERE rolname = ANY (ARRAY[%s]::name[]);
@@ -30,12 +29,12 @@ final class RoleAndDatabaseCatalog {
 
   /** Asks the server, and fails if it does not answer. */
   static RoleAndDatabaseCatalog get(Server server) throws InterruptedException {
-    return new RoleAndDatabaseCatalog(server.sql().rows(question(server.settings())));
+    return new RoleAndDatabaseCatalog(server.sql().rows(question(server)));
   }
 
   /** Asks the server; empty if it does not answer. */
   static Optional<RoleAndDatabaseCatalog> find(Server server) throws InterruptedException {
-    return server.sql().ask(question(server.settings())).answer().map(RoleAndDatabaseCatalog::new);
+    return server.sql().ask(question(server)).answer().map(RoleAndDatabaseCatalog::new);
   }
 
   /** That of a server that initdb has just made. */
@@ -44,11 +43,12 @@ final class RoleAndDatabaseCatalog {
         List.of(List.of("role", server.layout().user(), "t", "", "t")));
   }
 
-  private static String question(PostgresSettings settings) {
+  private static String question(Server server) {
+    PostgresSettings settings = server.settings();
     Stream<String> owners =
         settings.databases().values().stream().flatMap(database -> database.owner().stream());
     return QUESTION.formatted(
-        MachineAccess.condition(),
+        MachineAccess.condition(server.layout().version()),
         literals(Stream.concat(settings.users().keySet().stream(), owners)),
         literals(settings.databases().keySet().stream()));
   }

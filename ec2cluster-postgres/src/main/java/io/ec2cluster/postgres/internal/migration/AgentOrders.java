@@ -79,9 +79,6 @@ public final class AgentOrders implements Forwarding {
   }
 
   private List<List<String>> ask(String sql) throws InterruptedException {
-    return server
-        .get()
-        .sql()
-        .probeOrFail("BEGIN; SET LOCAL search_path = pg_catalog;\n" + sql + "; COMMIT;");
+    return server.get().sql().probeOrFail("BEGIN;\n" + sql + "; COMMIT;");
   }
 }

@@ -1,12 +1,14 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import com.google.common.collect.Sets;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -29,6 +31,26 @@ final class Comparison {
       SELECT hash & 65535, count(*), sum(hash) FROM (
         SELECT unnest(ARRAY[hashtextextended(ROW(%s)::text COLLATE "C", 0)%s]) AS hash FROM ONLY %s t
       ) hashes GROUP BY 1
+      """;
+
+  /**
+   * Even planning a query calls functions in the table's indexes (source, {@code
+   * RelationGetIndexExpressions}). So a superuser reads as the owner, in a function that no RESET
+   * ROLE can leave. An owner need not have the rights to read its own table.
+   */
+  private static final String AS_OWNER =
+      """
+      CREATE FUNCTION pg_temp.buckets() RETURNS TABLE (bucket bigint, hashes bigint, total numeric)
+        LANGUAGE sql SECURITY DEFINER AS %s;
+      """;
+
+  private static final String TO_OWNER =
+      """
+      SELECT format(concat('ALTER FUNCTION pg_temp.buckets OWNER TO %1$s;',
+          CASE WHEN NOT has_schema_privilege(relowner, relnamespace, 'USAGE') THEN 'GRANT USAGE ON SCHEMA %2$s TO %1$s;' END,
+          CASE WHEN NOT has_table_privilege(relowner, oid, 'SELECT') THEN 'GRANT SELECT ON %3$s TO %1$s;' END),
+        relowner::regrole, relnamespace::regnamespace, oid::regclass)
+      FROM pg_class WHERE current_setting('is_superuser')::boolean AND oid =
       """;
 
   private final Site writer;
@@ -77,11 +99,13 @@ final class Comparison {
             ? ""
             : ", hashtextextended(ROW(%s)::text COLLATE \"C\", 1)".formatted(table.key());
     String query = QUERY.formatted(table.columns(), key, table.name());
+    Optional<String> onWriter = findSetUp(writer, table, query);
+    Optional<String> onFollower = findSetUp(follower, table, query);
     catchUp.run(step);
     Background<List<List<String>>> ofWriter =
-        Background.start(() -> writer.rows(database, query, Site.LONG));
+        Background.start(() -> buckets(writer, onWriter, query));
     try {
-      Set<List<String>> ofFollower = new HashSet<>(follower.rows(database, query, Site.LONG));
+      Set<List<String>> ofFollower = new HashSet<>(buckets(follower, onFollower, query));
       return Sets.symmetricDifference(ofFollower, new HashSet<>(ofWriter.await(Site.LONG))).stream()
           .map(row -> row.get(0))
           .collect(Collectors.toCollection(HashSet::new));
@@ -90,5 +114,22 @@ final class Comparison {
     } finally {
       ofWriter.cancel();
     }
+  }
+
+  /** Empty where the user is no superuser. */
+  private Optional<String> findSetUp(Site site, Table table, String query)
+      throws InterruptedException {
+    return site
+        .column(database, TO_OWNER + SqlQuoting.literal(table.name()) + "::regclass")
+        .stream()
+        .findFirst()
+        .map(toOwner -> AS_OWNER.formatted(SqlQuoting.literal(query)) + toOwner + "\n");
+  }
+
+  private List<List<String>> buckets(Site site, Optional<String> setUp, String query)
+      throws InterruptedException {
+    return setUp.isPresent()
+        ? site.rowsAfter(database, setUp.get(), "SELECT * FROM pg_temp.buckets()")
+        : site.rows(database, query, Site.LONG);
   }
 }

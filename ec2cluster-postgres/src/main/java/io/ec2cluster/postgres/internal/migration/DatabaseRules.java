@@ -255,13 +255,16 @@ final class DatabaseRules {
         "Add a primary key" + OR_OFFLINE);
   }
 
-  /** DISTINCT needs the same operators as a subscriber that looks for a row. */
+  /**
+   * DISTINCT needs the same operators as a subscriber that looks for a row. The table's type stands
+   * in for it, because a plan would call the functions in its indexes.
+   */
   private boolean isComparable(Table table) throws InterruptedException {
     try {
       if (!table.columns().isEmpty()) {
         site.execute(
             database,
-            "SELECT DISTINCT %s FROM ONLY %s t WHERE false"
+            "SELECT DISTINCT %s FROM (SELECT (NULL::%s).*) t WHERE false"
                 .formatted(table.columns(), table.name()));
       }
       return true;
@@ -298,6 +301,23 @@ final class DatabaseRules {
           "Add 'host all %s ADDRESS scram-sha-256' with the source's addresses to postgres.hba"
               .formatted(Migration.PREFIX));
     }
+  }
+
+  /**
+   * The servers open a subscription's sessions themselves, so these take the role that the database
+   * or the user has as its default.
+   */
+  void checkDefaultRole() throws InterruptedException {
+    rule(
+        "replication would lose its rights by the default settings",
+        """
+        SELECT setting FROM pg_db_role_setting, unnest(setconfig) setting
+        WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+          AND (setrole = 0 OR pg_get_userbyid(setrole) = session_user)
+          AND setting IN (SELECT 'role=' || rolname FROM pg_roles WHERE NOT pg_has_role(oid, session_user, 'USAGE'))
+        """,
+        "Remove them with ALTER DATABASE or ALTER ROLE ... RESET role, and set them for the applications' roles instead"
+            + OR_OFFLINE);
   }
 
   /** A table is copied by one statement, and begun anew each time that it fails. */

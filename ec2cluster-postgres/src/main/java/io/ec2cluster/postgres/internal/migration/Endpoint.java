@@ -13,6 +13,7 @@ import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.Conninfo;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -147,8 +148,12 @@ record Endpoint(
             .with("connect_timeout", CONNECT_SECONDS)
             // wal_receiver_timeout does not cover the first copy of a table.
             .with(Keepalives.WHILE_RECEIVING)
-            // Values travel as text. From version 15 on a subscriber asks for these forms itself.
-            .with("options", "-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3");
+            // Values travel as text, which the subscriber reads in its own encoding and currency.
+            .with(
+                "options",
+                SessionOptions.of(SessionOptions.OLDEST)
+                    .without(List.of("client_encoding", "lc_monetary"))
+                    .parameter());
     return password.map(secret -> plain.with("password", secret.reveal())).orElse(plain);
   }
 

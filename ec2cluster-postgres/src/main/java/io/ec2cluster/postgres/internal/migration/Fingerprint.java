@@ -64,6 +64,7 @@ record Fingerprint(Map<String, String> parts) {
           FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
           WHERE datname = current_database()
             AND NOT (setrole = 0 AND starts_with(setting, 'default_transaction_read_only='))
+            AND NOT (%s)
         %s)
       SELECT part, sum(hashtextextended(line COLLATE "C", 0))::text FROM item GROUP BY part
       UNION ALL SELECT 'timeline', left(pg_walfile_name(pg_current_wal_lsn()), 8)
@@ -102,7 +103,9 @@ record Fingerprint(Map<String, String> parts) {
                         .formatted(one.getValue(), one.getKey()))
             .collect(Collectors.joining());
     return new Fingerprint(
-        site.rows(database, QUERY.formatted(Table.IN_USER_SCHEMA, whole)).stream()
+        site
+            .rows(database, QUERY.formatted(Table.IN_USER_SCHEMA, WorkerSettings.OURS, whole))
+            .stream()
             .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1))));
   }
 

@@ -62,8 +62,9 @@ final class Link {
   void subscribe(Endpoint login, boolean copyData) throws InterruptedException {
     subscriber.executeUnrecorded(
         database,
-        "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (enabled = false, create_slot = false, copy_data = %s)"
-            .formatted(name, literal(login.conninfo(database).text()), publication, copyData));
+        WorkerSettings.setting(subscriber, database)
+            + "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (enabled = false, create_slot = false, copy_data = %s)"
+                .formatted(name, literal(login.conninfo(database).text()), publication, copyData));
   }
 
   void changeLogin(Endpoint login) throws InterruptedException {
@@ -93,7 +94,8 @@ final class Link {
     if (isSubscribed()) {
       disable();
       subscriber.execute(database, "ALTER SUBSCRIPTION " + name + " SET (slot_name = NONE)");
-      subscriber.execute(database, "DROP SUBSCRIPTION " + name);
+      subscriber.execute(
+          database, WorkerSettings.resetting(database) + "DROP SUBSCRIPTION " + name);
     }
   }
 

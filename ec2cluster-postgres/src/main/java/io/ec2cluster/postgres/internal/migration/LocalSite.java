@@ -23,15 +23,27 @@ final class LocalSite implements Site {
     return "this cluster";
   }
 
-  /**
-   * COPY escapes the tabs and line ends in values. The first column keeps a row from being empty.
-   */
   @Override
   public List<List<String>> rows(String database, String query, Duration timeout)
       throws InterruptedException {
+    return copyOut(database, "", query, timeout);
+  }
+
+  @Override
+  public List<List<String>> rowsAfter(String database, String setUp, String query)
+      throws InterruptedException {
+    return copyOut(database, "BEGIN;\n" + setUp, query, LONG);
+  }
+
+  /**
+   * COPY escapes the tabs and line ends in values. The first column keeps a row from being empty.
+   */
+  private List<List<String>> copyOut(
+      String database, String preamble, String query, Duration timeout)
+      throws InterruptedException {
     return run(
             database,
-            "",
+            preamble,
             "COPY (SELECT 1, * FROM (" + query + ") answer) TO STDOUT (NULL '');",
             timeout)
         .stream()
@@ -80,7 +92,6 @@ final class LocalSite implements Site {
     return "BEGIN;\n" + statements + ";\nCOMMIT;";
   }
 
-  /** As a replica's session it fires none of the ordinary event triggers that were copied. */
   private List<List<String>> run(String database, String preamble, String script, Duration timeout)
       throws InterruptedException {
     return server
@@ -90,7 +101,7 @@ final class LocalSite implements Site {
             server.sql().options().without(OF_USERS),
             "\\o /dev/null\n"
                 + Site.session(server.layout().version())
-                + "SET session_replication_role = replica;\n"
+                + WITHOUT_TRIGGERS
                 + ("SET application_name = " + literal(application) + ";\n")
                 + preamble
                 + "\\o\n"

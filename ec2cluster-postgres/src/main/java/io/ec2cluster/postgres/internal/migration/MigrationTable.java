@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import io.ec2cluster.RefusedException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -13,7 +15,7 @@ final class MigrationTable {
   /** A revision can be inserted only once, so a late write of a command that has given up fails. */
   private static final String WRITE =
       """
-      CREATE SCHEMA IF NOT EXISTS %1$s;
+      CREATE SCHEMA %6$s %1$s;
       CREATE TABLE IF NOT EXISTS %2$s (revision bigint PRIMARY KEY, fields jsonb);
       REVOKE ALL ON SCHEMA %1$s FROM PUBLIC;
       ALTER TABLE %2$s ENABLE ROW LEVEL SECURITY;
@@ -28,7 +30,7 @@ final class MigrationTable {
   }
 
   Optional<Migration> find() throws InterruptedException {
-    if (!target.holds("to_regclass('" + TABLE + "') IS NOT NULL")) {
+    if (!hasSchema() || !target.holds("to_regclass('" + TABLE + "') IS NOT NULL")) {
       return Optional.empty();
     }
     return Optional.of(
@@ -53,8 +55,24 @@ final class MigrationTable {
             TABLE,
             next.revision(),
             Site.array(next.fields().keySet()),
-            Site.array(next.fields().values())));
+            Site.array(next.fields().values()),
+            changed.revision() > 0 || hasSchema() ? "IF NOT EXISTS" : ""));
     return next;
+  }
+
+  /** Whoever may create schemas could otherwise read the passwords, or plant a view. */
+  private boolean hasSchema() throws InterruptedException {
+    List<List<String>> owners =
+        target.rows(
+            Site.MAINTENANCE,
+            "SELECT rolname, rolsuper FROM pg_namespace JOIN pg_roles r ON r.oid = nspowner WHERE nspname = '%s'"
+                .formatted(Migration.PREFIX));
+    if (!owners.isEmpty() && !owners.get(0).get(1).equals("t")) {
+      throw new RefusedException(
+          "the schema %s in the database '%s' of %s belongs to '%s', expected a superuser: drop or rename it"
+              .formatted(Migration.PREFIX, Site.MAINTENANCE, target.name(), owners.get(0).get(0)));
+    }
+    return !owners.isEmpty();
   }
 
   void delete() throws InterruptedException {

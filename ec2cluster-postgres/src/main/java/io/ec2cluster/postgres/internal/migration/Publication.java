@@ -45,6 +45,14 @@ final class Publication {
                     .collect(Collectors.joining())));
   }
 
+  /** The copy of the source's user could otherwise put its own code in the marker's place. */
+  void takeOver() throws InterruptedException {
+    site.execute(
+        database,
+        "ALTER SCHEMA %1$s OWNER TO CURRENT_USER; ALTER TABLE %1$s.marker OWNER TO CURRENT_USER"
+            .formatted(name));
+  }
+
   boolean exists() throws InterruptedException {
     return !site.rows(database, "SELECT 1 FROM pg_publication WHERE pubname = " + literal(name))
         .isEmpty();

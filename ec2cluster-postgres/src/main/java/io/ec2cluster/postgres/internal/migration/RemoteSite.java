@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,6 +82,13 @@ final class RemoteSite implements Site, AutoCloseable {
     }
   }
 
+  /** The statements of one message are one transaction, which an error also ends. */
+  @Override
+  public List<List<String>> rowsAfter(String database, String setUp, String query)
+      throws InterruptedException {
+    return rows(database, setUp + query + "; BEGIN; ROLLBACK", LONG);
+  }
+
   @Override
   public void execute(String database, String statements, Duration timeout)
       throws InterruptedException {
@@ -112,6 +120,10 @@ final class RemoteSite implements Site, AutoCloseable {
     Connection session = ServerConnection.connect(properties(database));
     try {
       read(session, Site.session(session.getMetaData().getDatabaseMajorVersion()));
+      if (Objects.equals(
+          session.unwrap(PGConnection.class).getParameterStatus("is_superuser"), "on")) {
+        read(session, WITHOUT_TRIGGERS);
+      }
       String found =
           read(session, "SELECT system_identifier FROM pg_control_system()").get(0).get(0);
       if (!system.orElse(found).equals(found)) {
@@ -169,7 +181,11 @@ final class RemoteSite implements Site, AutoCloseable {
     List<List<String>> rows = new ArrayList<>();
     try (Statement statement = session.createStatement()) {
       statement.setEscapeProcessing(false);
-      if (statement.execute(sql)) {
+      boolean hasRows = statement.execute(sql);
+      while (!hasRows && statement.getUpdateCount() >= 0) {
+        hasRows = statement.getMoreResults();
+      }
+      if (hasRows) {
         ResultSet result = statement.getResultSet();
         while (result.next()) {
           List<String> row = new ArrayList<>();

@@ -67,9 +67,6 @@ final class Roles {
       FROM pg_auth_members m GROUP BY member, roleid
       """;
 
-  private static final String MIGHTY =
-      "SELECT rolname FROM pg_roles r WHERE " + MachineAccess.conditionOr("mighty.rolreplication");
-
   private static final String NAMES =
       "SELECT rolname FROM pg_roles WHERE NOT starts_with(rolname, 'pg_')";
 
@@ -138,7 +135,12 @@ final class Roles {
             "REVOKE %s FROM %s CASCADE".formatted(identifier(row.get(1)), identifier(row.get(0))));
       }
     }
-    Set<String> mighty = Set.copyOf(target.column(Site.MAINTENANCE, MIGHTY));
+    Set<String> mighty =
+        Set.copyOf(
+            target.column(
+                Site.MAINTENANCE,
+                "SELECT rolname FROM pg_roles r WHERE "
+                    + MachineAccess.condition(sides.server().layout().version())));
     for (List<String> row : source.rows(Site.MAINTENANCE, MEMBERSHIPS)) {
       if (!ofSource.contains(row.get(0)) || mighty.contains(row.get(0))) {
         continue;

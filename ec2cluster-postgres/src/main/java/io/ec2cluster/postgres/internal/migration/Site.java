@@ -30,6 +30,9 @@ interface Site {
   /** For statements whose time depends on the amount of data. */
   Duration LONG = Duration.ofDays(7);
 
+  /** Keeps a superuser's statements from firing ordinary triggers and event triggers. */
+  String WITHOUT_TRIGGERS = "SET session_replication_role = replica;\n";
+
   /**
    * The settings that the queries of users may rely on. A session sets them only after its login,
    * so that RESET gives the database's own values.
@@ -65,6 +68,10 @@ interface Site {
   default List<List<String>> rows(String database, String query) throws InterruptedException {
     return rows(database, query, SHORT);
   }
+
+  /** The rows of a long query that needs statements before it. All of it is rolled back. */
+  List<List<String>> rowsAfter(String database, String setUp, String query)
+      throws InterruptedException;
 
   /** Runs statements as one transaction. */
   void execute(String database, String statements, Duration timeout) throws InterruptedException;

@@ -34,6 +34,7 @@ final class StartPlan {
   private final Sides sides;
   private final MigrateStartOptions options;
   private final Problems problems = new Problems();
+  private final List<String> warnings = new ArrayList<>();
 
   StartPlan(Sides sides, MigrateStartOptions options) {
     this.sides = sides;
@@ -103,11 +104,13 @@ final class StartPlan {
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
     if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
       toCopy.add(database);
+      OwnersCode.findWarning(sides.source(), database).ifPresent(warnings::add);
       checkReplaceable(database);
     }
     if (!options.offline()) {
       rules.checkContents();
       rules.checkTimeouts();
+      rules.checkDefaultRole();
       rules.checkTables(Table.all(sides.source(), database));
     }
   }
@@ -161,6 +164,12 @@ final class StartPlan {
 
   private List<Step> steps(Set<String> databases, Set<String> toCopy, boolean all) {
     List<Step> steps = new ArrayList<>();
+    if (!warnings.isEmpty()) {
+      steps.add(
+          Step.named("name the owners' functions")
+              .description(String.join(". ", warnings))
+              .action(step -> warnings.forEach(step::note)));
+    }
     steps.add(
         Step.named("record the migration")
             .description(
@@ -242,6 +251,9 @@ final class StartPlan {
     Fingerprint ofSource = Fingerprint.of(sides.source(), database);
     step.progress("copying the schema");
     new Dump(sides.server(), sides.source()).copySchema(database);
+    if (!options.offline()) {
+      sides.publication(sides.target(), copy).takeOver();
+    }
     Fence fence = new Fence(sides.target(), database);
     fence.makeReadOnly();
     // A session from before would go on writing.
