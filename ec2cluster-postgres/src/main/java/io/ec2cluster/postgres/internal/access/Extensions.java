@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
@@ -100,13 +99,8 @@ public final class Extensions {
         continue;
       }
       try {
-        server
-            .sql(server.startTimeout())
-            .administerIn(
-                extension.database(),
-                "CREATE EXTENSION IF NOT EXISTS "
-                    + SqlQuoting.identifier(extension.name())
-                    + " CASCADE;");
+        ExtensionScript.run(
+            server.sql(server.startTimeout()), extension.database(), extension.name());
         step.note("created " + extension.title());
       } catch (EnvironmentException failed) {
         report(extension, failed, step);

@@ -23,7 +23,6 @@ final class HbaRules {
    */
   private static final String ADMISSION =
       """
-      SET search_path = pg_catalog;
       WITH rule AS (
         SELECT row_number() OVER () AS place, *,
           CASE WHEN netmask IS NOT NULL THEN address::inet & netmask::inet END AS network

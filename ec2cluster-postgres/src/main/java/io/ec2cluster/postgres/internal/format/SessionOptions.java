@@ -54,8 +54,6 @@ public final class SessionOptions {
           .put("client_min_messages", "warning")
           // Where tables go.
           .put("default_tablespace", "")
-          // With enable_seqscan = off, a query of the catalogs looks costly enough to be compiled.
-          .put("jit", "off")
           .buildOrThrow();
 
   private final ImmutableMap<String, String> values;
@@ -67,6 +65,8 @@ public final class SessionOptions {
   /** For any role. A server refuses a login that names a setting of a later major version. */
   public static SessionOptions of(int version) {
     return new SessionOptions(ALWAYS)
+        // With enable_seqscan = off, a query of the catalogs looks costly enough to be compiled.
+        .withIf(version >= 11, "jit", "off")
         .withIf(version >= 12, "default_table_access_method", "heap")
         .withIf(version >= 14, "idle_session_timeout", "0")
         .withIf(version >= 17, "transaction_timeout", "0");

@@ -81,8 +81,12 @@ final class Session {
     if (reported != null) {
       return reported.equals("on");
     }
-    try (Statement statement = opened.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {
+    try (Statement statement = opened.createStatement()) {
+      // A standby refuses a default of serializable. The application's session stays as it is.
+      statement.execute(
+          "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT pg_catalog.pg_is_in_recovery(); COMMIT");
+      statement.getMoreResults();
+      ResultSet row = statement.getResultSet();
       return row.next() && row.getBoolean(1);
     }
   }

@@ -19,7 +19,6 @@ final class MemberRoles {
 
   private static final String QUESTION =
       """
-      SET search_path = pg_catalog;
       SELECT 'role', rolname, rolpassword, shobj_description(oid, 'pg_authid') FROM pg_authid
       WHERE rolname IN (%1$s) AND rolcanlogin AND rolpassword IS NOT NULL;
       SELECT 'sender', usename, application_name, state FROM pg_stat_replication

@@ -48,9 +48,6 @@ public final class LocalSql {
       ) AS quiet (name, value) USING (name);
       """;
 
-  private static final String UNDELAYED =
-      "SET synchronous_commit = local;\nSET default_transaction_read_only = off;\n";
-
   private final PostgresLayout layout;
   private final ServerPrograms programs;
   private final ServerProcesses processes;
@@ -159,7 +156,7 @@ public final class LocalSql {
    * guesses can be tested, so the server is told not to record them.
    */
   public void administer(String sql) throws InterruptedException {
-    rows(UNRECORDED + UNDELAYED + sql + "\n");
+    administerIn(ServerConnection.DATABASE, UNRECORDED + sql);
   }
 
   /**
@@ -173,14 +170,17 @@ public final class LocalSql {
         + "\n";
   }
 
-  /** Like {@link #administer}, in another database and with its schema {@code public}. */
+  /** Changes any database without waiting for a replica, and fires no ordinary event trigger. */
   public void administerIn(String database, String sql) throws InterruptedException {
-    rows(connect(database) + "SET search_path = public;\n" + UNDELAYED + sql + "\n");
+    rowsIn(
+        database,
+        options().with("synchronous_commit", "local").with("session_replication_role", "replica"),
+        sql + "\n");
   }
 
   /** Runs statements in one transaction, without a result. */
   public void execute(String sql) throws InterruptedException {
-    rows("BEGIN;\n" + sql + "\nCOMMIT;\n");
+    rowsIn(ServerConnection.DATABASE, options(), "BEGIN;\n" + sql + "\nCOMMIT;\n");
   }
 
   private CommandResult psql(String sql) throws InterruptedException {
@@ -269,11 +269,6 @@ public final class LocalSql {
                         + " has no Unix socket, which ec2cluster needs: remove unix_socket_directories = '' from its settings"));
   }
 
-  /** The time-outs that protect a server from its clients must not end our sessions. */
-  public static String options(int version) {
-    return SessionOptions.ofSuperuser(version).forDumps().parameter();
-  }
-
   private static List<List<String>> rows(CommandResult result) {
     return Splitter.on('\n')
         .omitEmptyStrings()
@@ -283,8 +278,12 @@ public final class LocalSql {
   }
 
   /** A server that starts or stops says "the database system is ..." (SQL state 57P03). */
+  public static boolean isStartingOrStopping(String error) {
+    return error.contains("the database system is ");
+  }
+
   static boolean mayBeSetUpWrongly(int exitCode, String error) {
-    return exitCode == NO_CONNECTION && !error.contains("the database system is ");
+    return exitCode == NO_CONNECTION && !isStartingOrStopping(error);
   }
 
   private EnvironmentException failed(CommandResult result) {

@@ -131,12 +131,13 @@ public final class Promotion {
 
   private void awaitPromoted(StepContext step) throws InterruptedException {
     RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
+    PromotionProbe probe = new PromotionProbe(server, step);
     try {
       step.await(
           "the server to leave recovery",
           server.startTimeout(),
           "postgres.start-timeout",
-          () -> hasEnded() || Interruptible.ask(() -> isPromotedDespite(conflicts)));
+          () -> hasEnded() || Interruptible.ask(() -> isPromotedDespite(conflicts, probe)));
     } catch (DeadlineException late) {
       throw new DeadlineException(
           what()
@@ -155,9 +156,10 @@ public final class Promotion {
     }
   }
 
-  private boolean isPromotedDespite(RecoveryConflicts conflicts) throws InterruptedException {
+  private boolean isPromotedDespite(RecoveryConflicts conflicts, PromotionProbe probe)
+      throws InterruptedException {
     conflicts.resolve();
-    return isPromoted();
+    return server.data().preparedRole() == Role.PRIMARY && probe.hasLeftRecovery();
   }
 
   private boolean hasEnded() {
@@ -221,11 +223,12 @@ public final class Promotion {
   private boolean isInRecovery(StepContext step) throws InterruptedException {
     Optional<ServerState> state = state();
     if (state.isEmpty()) {
+      PromotionProbe probe = new PromotionProbe(server, step);
       step.await(
           "the server to answer",
           server.startTimeout(),
           "postgres.start-timeout",
-          () -> Interruptible.ask(this::state).isPresent());
+          () -> Interruptible.ask(probe::state).isPresent());
       state = state();
     }
     return state.map(ServerState::inRecovery).orElse(true);

@@ -107,11 +107,12 @@ public final class VerifySteps {
     try {
       return server.sql().rows(WRITE);
     } catch (EnvironmentException notYet) {
+      PromotionProbe probe = new PromotionProbe(server, step);
       step.await(
           "the server to leave recovery",
           server.startTimeout(),
           "postgres.start-timeout",
-          () -> Interruptible.ask(() -> ServerState.isPrimary(server)));
+          () -> Interruptible.ask(probe::hasLeftRecovery));
       return server.sql().rows(WRITE);
     }
   }

@@ -43,6 +43,14 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
       """
           .formatted(APPLICATION);
 
+  /**
+   * Wins over the defaults of parameter group, database and role: a replica refuses serializable
+   * transactions, and a user's view must not stand in for pg_stat_activity.
+   */
+  private static final String OPTIONS =
+      "-c role=none -c search_path=pg_catalog,pg_temp -c local_preload_libraries="
+          + " -c default_transaction_isolation=read\\ committed -c statement_timeout=0 -c lock_timeout=0";
+
   private static final int ATTEMPTS = 3;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final String TIMEOUT_SECONDS = "10";
@@ -103,6 +111,7 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
     PGProperty.LOGIN_TIMEOUT.set(properties, TIMEOUT_SECONDS);
     PGProperty.SOCKET_TIMEOUT.set(properties, TIMEOUT_SECONDS);
     PGProperty.APPLICATION_NAME.set(properties, APPLICATION);
+    PGProperty.OPTIONS.set(properties, OPTIONS);
     PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "10");
     Connection connection = new Driver().connect("jdbc:postgresql://", properties);
     if (connection == null) {

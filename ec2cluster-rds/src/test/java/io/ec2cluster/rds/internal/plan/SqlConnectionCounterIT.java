@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,23 @@ class SqlConnectionCounterIT {
     assertThatThrownBy(() -> count("curious"))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("GRANT pg_monitor TO curious");
+  }
+
+  @Test
+  void defaultsAndViewsOfUsersHideNoClient() throws SQLException, InterruptedException {
+    server.role("misled", "IN ROLE pg_monitor, curious");
+    try (Connection client = server.connect("owner");
+        Statement statement = client.createStatement()) {
+      statement.execute(
+          """
+          CREATE VIEW public.pg_stat_activity AS TABLE pg_catalog.pg_stat_activity LIMIT 0;
+          GRANT SELECT ON public.pg_stat_activity TO PUBLIC;
+          ALTER ROLE misled SET search_path = public, pg_catalog;
+          ALTER ROLE misled SET role = curious;
+          """);
+
+      assertThat(count("misled")).isPositive();
+    }
   }
 
   @Test
