@@ -185,7 +185,7 @@ class HostsBenchmark {
     Cluster cluster =
         new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
     Host desk = cluster.nodesBut(cluster.awaitAll()).get(0);
-    desk.runAsOperator("ec2cluster config get >/root/first.yaml");
+    desk.runAsOperator("ec2cluster config get | sed 1d >/root/first.yaml");
     for (int round = 0; round < ROUNDS; round++) {
       String size = (5 + round) + "MB";
       desk.run("sed 's/settings: {/&work_mem: %s, /' /root/first.yaml >/root/next".formatted(size));

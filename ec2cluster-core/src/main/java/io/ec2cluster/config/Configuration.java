@@ -105,8 +105,10 @@ public final class Configuration {
    */
   public Configuration withShared(String name, String text, List<SharedKey> ofEngine) {
     Problems problems = new Problems();
-    ConfigNode.Mapping shared = ConfigurationFile.parse(name, text, problems);
-    new SharedKeys(cluster.engine().orElse(""), ofEngine).check(shared, problems);
+    SharedKeys keys = new SharedKeys(cluster.engine().orElse(""), ofEngine);
+    ConfigNode.Mapping shared =
+        keys.normalized(ConfigurationFile.parse(name, text, problems), problems);
+    keys.check(shared, problems);
     problems.throwIfAny(SUBJECT);
     return bound(file, folder, SharedKeys.merged(written, shared, problems), scope, problems);
   }

@@ -44,6 +44,14 @@ public interface Maintenance {
   void check(Assignment assignment) throws InterruptedException;
 
   /**
+   * The part of {@link #check} that needs no other member and fetches no password. {@code config
+   * apply} uses it for a version that is not stored yet, also in a dry run. Nothing by default.
+   *
+   * @throws io.ec2cluster.UsageException if the server would refuse the configuration
+   */
+  default void checkValues() throws InterruptedException {}
+
+  /**
    * Writes the settings, and makes the running server take those that need no restart. If the
    * server refuses one, it keeps the old settings.
    */

@@ -1,5 +1,7 @@
 package io.ec2cluster.spi;
 
+import io.ec2cluster.config.SharedKey;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,6 +18,25 @@ public interface RoleEngine extends EngineModule {
    */
   default Optional<Backups> backups(OperationContext context) {
     return Optional.empty();
+  }
+
+  /**
+   * Keys and values that earlier releases have stored, and that {@link #sharedKeys} now refuses.
+   * Such versions still open, but no change may add one of them. None by default.
+   */
+  default List<SharedKey> formerSharedKeys() {
+    return List.of();
+  }
+
+  /**
+   * What {@code config apply} says about a change beside its difference; nothing by default. Asks
+   * no server.
+   *
+   * @param before the engine's section in the current version
+   * @param after that in the new one
+   */
+  default ChangeEffects effects(Record before, Record after) {
+    return new ChangeEffects(List.of(), List.of());
   }
 
   /** True, because a node has one role at a time. */

@@ -9,6 +9,7 @@ import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.postgres.internal.access.PostgresChangeEffects;
 import io.ec2cluster.postgres.internal.access.PostgresSharedKeys;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.migration.MigrationOperations;
@@ -20,6 +21,7 @@ import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.ChangeEffects;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
@@ -133,6 +135,16 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public List<SharedKey> sharedKeys() {
     return PostgresSharedKeys.all();
+  }
+
+  @Override
+  public List<SharedKey> formerSharedKeys() {
+    return PostgresSharedKeys.former();
+  }
+
+  @Override
+  public ChangeEffects effects(Record before, Record after) {
+    return PostgresChangeEffects.of((PostgresSettings) before, (PostgresSettings) after);
   }
 
   @Override

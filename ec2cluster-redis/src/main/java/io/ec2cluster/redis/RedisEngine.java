@@ -14,10 +14,12 @@ import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
+import io.ec2cluster.redis.internal.server.RedisChangeEffects;
 import io.ec2cluster.redis.internal.server.RedisSharedKeys;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.PasswordRefresh;
 import io.ec2cluster.spi.Backups;
+import io.ec2cluster.spi.ChangeEffects;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
@@ -92,6 +94,16 @@ public final class RedisEngine implements RoleEngine {
   @Override
   public List<SharedKey> sharedKeys() {
     return RedisSharedKeys.all();
+  }
+
+  @Override
+  public List<SharedKey> formerSharedKeys() {
+    return RedisSharedKeys.former();
+  }
+
+  @Override
+  public ChangeEffects effects(Record before, Record after) {
+    return RedisChangeEffects.of((RedisSettings) before, (RedisSettings) after);
   }
 
   @Override

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(900)
 class ClusterConfigIT {
   private static final String STARTED = "SELECT pg_postmaster_start_time()";
+  private static final String SECRET = "signs-the-tokens";
   private static final String SMALL = "shared_buffers: 16MB";
   private static final String LARGE = "shared_buffers: 24MB";
 
@@ -98,6 +99,13 @@ class ClusterConfigIT {
   private static String text(String settings, String... more) {
     return "failover: automatic\npostgres:\n  settings: {%s}\n%s"
         .formatted(settings, String.join("\n", more));
+  }
+
+  private static String fetched(int version) {
+    return "# ec2cluster: based on version "
+        + version
+        + " of 'maindb'. Keep this line.\n"
+        + text(SMALL);
   }
 
   private String file(String settings, String... more) throws IOException {
@@ -182,16 +190,28 @@ class ClusterConfigIT {
   void aVersionIsTriedBeforeItCountsAndANewNodeHasIt() throws Exception {
     startCluster();
     List<String> started = ask(STARTED);
-    String good = SMALL + ", work_mem: 9MB";
+    String good = SMALL + ", work_mem: 9MB, TimeZone: Asia/Tokyo, shop.api_key: " + SECRET;
     String users = "  users: {shop: {}}\n  databases: {shop: {owner: shop}}";
-    assertThat(onLaptop("config", "get").expect(0).output()).isEqualTo(text(SMALL));
+    assertThat(onLaptop("config", "get").expect(0).output()).isEqualTo(fetched(0));
+
+    assertThat(
+            nodes
+                .run(second, "config", "apply", file("work_mem: lots"), "--dry-run")
+                .expect(2)
+                .text("message"))
+        .contains("the server would refuse");
+    assertThat(store).isEmptyDirectory();
 
     try (Writers writers = new Writers(nodes, List.of(first))) {
       assertThat(onLaptop("config", "apply", file(good, users)).expect(0).toString())
           .contains(
               "+ postgres.settings.work_mem: 9MB",
               "no server has to restart",
-              "version 1 is current on i-11, i-12, i-13");
+              "version 1 is current on i-11, i-12, i-13")
+          .doesNotContain(SECRET);
+      assertThat(ask("SELECT current_setting('TimeZone') || current_setting('shop.api_key')"))
+          .containsOnly("Asia/Tokyo" + SECRET);
+      assertSecretIsPrivate();
       assertThat(ask("SHOW work_mem")).containsOnly("9MB");
       assertThat(ask(STARTED)).isEqualTo(started);
       nodes.awaitSql(third, "SELECT count(*) FROM pg_database WHERE datname = 'shop'", "1");
@@ -244,13 +264,13 @@ class ClusterConfigIT {
     Eventually.holds(() -> assertThat(store.resolve("current")).exists());
     unfinished.process().destroy();
     unfinished.await().expect(143);
-    assertThat(onLaptop("config", "get").expect(0).output()).isEqualTo(text(SMALL));
+    assertThat(onLaptop("config", "get").expect(0).output()).isEqualTo(fetched(0));
 
     onLaptop("config", "apply", file(LARGE), "--force").expect(0);
     assertThat(onLaptop("config", "apply", "--version", "1", "--force").expect(2).errors())
         .contains("found 1, whose rollout did not finish");
     onLaptop("config", "apply", "--version", "0", "--force").expect(0);
-    assertThat(onLaptop("config", "get").output()).isEqualTo(text(SMALL));
+    assertThat(onLaptop("config", "get").output()).isEqualTo(fetched(3));
   }
 
   @Test
@@ -299,10 +319,31 @@ class ClusterConfigIT {
     assertThat(primary()).isEqualTo(third);
   }
 
+  private void assertSecretIsPrivate() throws IOException {
+    assertThat(onLaptop("config", "history", "--output", "json").expect(0).output())
+        .contains("shop.api_key")
+        .doesNotContain(SECRET);
+    assertThat(agent(first).errors()).content().doesNotContain(SECRET);
+    ToolResult modes =
+        laptop
+            .startShell(
+                nodes.folder(),
+                "grep -rlIZ --exclude='cluster*.yaml' --exclude-dir=base %s . | xargs -0 stat -c '%%A %%n'"
+                    .formatted(SECRET),
+                Map.of())
+            .await();
+    assertThat(modes.output())
+        .contains("store/current", ".cluster-config")
+        .doesNotContainPattern("(?m)^.{7}r");
+  }
+
   /** No listed setting is described as a file or a command, and each restart is announced. */
   private void assertListedAsTheServerSays() {
     List<SharedKey> keys =
-        new PostgresEngine().sharedKeys().stream().filter(key -> key.path().size() == 2).toList();
+        new PostgresEngine()
+            .sharedKeys().stream()
+                .filter(key -> key.path().size() == 2 && !key.path().get(1).contains("."))
+                .toList();
     String listed =
         "SELECT lower(name) FROM pg_settings WHERE lower(name) ~ '^(%s)$' AND %s ORDER BY 1";
     Function<Boolean, String> names =
@@ -409,7 +450,7 @@ class ClusterConfigIT {
     awaitShown(all, "work_mem", "4MB");
     awaitShown(all, "shared_buffers", "16MB");
     awaitVersion(all, 0);
-    assertThat(onLaptop("config", "get").output()).isEqualTo(text(SMALL));
+    assertThat(onLaptop("config", "get").output()).isEqualTo(fetched(0));
   }
 
   @Test

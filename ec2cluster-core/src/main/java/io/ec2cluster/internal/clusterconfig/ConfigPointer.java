@@ -2,6 +2,7 @@ package io.ec2cluster.internal.clusterconfig;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The one object of the store that changes. It holds whole versions, so a node needs one request.
@@ -36,5 +37,10 @@ public record ConfigPointer(
 
   public ConfigPointer withCurrent(ConfigVersion version) {
     return new ConfigPointer(format, cluster, Optional.of(version), Optional.empty());
+  }
+
+  boolean holdsSecret() {
+    return Stream.concat(current.stream(), rollout.map(Rollout::candidate).stream())
+        .anyMatch(ConfigVersion::holdsSecret);
   }
 }

@@ -107,6 +107,7 @@ public final class ConfigStore {
   /** Replaces the pointer. Empty if it is no longer as it was seen. */
   public Optional<Seen> replace(Seen seen, ConfigPointer next) {
     return objects
+        .confidential(next.holdsSecret())
         .write(POINTER, seen.found(), JsonRecordText.of(next))
         .map(written -> new Seen(next, Optional.of(written)));
   }
@@ -129,6 +130,7 @@ public final class ConfigStore {
   /** Stores a version, and returns whether its number was free. */
   public boolean create(ConfigVersion version) {
     return objects
+        .confidential(version.holdsSecret())
         .write(name(version.number()), Optional.empty(), JsonRecordText.of(version))
         .isPresent();
   }

@@ -1,5 +1,8 @@
 package io.ec2cluster.internal.clusterconfig;
 
+import io.ec2cluster.internal.config.ConfigChange;
+import io.ec2cluster.internal.config.ConfigurationFile;
+import io.ec2cluster.internal.config.text.Problems;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,5 +19,10 @@ public record ConfigVersion(
   /** Version 0. */
   public static ConfigVersion initial(String text) {
     return new ConfigVersion(0, Optional.empty(), Instant.EPOCH, "", text);
+  }
+
+  /** Whether one of its settings looks like a secret. */
+  public boolean holdsSecret() {
+    return ConfigChange.holdsSecret(ConfigurationFile.parse("version", text, new Problems()));
   }
 }

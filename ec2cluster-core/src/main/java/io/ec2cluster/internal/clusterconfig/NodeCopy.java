@@ -59,7 +59,10 @@ public final class NodeCopy {
                     + state.failure().map(why -> ": " + why).orElse(""));
   }
 
-  /** Empty if there is none, or only a damaged one or one from another store. */
+  /**
+   * Empty if there is none, or only a damaged one or one from another store, or if this user may
+   * not read it.
+   */
   public Optional<CopyState> find() {
     return mayExist() ? folder.read(name.get()).flatMap(this::parse) : Optional.empty();
   }
@@ -67,7 +70,7 @@ public final class NodeCopy {
   /** Spares a machine that is no node the wait for its metadata. */
   private boolean mayExist() {
     try (DirectoryStream<?> copies = Files.newDirectoryStream(folder.folder(), "*." + KIND)) {
-      return copies.iterator().hasNext() && Files.exists(folder.folder().resolve(name.get()));
+      return copies.iterator().hasNext() && Files.isReadable(folder.folder().resolve(name.get()));
     } catch (IOException | UsageException noNode) {
       return false;
     }
@@ -90,9 +93,15 @@ public final class NodeCopy {
       throw OwnedFiles.failed("creating", context.stateDirectory(), unwritable);
     }
     Optional<TextObjects.Found> found = folder.read(name.get());
+    boolean secret = next.version().holdsSecret();
+    // Earlier releases have let everybody read the copy.
+    boolean exposed = secret && folder.isWorldReadable(name.get());
     return found.flatMap(this::parse).equals(seen)
-        && (seen.equals(Optional.of(next))
-            || folder.write(name.get(), found, JsonRecordText.of(next)).isPresent());
+        && ((seen.equals(Optional.of(next)) && !exposed)
+            || folder
+                .confidential(secret)
+                .write(name.get(), found, JsonRecordText.of(next))
+                .isPresent());
   }
 
   /** Changes the state, if there is one. */

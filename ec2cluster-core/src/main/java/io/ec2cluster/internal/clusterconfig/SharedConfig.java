@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A machine's own file together with the cluster's configuration. Thread-safe. */
 public final class SharedConfig {
@@ -97,7 +98,20 @@ public final class SharedConfig {
    * @throws UsageException if they do not fit, or the text has what is not allowed
    */
   public Configuration bind(String name, String text) {
-    return own.withShared(name, text, engine.sharedKeys());
+    return own.withShared(
+        name,
+        text,
+        Stream.concat(engine.formerSharedKeys().stream(), engine.sharedKeys().stream()).toList());
+  }
+
+  /** Refuses what a text adds or changes, if only earlier releases have allowed it. */
+  public void requireAllowed(String name, String text, List<ConfigChange> changes) {
+    SharedKeys keys = new SharedKeys(engine.id(), engine.sharedKeys());
+    Problems all = new Problems();
+    keys.check(keys.normalized(ConfigurationFile.parse(name, text, all), all), all);
+    Problems changed = new Problems();
+    changes.forEach(change -> all.at(change.key()).forEach(changed::add));
+    changed.throwIfAny("the configuration");
   }
 
   /** The same with a version. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.SharedKey;
 import io.ec2cluster.internal.config.text.ConfigNode;
+import io.ec2cluster.internal.config.text.Problems;
 import io.ec2cluster.internal.config.text.SafeText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,8 +27,8 @@ public record ConfigChange(
   /** All changes from one tree to another. */
   public static List<ConfigChange> between(
       ConfigNode.Mapping before, ConfigNode.Mapping after, SharedKeys keys) {
-    Map<List<String>, List<String>> old = leaves(before);
-    Map<List<String>, List<String>> now = leaves(after);
+    Map<List<String>, List<String>> old = leaves(keys.normalized(before, new Problems()));
+    Map<List<String>, List<String>> now = leaves(keys.normalized(after, new Problems()));
     return Sets.union(now.keySet(), old.keySet()).stream()
         .filter(path -> !Objects.equals(old.get(path), now.get(path)))
         .map(
@@ -70,21 +71,47 @@ public record ConfigChange(
     return Iterables.getLast(path);
   }
 
-  /** As in a diff: a line for each value that goes, and for each that comes. */
+  /** The whole key, with dots between its parts. */
+  public String key() {
+    return SharedKeys.text(path);
+  }
+
+  /** As in a diff: a line for each value that goes, and for each that comes. Secrets are hidden. */
   public List<String> lines() {
     List<String> old = before.orElse(List.of());
     List<String> now = after.orElse(List.of());
     boolean reordered = old.containsAll(now) && now.containsAll(old);
-    String key = SharedKeys.text(path);
+    String key = key();
     List<String> lines =
         Stream.concat(
                 old.stream()
                     .filter(value -> reordered || !now.contains(value))
-                    .map(value -> "- " + key + ": " + SafeText.printable(value)),
+                    .map(value -> "- " + key + ": " + shown(value)),
                 now.stream()
                     .filter(value -> reordered || !old.contains(value))
-                    .map(value -> "+ " + key + ": " + SafeText.printable(value)))
+                    .map(value -> "+ " + key + ": " + shown(value)))
             .toList();
     return lines.isEmpty() ? List.of((after.isPresent() ? "+ " : "- ") + key) : lines;
+  }
+
+  private String shown(String value) {
+    return isSecret(path, value) ? SecretNames.HIDDEN : SafeText.printable(value);
+  }
+
+  /** Whether a tree has a value that {@link #lines} would hide. */
+  public static boolean holdsSecret(ConfigNode.Mapping tree) {
+    return leaves(tree).entrySet().stream()
+        .anyMatch(
+            leaf -> leaf.getValue().stream().anyMatch(value -> isSecret(leaf.getKey(), value)));
+  }
+
+  /**
+   * A reference says only where a password is kept, and a rule such as {@code ~token:*} names keys.
+   */
+  private static boolean isSecret(List<String> path, String value) {
+    return !Iterables.getLast(path).equals("rules")
+        && !value.startsWith("ssm:")
+        && !value.startsWith("secretsmanager:")
+        && SecretNames.hides(SharedKeys.text(path), value);
   }
 }

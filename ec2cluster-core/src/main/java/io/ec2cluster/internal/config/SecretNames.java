@@ -17,12 +17,23 @@ final class SecretNames {
   private static final Pattern NAMES_SECRET =
       Pattern.compile("(?i)passw|passphrase|secret|token|credential");
 
+  /** In a server's settings, where an application chooses the whole name. */
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile("(?i)key$|[._](keys?|pwd|salt|pepper|jwt|hmac)(?![a-z])");
+
+  private static final Pattern PASSWORD_IN_URL = Pattern.compile("://[^/:@\\s]*+:[^@\\s]++@");
+  private static final String SETTINGS = ".settings.";
+
   private SecretNames() {}
 
   /** Whether the value of a text setting must be hidden. */
   static boolean hides(String path, String written) {
-    String key = path.substring(path.lastIndexOf('.') + 1);
-    return SOUNDS_SECRET.matcher(key).find()
+    int settings = path.indexOf(SETTINGS);
+    String key =
+        path.substring(settings < 0 ? path.lastIndexOf('.') + 1 : settings + SETTINGS.length());
+    return (SOUNDS_SECRET.matcher(key).find() && !key.equals("password_encryption"))
+        || (settings >= 0 && SECRET_SETTING.matcher(key).find())
+        || PASSWORD_IN_URL.matcher(written).find()
         || (EnvironmentReferences.in(written) && SOUNDS_SECRET.matcher(written).find())
         || ASSIGNED_NAME
             .matcher(written)

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.config;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -52,7 +53,8 @@ public final class SharedKeys {
                                     .addAll(key.path())
                                     .build(),
                                 key.needsRestart(),
-                                key.objection())))
+                                key.objection(),
+                                key.ignoresCase())))
             .toList();
   }
 
@@ -71,9 +73,57 @@ public final class SharedKeys {
   }
 
   private static boolean matches(String pattern, String name) {
-    return pattern.endsWith("*")
-        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-        : pattern.equals(name);
+    int star = pattern.indexOf('*');
+    if (star < 0) {
+      return pattern.equals(name);
+    }
+    String rest = pattern.substring(star + 1);
+    return name.regionMatches(0, pattern, 0, star)
+        && IntStream.rangeClosed(star, name.length())
+            .anyMatch(at -> matches(rest, name.substring(at)));
+  }
+
+  /**
+   * A tree with the names in lower case whose case does not count. Adds a problem for each that is
+   * there twice.
+   */
+  public ConfigNode.Mapping normalized(ConfigNode.Mapping tree, Problems problems) {
+    return normalized(List.of(), tree, problems);
+  }
+
+  private ConfigNode.Mapping normalized(
+      List<String> parent, ConfigNode.Mapping section, Problems problems) {
+    Map<String, ConfigNode.Entry> entries = new LinkedHashMap<>();
+    section
+        .entries()
+        .forEach(
+            (written, entry) -> {
+              List<String> path = child(parent, written);
+              ConfigNode value =
+                  entry.value() instanceof ConfigNode.Mapping inner
+                      ? normalized(path, inner, problems)
+                      : entry.value();
+              ConfigNode.Entry first =
+                  entries.putIfAbsent(
+                      normalized(parent, written), new ConfigNode.Entry(entry.origin(), value));
+              if (first != null) {
+                problems.add(
+                    ConfigurationProblem.of(
+                        entry.origin(),
+                        text(path),
+                        "it at " + first.origin() + " too",
+                        "it once: the case of this name does not count"));
+              }
+            });
+    return new ConfigNode.Mapping(section.origin(), entries);
+  }
+
+  private String normalized(List<String> parent, String name) {
+    String lower = Ascii.toLowerCase(name);
+    return lower.equals(name)
+            || find(child(parent, lower)).filter(SharedKey::ignoresCase).isPresent()
+        ? lower
+        : name;
   }
 
   /** Whether a path leads to a section with a name of the user's, such as one of a database. */

@@ -35,12 +35,17 @@ public record AtomicFile(Path path) {
   }
 
   public void write(String text, Set<PosixFilePermission> mode) throws IOException {
+    write(text, view -> view.setPermissions(mode));
+  }
+
+  /** The same with an owner or a group. */
+  public void write(String text, OpenFolder.Attributes attributes) throws IOException {
     try (OpenFolder folder = OpenFolder.of(path)) {
       folder.replace(
           path.getFileName(),
           Path.of("." + path.getFileName() + ".new"),
           text.getBytes(StandardCharsets.UTF_8),
-          view -> view.setPermissions(mode));
+          attributes);
       folder.sync();
     }
   }

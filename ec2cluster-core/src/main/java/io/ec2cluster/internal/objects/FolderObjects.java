@@ -7,18 +7,36 @@ import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.internal.file.LockFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Texts as the files of a folder, which has to exist: it may be a volume that is not mounted. */
-public record FolderObjects(Path folder) implements TextObjects {
+/**
+ * Texts as the files of a folder, which has to exist: it may be a volume that is not mounted.
+ *
+ * @param secret whether only the owner and the group of the folder may read what is written
+ */
+public record FolderObjects(Path folder, boolean secret) implements TextObjects {
   private static final Duration PAUSE = Duration.ofMillis(10);
   private static final int ATTEMPTS = 500;
 
   /** A file's lock belongs to the whole JVM ({@link java.nio.channels.FileLock}). */
   private static final Object IN_THIS_PROCESS = new Object();
+
+  public FolderObjects(Path folder) {
+    this(folder, false);
+  }
+
+  @Override
+  public FolderObjects confidential(boolean isSecret) {
+    return new FolderObjects(folder, isSecret);
+  }
 
   @Override
   public Optional<Found> read(String name) {
@@ -43,11 +61,37 @@ public record FolderObjects(Path folder) implements TextObjects {
           return Optional.empty();
         }
         Files.createDirectories(file.resolveSibling(""));
-        new AtomicFile(file).write(text, AtomicFile.WORLD_READABLE);
+        if (secret) {
+          new AtomicFile(file).write(text, this::restrict);
+        } else {
+          new AtomicFile(file).write(text, AtomicFile.WORLD_READABLE);
+        }
         return Optional.of(new Found(text, text));
       } catch (IOException unwritable) {
         throw failed("write", name, unwritable);
       }
+    }
+  }
+
+  private void restrict(PosixFileAttributeView file) throws IOException {
+    PosixFileAttributes ofFolder = Files.readAttributes(folder, PosixFileAttributes.class);
+    file.setPermissions(PosixFilePermissions.fromString("rw-------"));
+    try {
+      file.setGroup(ofFolder.group());
+      file.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+      file.setOwner(ofFolder.owner());
+    } catch (FileSystemException notRoot) {
+      // Only root gives a file away, or to a group that it is not in (chown(2)).
+    }
+  }
+
+  /** Whether a file exists, and its mode lets everybody read it. */
+  public boolean isWorldReadable(String name) {
+    try {
+      return Files.getPosixFilePermissions(folder.resolve(name))
+          .contains(PosixFilePermission.OTHERS_READ);
+    } catch (IOException missing) {
+      return false;
     }
   }
 

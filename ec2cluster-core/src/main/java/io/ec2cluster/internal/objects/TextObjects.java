@@ -27,4 +27,11 @@ public interface TextObjects {
    * @return the text as it is stored; empty if another writer was first
    */
   Optional<Found> write(String name, Optional<Found> seen, String text);
+
+  /**
+   * The same objects, for writing a text that may be secret. In a bucket, all are private anyway.
+   */
+  default TextObjects confidential(boolean secret) {
+    return this;
+  }
 }

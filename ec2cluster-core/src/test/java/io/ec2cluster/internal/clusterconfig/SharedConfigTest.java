@@ -7,12 +7,15 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
+import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.file.FileNames;
 import io.ec2cluster.script.ScriptEngine;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,5 +180,20 @@ class SharedConfigTest {
 
     Files.writeString(pointer, current.replace("maindb", "other") + "}");
     assertThatThrownBy(store::read).hasMessageContaining("configuration of cluster 'other'");
+  }
+
+  @Test
+  void aCopyWithASecretIsClosedEvenIfAnEarlierReleaseWroteIt() throws IOException {
+    CopyState state =
+        CopyState.first(store.location(), version(1, "db: {settings: {app.secret: a}}"));
+    assertThat(config.copy().replace(Optional.empty(), state)).isTrue();
+    Path copy =
+        folder.resolve("state").resolve(FileNames.ofNode("maindb", "i-1", "cluster-config"));
+    Files.setPosixFilePermissions(copy, AtomicFile.WORLD_READABLE);
+
+    config.copy().update(same -> same);
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
+        .isEqualTo("rw-r-----");
   }
 }

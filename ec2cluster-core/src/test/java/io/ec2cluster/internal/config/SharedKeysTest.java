@@ -186,4 +186,32 @@ class SharedKeysTest {
             () -> Configuration.parse("node.yaml", text, ConfigurationScope.of(Map.of(), Map.of())))
         .hasMessageContaining(message);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "app.jwt_secret: V",
+        "app.api_key: V",
+        "secrets.shop: V",
+        "app.salt: V",
+        "app.url: 'https://me:V@host'",
+        "app.link: 'host=a password=V'"
+      })
+  void aDifferenceHidesSecrets(String setting) {
+    String text = "db: {settings: {" + setting + "}}";
+
+    assertThat(lines(text.replace("V", "old"), text.replace("V", "new")))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith(": (hidden)"));
+  }
+
+  @Test
+  void aDifferenceShowsWhatOnlySoundsSecret() {
+    assertThat(
+            lines(
+                "",
+                "db: {password: 'ssm:/a', rules: ['~token:*'], settings: {password_encryption: md5, tls-key-file: a}}"))
+        .hasSize(4)
+        .noneMatch(line -> line.contains("hidden"));
+  }
 }

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.role.config;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
@@ -17,6 +15,7 @@ import io.ec2cluster.internal.role.maintenance.WorkRequest;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
+import io.ec2cluster.spi.ChangeEffects;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -24,7 +23,6 @@ import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The plan of {@code config apply}. It only moves forward: whenever it ends early, the agents take
@@ -46,25 +43,18 @@ final class ApplyPlan {
 
   private static final Optional<List<String>> AUTOMATIC = Optional.of(List.of("automatic"));
 
-  /** Without one of these a cluster loses service or safety. Each has the value that removes it. */
-  private static final ImmutableMap<List<String>, String> NEVER_DROPPED =
-      ImmutableMap.of(
-          List.of("failover"), "failover: off",
-          List.of("synchronous"), "synchronous: {replicas: 0}",
-          List.of("postgres", "hba"), "hba: []",
-          List.of("redis", "users"), "users: {}");
-
-  private static final Pattern NO_CONTENT = Pattern.compile("(---|\\.\\.\\.)?\\s*(#.*)?");
-
   private final OperationContext context;
   private final SharedConfig config;
   private final RoleEngine engine;
   private final ApplyOptions options;
   private final Optional<ConfigVersion> stored;
   private final ConfigVersion current;
+  private final Optional<AppliedFile> file;
   private final String text;
+  private final Optional<Configuration> before;
   private final Configuration next;
   private final List<ConfigChange> changes;
+  private final ChangeEffects effects;
   private final Reservation reservation;
   private final List<String> asked = new ArrayList<>();
 
@@ -73,16 +63,15 @@ final class ApplyPlan {
     this.config = config;
     this.engine = config.engine();
     this.options = options;
-    this.text =
-        options
-            .file()
-            .map(ApplyPlan::read)
+    this.file = options.file().map(path -> new AppliedFile(path, context.cluster()));
+    String name =
+        options.file().map(Object::toString).orElse("version " + options.version().orElse(0L));
+    String written =
+        file.map(AppliedFile::text)
             .orElseGet(
                 () -> ConfigQueries.onceCurrent(config, options.version().orElseThrow()).text());
-    this.next =
-        config.bind(
-            options.file().map(Object::toString).orElse("version " + options.version().orElse(0L)),
-            text);
+    this.text = VersionLine.removeFrom(written);
+    this.next = config.bind(name, written);
     this.stored = config.store().read().pointer().current();
     this.current =
         stored.orElseGet(
@@ -91,37 +80,27 @@ final class ApplyPlan {
                     ? ConfigQueries.initial(context, config)
                     : ConfigQueries.knownInitial(context, config));
     this.changes = config.changes(current.text(), text);
-    options.file().ifPresent(this::refusePartial);
+    if (file.isPresent()) {
+      stored.ifPresent(version -> file.get().refuseOutdated(config, version));
+      file.get().refusePartial(current);
+      config.requireAllowed(name, written, changes);
+    }
+    this.before = bindCurrent();
+    this.effects = engine.effects(section(before.orElse(next)), section(next));
     this.reservation = new Reservation(config.store(), context.time());
   }
 
-  /** A file is empty after {@code config get > FILE} has failed. */
-  private static String read(Path file) {
-    String text = SharedConfig.read(file);
-    if (text.lines().map(String::strip).allMatch(line -> NO_CONTENT.matcher(line).matches())) {
-      throw new UsageException(
-          file
-              + " is empty or has only comments, expected the whole configuration. 'ec2cluster config get' prints the current one");
+  /** A version that does not fit this machine must not keep another from replacing it. */
+  private Optional<Configuration> bindCurrent() {
+    try {
+      return Optional.of(config.bind(current));
+    } catch (UsageException unfit) {
+      return Optional.empty();
     }
-    return text;
   }
 
-  /** People write a file with only the setting that they want to change. */
-  private void refusePartial(Path file) {
-    Predicate<List<String>> isDropped =
-        SharedConfig.keysOf(current.text()).and(SharedConfig.keysOf(text).negate());
-    Map<List<String>, String> dropped = Maps.filterKeys(NEVER_DROPPED, isDropped::test);
-    if (!dropped.isEmpty()) {
-      throw new UsageException(
-          "%s lacks %s, which version %d has: expected the whole configuration, so edit what 'ec2cluster config get' prints. If you mean to remove that, write '%s'. Nothing was changed"
-              .formatted(
-                  file,
-                  dropped.keySet().stream()
-                      .map(key -> String.join(".", key))
-                      .collect(Collectors.joining(" and ")),
-                  current.number(),
-                  String.join("' and '", dropped.values())));
-    }
+  private Record section(Configuration version) {
+    return version.section(engine.id(), engine.settings());
   }
 
   /**
@@ -130,7 +109,7 @@ final class ApplyPlan {
    * @param contexts makes a context with the settings of a configuration
    */
   Plan plan(Function<Configuration, OperationContext> contexts) {
-    if (stored.isPresent() && current.text().equals(text)) {
+    if (stored.isPresent() && VersionLine.removeFrom(current.text()).equals(text)) {
       context.conclude(
           () -> Optional.of("version " + current.number() + " is current, and has this content"));
       return Plan.empty();
@@ -138,6 +117,11 @@ final class ApplyPlan {
     showChanges();
     Plan.Builder plan = Plan.builder().step(reserving());
     if (needsTrial()) {
+      if (!before.map(old -> new ValueCheck(config, contexts).require(old, next)).orElse(false)) {
+        context
+            .progress()
+            .progress("no server here can check the values; the first member of the rollout does");
+      }
       rollOut(plan, contexts.apply(next));
     } else {
       context.progress().note("no server has tried this version");
@@ -161,14 +145,20 @@ final class ApplyPlan {
           .progress()
           .note("warning: with this version no replica takes over from a dead primary");
     }
-    engine
-        .warnings(next.cluster(), next.section(engine.id(), engine.settings()))
+    Stream.concat(
+            effects.warnings().stream(), engine.warnings(next.cluster(), section(next)).stream())
         .forEach(warning -> context.progress().note("warning: " + warning));
   }
 
+  private List<String> needRestart() {
+    return changes.stream()
+        .filter(one -> one.needsRestart() || effects.restarts().contains(one.name()))
+        .map(ConfigChange::name)
+        .toList();
+  }
+
   private String restarts() {
-    List<String> names =
-        changes.stream().filter(ConfigChange::needsRestart).map(ConfigChange::name).toList();
+    List<String> names = needRestart();
     return names.isEmpty()
         ? "no server has to restart"
         : "every server has to restart for " + String.join(", ", names);
@@ -213,7 +203,7 @@ final class ApplyPlan {
     RollingRestart roll = RollingRestart.forSettings(withNext, engine, names, options.skip());
     List<Member> members = roll.members();
     Member first = members.get(0);
-    if (changes.stream().anyMatch(ConfigChange::needsRestart)) {
+    if (!needRestart().isEmpty()) {
       roll.expectRestarts();
       roll.warnings().forEach(context.progress()::note);
     }
@@ -312,6 +302,8 @@ final class ApplyPlan {
             step -> {
               reservation.commit();
               reservation.stopRenewing();
+              file.ifPresent(
+                  one -> one.markApplied(reservation.version().orElseThrow().number(), step));
             });
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.config;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
@@ -81,13 +82,22 @@ public final class ConfigQueries {
   }
 
   static Query.Answer get(OperationContext context, SharedConfig config, GetOptions options) {
+    Optional<ConfigVersion> current;
+    try {
+      current = config.store().read().pointer().current();
+    } catch (EnvironmentException damaged) {
+      // The files of the versions are what a damaged pointer is repaired from.
+      current = Optional.of(earlier(config, options.version().orElseThrow(() -> damaged)));
+    }
     ConfigVersion version =
-        options
-            .version()
-            .map(number -> earlier(config, number))
-            .or(() -> config.store().read().pointer().current())
-            .orElseGet(() -> knownInitial(context, config));
-    return new Query.Answer(new File(version.number(), version.text()), version.text(), 0);
+        options.version().isPresent()
+            ? earlier(config, options.version().get())
+            : current.orElseGet(() -> knownInitial(context, config));
+    // Whoever fetches an earlier version means to undo the later ones, up to the current one.
+    VersionLine base =
+        new VersionLine(current.map(ConfigVersion::number).orElse(0L), context.cluster());
+    return new Query.Answer(
+        new File(version.number(), version.text()), base.addTo(version.text()), 0);
   }
 
   /** A version to go back to. If the pointer is lost, nothing says which have failed. */

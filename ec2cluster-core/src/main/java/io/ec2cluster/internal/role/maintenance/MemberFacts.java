@@ -7,6 +7,7 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.clusterconfig.ConfigVersion;
@@ -70,12 +71,14 @@ public record MemberFacts(
    * @param initial the text of version 0 while it uses that, which no store holds
    */
   public record Shared(Optional<Long> version, Optional<String> failure, Optional<String> initial) {
-    private static Shared of(CopyState state) {
+    /** Everybody on the machine can read the records of {@code cloud: local}. */
+    private static Shared of(CopyState state, ClusterSettings.CloudKind cloud) {
       return new Shared(
           state.running(),
           state.failure().map(why -> Ascii.truncate(why, LONGEST_FAILURE, "...")),
           Optional.of(state.version())
               .filter(version -> version.number() == 0)
+              .filter(version -> cloud != ClusterSettings.CloudKind.LOCAL || !version.holdsSecret())
               .map(ConfigVersion::text));
     }
   }
@@ -115,7 +118,7 @@ public record MemberFacts(
             .flatMap(engine -> engine.overridden().stream())
             .sorted()
             .toList(),
-        NodeCopy.state(context).map(Shared::of));
+        NodeCopy.state(context).map(copy -> Shared.of(copy, context.settings().cloud())));
   }
 
   /** A package has replaced the file (proc(5), /proc/pid/exe). */

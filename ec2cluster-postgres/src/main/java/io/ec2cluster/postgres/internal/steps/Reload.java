@@ -112,14 +112,19 @@ public final class Reload implements Maintenance {
     if (new PgBackRest(server).isOn()) {
       new PgBackRest(server).require();
     }
-    new Certificates(server).requireUsable();
-    trySettings();
-    new Extensions(server).requireInstalled();
+    checkValues();
     if (assignment.role() == Role.REPLICA && new StandbyConfig(server).ownsConnection()) {
       tryLogin(assignment.primary());
     }
-    new UsersAndDatabases(server).requireOwners();
     new ReplicationNeeds(server).require(assignment);
+  }
+
+  @Override
+  public void checkValues() throws InterruptedException {
+    new Certificates(server).requireUsable();
+    trySettings();
+    new Extensions(server).requireInstalled();
+    new UsersAndDatabases(server).requireOwners();
   }
 
   /** With -C the server reads its files, prints one setting and ends; it may run meanwhile. */

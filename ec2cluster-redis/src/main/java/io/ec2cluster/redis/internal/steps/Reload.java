@@ -76,6 +76,11 @@ public final class Reload implements Maintenance {
     server.access().currentPassword();
     new ApplicationUsers(server).fetchPasswords();
     server.requireUsable();
+    checkValues();
+  }
+
+  @Override
+  public void checkValues() throws InterruptedException {
     SettingsValidator.require(server);
     try (ServerConnection connection = server.open()) {
       MemoryLimit.require(server.serverSettings().configured(), connection.info());
