@@ -39,7 +39,8 @@ record ConfigCommand(Core core) {
                             "show",
                             "show the values in force and where each came from",
                             this::show),
-                        ConfigImport.branch(core)),
+                        ConfigImport.branch(core),
+                        ConfigEdit.branch(core)),
                     ofCluster.stream()
                         .map(
                             operation ->

@@ -30,6 +30,11 @@ interface Core {
   /** Creates an options record from texts by key. */
   Record options(Class<? extends Record> type, Map<String, List<String>> given);
 
+  /** The variables of the process. */
+  default Map<String, String> environment() {
+    return Map.of();
+  }
+
   Configured configure(GlobalOptions options);
 
   /**

@@ -52,6 +52,11 @@ final class InstalledCore implements Core {
   }
 
   @Override
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  @Override
   public EngineCatalog catalog() {
     return catalog.get();
   }

@@ -73,6 +73,7 @@ final class ManualExamples {
           .putAll("engines", of("ec2cluster engines", "List what is installed."))
           .putAll(
               "config",
+              of("ec2cluster config edit", "Change the settings of all nodes in your editor."),
               of("ec2cluster config check", "Report every mistake at once."),
               of("ec2cluster config show", "Show each value, and where it comes from."))
           .putAll(

@@ -354,7 +354,11 @@ class ShownCommandsIT {
       one.type(CONFIG, "ec2cluster config apply cluster.yaml");
       assertThat(nodes.ask(node, "INFO", "server")).contains("configured_hz:20");
       assertThat(one.type(CONFIG, "ec2cluster config history").output()).contains("hz: 20");
-      one.type(CONFIG, "ec2cluster config apply --version 1");
+      one.with(Map.of("VISUAL", "sed -i 's/hz: 20/hz: 30/'"))
+          .type(CONFIG, "ec2cluster config edit", Map.of("ec2cluster", "echo y | ec2cluster"));
+      assertThat(nodes.ask(node, "INFO", "server")).contains("configured_hz:30");
+      assertThat(one.type(CONFIG, "ec2cluster config apply --version 1").errors())
+          .contains("every server has to restart for hz");
       assertThat(nodes.ask(node, "INFO", "server")).contains("configured_hz:10");
     }
   }

@@ -116,6 +116,12 @@ public final class ResultPrinter {
     err.println(message);
   }
 
+  /** Prints a question, and leaves the cursor behind it. */
+  public void prompt(String question) {
+    err.print(question);
+    err.flush();
+  }
+
   private void complain(Outcome outcome, String message) {
     err.println("ec2cluster: " + colours.alarm(ResultText.of(outcome) + ":") + " " + message);
   }
