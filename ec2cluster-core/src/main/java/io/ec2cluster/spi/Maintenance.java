@@ -98,4 +98,28 @@ public interface Maintenance {
   default List<Caveat> caveatsOf(Member member) {
     return List.of();
   }
+
+  /**
+   * The position that a primary keeps for a reader outside the cluster, and that no replica has.
+   *
+   * @param name one word
+   * @param loss what a change of primary does to the reader, as a sentence that names the slot
+   * @param stopsHandover whether {@code handover} needs {@code --leave-slots}
+   */
+  record Slot(String name, String loss, boolean stopsHandover) {}
+
+  /**
+   * The slots that would stay behind if this node handed over. A primary that has one is restarted
+   * in place. None on a replica, and by default.
+   *
+   * @throws io.ec2cluster.EnvironmentException if the server does not answer
+   */
+  default List<Slot> slots() throws InterruptedException {
+    return List.of();
+  }
+
+  /** Like {@link #slots}, but asks a member over the network. */
+  default List<Slot> slotsOf(Member primary) {
+    return List.of();
+  }
 }

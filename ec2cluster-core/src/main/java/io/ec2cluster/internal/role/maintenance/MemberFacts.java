@@ -41,6 +41,8 @@ import java.util.function.Function;
  *
  * @param settings a short hash of each value, since a value may hold a secret
  * @param pending what waits for a restart
+ * @param primaryFirst whether this primary has to restart in place
+ * @param slots the replication slots that a handover would leave behind
  * @param unapplied the other settings in which the server differs from its configuration
  * @param overridden the settings of its configuration that something else sets too
  * @param shared empty without {@code cluster-config}
@@ -50,6 +52,7 @@ public record MemberFacts(
     Map<String, String> settings,
     List<String> pending,
     boolean primaryFirst,
+    List<String> slots,
     List<String> unapplied,
     List<String> overridden,
     Optional<Shared> shared) {
@@ -104,11 +107,17 @@ public record MemberFacts(
         && node.probe().pid().stream().anyMatch(MemberFacts::runsReplacedProgram)) {
       pending.add("upgrade");
     }
+    List<String> slots =
+        node.maintenance().stream()
+            .flatMap(engine -> Interruptible.ask(engine::slots).stream())
+            .map(Maintenance.Slot::name)
+            .toList();
     return new MemberFacts(
         state.version(),
         Map.copyOf(Maps.transformValues(state.settings(), value -> hash(value, HASH_LENGTH))),
         List.copyOf(pending),
-        state.primaryFirst(),
+        state.primaryFirst() || !slots.isEmpty(),
+        slots,
         node.maintenance().stream()
             .flatMap(engine -> Interruptible.ask(engine::unapplied).stream())
             .filter(name -> !pending.contains(name))
@@ -181,6 +190,7 @@ public record MemberFacts(
         QueryString.parse(fields.getOrDefault("settings", "")),
         QueryString.words(fields, "pending"),
         Boolean.parseBoolean(fields.get("primary-first")),
+        QueryString.words(fields, "slots"),
         QueryString.words(fields, "unapplied"),
         QueryString.words(fields, "overridden"),
         Optional.ofNullable(fields.get("config"))
@@ -200,6 +210,9 @@ public record MemberFacts(
           own.failure().ifPresent(why -> fields.put("config-failure", why));
           own.initial().ifPresent(text -> fields.put("config-initial", text));
         });
+    if (!slots.isEmpty()) {
+      fields.put("slots", String.join(" ", slots));
+    }
     if (!overridden.isEmpty()) {
       fields.put("overridden", String.join(" ", overridden));
     }

@@ -41,6 +41,7 @@ class StoredFormatsTest {
             false,
             List.of(),
             List.of(),
+            List.of(),
             Optional.empty());
     MemberFacts fresh = MemberFacts.parse("version=15.9&settings=jit%3Daa%26work_mem%3Dbb");
     assertThat(MemberFacts.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
@@ -90,6 +91,7 @@ class StoredFormatsTest {
             Map.of(),
             List.of(),
             false,
+            List.of(),
             List.of("hba", "jit"),
             List.of("work_mem"),
             Optional.empty());

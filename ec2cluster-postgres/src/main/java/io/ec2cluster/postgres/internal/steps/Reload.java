@@ -16,6 +16,7 @@ import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationNeeds;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
@@ -315,6 +316,19 @@ public final class Reload implements Maintenance {
 
   @Override
   public List<Caveat> caveatsOf(Member member) {
-    return new Durability(server).of(member);
+    return Stream.concat(
+            new Durability(server).of(member).stream(),
+            new ForeignSlots(server).unreadOn(member).stream())
+        .toList();
+  }
+
+  @Override
+  public List<Slot> slots() throws InterruptedException {
+    return new ForeignSlots(server).here();
+  }
+
+  @Override
+  public List<Slot> slotsOf(Member primary) {
+    return new ForeignSlots(server).of(primary);
   }
 }
