@@ -124,6 +124,10 @@ class ShownCommandsIT {
     shown.take(ETCD, "ec2cluster etcd restore --snapshot kept.snapshot");
     // ReplacedInstancesIT runs this one on a host outside the cluster.
     shown.take("docs/aws.md", "ec2cluster --config maindb.yaml config get");
+    // RestoreTableIT runs these with a time of its own.
+    String table = "ec2cluster restore --to \"2026-01-31 12:00:00 UTC\" --table orders";
+    shown.take(BACKUPS, table);
+    shown.take(BACKUPS, table + " --merge");
     // EarlierStackIT runs these on a host whose group has left a volume behind.
     shown.take("docs/aws.md", "ec2cluster volumes prune --dry-run");
     shown.take("docs/aws.md", "ec2cluster volumes prune");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("ci")
 @Timeout(900)
 class ClusterConfigIT {
-  private static final String STARTED = "SELECT pg_postmaster_start_time()";
+  private static final String STARTED = "SELECT extract(epoch FROM pg_postmaster_start_time())";
   private static final String SECRET = "signs-the-tokens";
   private static final String SMALL = "shared_buffers: 16MB";
   private static final String LARGE = "shared_buffers: 24MB";

@@ -178,10 +178,11 @@ public final class Reload implements Maintenance {
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
     server.inUse().use(SettingsInUse.Source.RELOADED);
     Map<Path, String> before = new LinkedHashMap<>();
-    Stream.of(server.config().owned(),  server.layout().passFile())
+    Stream.of(server.config().owned(), server.layout().passFile())
         .filter(Files::exists)
         .forEach(file -> before.put(file, OwnedFiles.read(file)));
-Optional<String> hba = Optional.of(server.config().hbaFile()).filter(Files::exists).map(OwnedFiles::read);
+    Optional<String> hba =
+        Optional.of(server.config().hbaFile()).filter(Files::exists).map(OwnedFiles::read);
     try {
       run(new SettingsSteps(server, assignment.role(), () -> assignment).steps(), step);
       signal(step);
@@ -191,7 +192,7 @@ Optional<String> hba = Optional.of(server.config().hbaFile()).filter(Files::exis
       }
     } catch (Ec2ClusterException refused) {
       before.forEach(server.files()::rewrite);
-hba.ifPresent(server.config()::rewriteHba);
+      hba.ifPresent(server.config()::rewriteHba);
       server.control().reload();
       throw refused;
     }
