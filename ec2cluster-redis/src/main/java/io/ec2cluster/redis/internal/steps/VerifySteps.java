@@ -155,6 +155,21 @@ public final class VerifySteps {
     MoveAside.removeDiscarded(server.layout().directory())
         .forEach(old -> step.note("deleted " + old));
     requireSettings(step);
+    checkRightToPromote(step);
+  }
+
+  /**
+   * A replica follows by its files, so only its promotion would show that this right is missing.
+   * The server checks rights before arguments, and changes nothing for an invalid port.
+   */
+  private void checkRightToPromote(StepContext step) {
+    try (ServerConnection connection = server.open()) {
+      connection.ask("REPLICAOF", "localhost", "no-port");
+    } catch (ServerException refused) {
+      if (refused.kind() == Kind.DENIED) {
+        step.notDone("this replica cannot become the primary: " + refused.text());
+      }
+    }
   }
 
   private boolean hasSyncEnded(long log, StepContext step) {
