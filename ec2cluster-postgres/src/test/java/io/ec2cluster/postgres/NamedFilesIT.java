@@ -84,6 +84,18 @@ class NamedFilesIT {
     assertThat(debiansLayout().logFile()).hasFileName("postgresql-15-main.log");
   }
 
+  @Test
+  void debiansUsualPlaceMayBeOnAnEmptyVolumeOfRoot() throws Exception {
+    make(
+        """
+        mkdir -p etc/postgresql/15/main var/lib/postgresql
+        echo "data_directory = '$PWD/var/lib/postgresql/15/main'" >etc/postgresql/15/main/postgresql.conf
+        chown -R "$1" etc/postgresql
+        """);
+
+    assertThat(debiansLayout().dataDirectory()).hasFileName("main");
+  }
+
   private PostgresLayout debiansLayout() throws InterruptedException {
     PostgresSettings settings =
         PostgresSettings.builder()

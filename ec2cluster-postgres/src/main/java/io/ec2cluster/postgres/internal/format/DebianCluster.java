@@ -21,7 +21,7 @@ import java.util.Set;
  * @param name the name, {@code main} for the one that the package makes
  * @param configDirectory where its settings are
  * @param dataDirectory where its data is
- * @param sources the files that decide where its data is
+ * @param sources the files that decide where its data is; none for Debian's usual place
  */
 public record DebianCluster(
     int version, String name, Path configDirectory, Path dataDirectory, Set<Path> sources) {
@@ -96,11 +96,11 @@ public record DebianCluster(
             .filter(found -> found.name().equals("data_directory"))
             .reduce((first, last) -> last);
     boolean included = line.isPresent() && !line.get().file().equals(conf);
-    Path data =
-        line.map(found -> Path.of(found.value()))
-            .orElseGet(() -> machine.at("/var/lib/postgresql/" + version + "/" + name));
+    Path usual = machine.at("/var/lib/postgresql/" + version + "/" + name);
+    Path data = line.map(found -> Path.of(found.value())).orElse(usual);
+    Set<Path> sources = included ? tree.files() : Set.of(conf);
     return Optional.of(
-        new DebianCluster(version, name, config, data, included ? tree.files() : Set.of(conf)));
+        new DebianCluster(version, name, config, data, data.equals(usual) ? Set.of() : sources));
   }
 
   private static List<Path> children(Path folder) {
