@@ -153,7 +153,7 @@ class MigrationReplicasIT {
   }
 
   @Test
-  void formerPrimaryDropsTheSlotsOfAMigrationAndNoOthers() {
+  void formerPrimaryDropsTheSlotsOfAMigrationAndNoOthers() throws Exception {
     TestCluster cluster = servers.oldCluster;
     servers.sql(source, "postgres", "GRANT pg_monitor TO master");
     cluster.init(ofSource).orThrow();
@@ -162,8 +162,8 @@ class MigrationReplicasIT {
     servers.sql(source, SHOP, create.formatted("pg_1_sync_2_3"));
     servers.sql(source, "postgres", create.formatted("pg_4_sync_5_6"));
     servers.sql(source, "postgres", create.formatted("ec2cluster_migration_audit"));
-    assertThat(cluster.run(cluster.engine(source).prepareHandover()).notes())
-        .filteredOn(note -> note.contains("--copy-again"))
+    assertThat(cluster.engine(source).maintenance().orElseThrow().slots())
+        .filteredOn(slot -> slot.loss().contains("--copy-again") && !slot.stopsHandover())
         .hasSize(1);
     cluster.stop(source, "fast");
     cluster.run(cluster.engine(ofSource).promote(TestCluster.promoted(ofSource, List.of())));

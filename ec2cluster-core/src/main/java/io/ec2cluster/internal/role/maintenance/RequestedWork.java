@@ -61,8 +61,7 @@ public final class RequestedWork {
     RoleView view = RoleSteps.lease(context).view();
     Optional<String> self = Membership.self(context, engine, () -> view);
     if (self.isEmpty()) {
-      return Optional.of(
-          asking(context, engine.id(), NodeRestart.published(view), options, options.to()));
+      return Optional.of(asking(context, engine, NodeRestart.published(view), options));
     }
     if (view.record().isEmpty()) {
       return Optional.empty();
@@ -79,24 +78,27 @@ public final class RequestedWork {
     if (!asks) {
       return Optional.empty();
     }
-    Optional<String> to = options.to().or(() -> self);
+    HandoverOptions aimed =
+        new HandoverOptions(
+            options.to().or(() -> self), options.deadline(), false, options.leaveSlots());
     return Optional.of(
         remote
-            ? RemoteHandoverPlan.toAgent(
-                context, engine.id(), found, new HandoverOptions(to, options.deadline(), false))
-            : asking(context, engine.id(), found, options, to));
+            ? RemoteHandoverPlan.toAgent(context, engine.id(), found, aimed)
+            : asking(context, engine, found, aimed));
   }
 
   private static Plan asking(
-      OperationContext context,
-      String engine,
-      RoleRecord record,
-      HandoverOptions options,
-      Optional<String> to) {
+      OperationContext context, RoleEngine engine, RoleRecord record, HandoverOptions options) {
+    Optional<String> to = options.to();
     if (!options.deadline().equals(HandoverOptions.plain().deadline())) {
       throw new UsageException(
           "--deadline: a request to the primary's agent has none; leave it out, or run this on "
               + record.owner());
+    }
+    if (to.filter(record::isOwnedBy).isEmpty()) {
+      new PrimarySlots(context, engine, PoolMembers.of(record.owner()))
+          .notice()
+          .ifPresent(context.progress()::note);
     }
     context.conclude(
         () ->
@@ -120,11 +122,11 @@ public final class RequestedWork {
                         Requests.require(
                             new Requests(context, context.cloud().records())
                                 .ask(
-                                    engine,
+                                    engine.id(),
                                     WorkRequest.Kind.HANDOVER,
                                     PoolMembers.of(record.owner()),
                                     record.epoch(),
-                                    to,
+                                    options,
                                     step))))
         .build();
   }
@@ -166,7 +168,11 @@ public final class RequestedWork {
       case RESTART_PENDING -> new NodeRestart(context, engine).restart(true);
       case HANDOVER ->
           handover.apply(
-              new HandoverOptions(request.successor(), HandoverOptions.plain().deadline(), false));
+              new HandoverOptions(
+                  request.successor(),
+                  HandoverOptions.plain().deadline(),
+                  false,
+                  request.leaveSlots()));
     };
   }
 

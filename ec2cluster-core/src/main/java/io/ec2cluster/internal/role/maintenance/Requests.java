@@ -13,6 +13,7 @@ import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.util.Nonces;
+import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
@@ -86,7 +87,8 @@ public final class Requests {
   public void askOwn(String engine, WorkRequest.Kind kind, long epoch, StepContext step)
       throws InterruptedException {
     String self = context.cloud().metadata().instanceId();
-    require(ask(AgentClient.own(context, engine), kind, self, epoch, Optional.empty(), step));
+    require(
+        ask(AgentClient.own(context, engine), kind, self, epoch, HandoverOptions.plain(), step));
   }
 
   /** Has a member's agent carry a request out, and returns the answer. */
@@ -95,11 +97,11 @@ public final class Requests {
       WorkRequest.Kind kind,
       Member member,
       long epoch,
-      Optional<String> successor,
+      HandoverOptions handover,
       StepContext step)
       throws InterruptedException {
     return ask(
-        AgentClient.of(context, engine, member), kind, member.instanceId(), epoch, successor, step);
+        AgentClient.of(context, engine, member), kind, member.instanceId(), epoch, handover, step);
   }
 
   private WorkRequest ask(
@@ -107,7 +109,7 @@ public final class Requests {
       WorkRequest.Kind kind,
       String member,
       long epoch,
-      Optional<String> successor,
+      HandoverOptions handover,
       StepContext step)
       throws InterruptedException {
     Optional<StoredRecord> seen = awaitFree(step);
@@ -117,7 +119,8 @@ public final class Requests {
             kind,
             member,
             epoch,
-            successor,
+            handover.to(),
+            handover.leaveSlots(),
             step.time().now().plus(WorkRequest.LIFE),
             false,
             Optional.empty(),

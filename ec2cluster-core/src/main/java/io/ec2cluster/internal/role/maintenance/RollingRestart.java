@@ -13,6 +13,7 @@ import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.QueryString;
+import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -68,6 +69,7 @@ public final class RollingRestart {
   private final Optional<RecordKey> progress;
 
   private final Member primary;
+  private final PrimarySlots slots;
   private final List<Member> replicas = new ArrayList<>();
   private final Map<String, MemberFacts> facts = new HashMap<>();
   private final Set<String> done = new TreeSet<>();
@@ -124,6 +126,7 @@ public final class RollingRestart {
     RoleView view = RoleSteps.lease(context).view();
     RoleRecord record = NodeRestart.published(view);
     this.primary = PoolMembers.of(record.owner());
+    this.slots = new PrimarySlots(context, engine, primary);
     this.epoch = record.epoch();
     findReplicas(view);
     progress
@@ -162,12 +165,15 @@ public final class RollingRestart {
     return Stream.concat(replicas.stream(), Stream.of(primary)).toList();
   }
 
-  /** What the restarts cost where commits wait for replicas. */
+  /** What the restarts cost where commits wait for replicas, or where the primary has slots. */
   public List<String> warnings() {
-    return replicas.stream()
-        .flatMap(
-            replica ->
-                NodeRestart.warning(context, replicas.size() - 1, replica.instanceId()).stream())
+    return Stream.concat(
+            replicas.stream()
+                .flatMap(
+                    replica ->
+                        NodeRestart.warning(context, replicas.size() - 1, replica.instanceId())
+                            .stream()),
+            slots.notice().map(line -> line + ". So the primary restarts in place").stream())
         .toList();
   }
 
@@ -216,6 +222,8 @@ public final class RollingRestart {
     return replicas.isEmpty()
             || context.settings().failover() != FailoverPolicy.AUTOMATIC
             || known(primary).filter(MemberFacts::primaryFirst).isPresent()
+            // The agent of an earlier release reports no slots.
+            || slots.ask().filter(names -> !names.isEmpty()).isPresent()
         ? IN_PLACE
         : USUAL;
   }
@@ -381,7 +389,7 @@ public final class RollingRestart {
 
   private WorkRequest ask(WorkRequest.Kind kind, Member member, StepContext step)
       throws InterruptedException {
-    return requests.ask(engine, kind, member, epoch, Optional.empty(), step);
+    return requests.ask(engine, kind, member, epoch, HandoverOptions.plain(), step);
   }
 
   private void markDone(Member member, StepContext step) throws InterruptedException {

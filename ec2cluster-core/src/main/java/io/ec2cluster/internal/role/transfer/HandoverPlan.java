@@ -176,6 +176,8 @@ public final class HandoverPlan {
     plan.step(wayBack.open());
     if (record.state() == RoleState.PUBLISHED) {
       if (node.probe().running() != Probe.Running.NO) {
+        node.maintenance()
+            .ifPresent(engine -> SlotGuard.check(context, engine, leaves || options.leaveSlots()));
         plan.steps(node.prepareHandover());
         addPreparation(plan, record, invitation);
       }

@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Action;
@@ -12,19 +11,6 @@ import java.util.List;
 
 /** Stops the server and proves that no process works in the data directory any more. */
 public final class StopSteps {
-  /**
-   * The logical slots that no standby has. The column failover is there from version 17 on
-   * (documentation, pg_replication_slots).
-   */
-  private static final String LOCAL_SLOTS =
-      """
-
-      SELECT slot_name FROM pg_replication_slots AS slot
-      WHERE slot_type = 'logical' AND NOT temporary
-        AND to_jsonb(slot) ->> 'failover' IS DISTINCT FROM 'true'
-      ORDER BY 1;
-      """;
-
   private final Server server;
 
   public StopSteps(Server server) {
@@ -76,24 +62,7 @@ public final class StopSteps {
         Step.named("write a checkpoint")
             .description("Let the running primary write a checkpoint, so that it stops quickly")
             .check(step -> ServerState.isPrimary(server) ? Check.State.NEEDED : Check.State.DONE)
-            .action(this::checkpoint));
-  }
-
-  private void checkpoint(StepContext step) throws InterruptedException {
-    for (List<String> slot : server.sql(server.startTimeout()).rows("CHECKPOINT;" + LOCAL_SLOTS)) {
-      step.note(leftBehind(slot.get(0)));
-    }
-  }
-
-  private static String leftBehind(String slot) {
-    if (slot.matches(SlotName.MIGRATION_PATTERN)) {
-      return "a migration loses its slot %s: it then needs 'ec2cluster migrate start' with --copy-again, or after its switch has no way back"
-          .formatted(slot);
-    }
-    return ("the logical replication slot %1$s stays on this node: its reader loses its place, and needs a"
-            + " new slot on the new primary. Here it holds back the WAL until you run SELECT"
-            + " pg_drop_replication_slot('%1$s')")
-        .formatted(slot);
+            .action(step -> server.sql(server.startTimeout()).rows("CHECKPOINT;")));
   }
 
   void stopAndProve(StepContext step) throws InterruptedException {

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.Step;
 import java.io.IOException;
@@ -58,18 +59,18 @@ class RejoinIT {
   }
 
   @Test
-  void logicalSlotThatWillStayBehindIsNamedBeforeAHandover() {
+  void logicalSlotThatWillStayBehindIsNamedBeforeAHandover() throws InterruptedException {
     former = cluster.again(former, s -> s.settings(Map.of("fsync", "off", "wal_level", "logical")));
     found();
-    assertThat(cluster.run(cluster.engine(former).prepareHandover()).notes()).isEmpty();
+    Maintenance maintenance = cluster.engine(former).maintenance().orElseThrow();
+    assertThat(maintenance.slots()).isEmpty();
     cluster.sql(former, "SELECT pg_create_logical_replication_slot('feed', 'pgoutput');");
 
-    RunResult prepared = cluster.run(cluster.engine(former).prepareHandover());
-
-    assertThat(prepared.notes())
+    assertThat(maintenance.slots())
+        .map(Maintenance.Slot::loss)
         .singleElement()
         .asString()
-        .contains("slot feed stays on this node");
+        .contains("slot feed stays on the old primary");
   }
 
   @Test

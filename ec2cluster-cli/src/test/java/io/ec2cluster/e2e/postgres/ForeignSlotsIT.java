@@ -1,0 +1,71 @@
+package io.ec2cluster.e2e.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
+import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.testing.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Planned work on a primary that has slots of readers outside the cluster. */
+@Tag("ci")
+@Timeout(600)
+class ForeignSlotsIT {
+  private static final String STORE =
+      """
+      agent: {listen: "127.0.0.NUMBER:%d"}
+      cluster-config: FOLDER/store
+      cluster-config-initial: FOLDER/initial.yaml\
+      """;
+  private static final String SHARED =
+      """
+      failover: automatic
+      postgres:
+        settings: {wal_level: logical, hot_standby_feedback: on, track_activity_query_size: %s}
+      """;
+  private static final String UNREAD =
+      "SELECT count(*) FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE data LIKE 'table public.orders:%'";
+
+  @Test
+  void aRestartKeepsThemAndAHandoverLeavesThemOnlyIfToldTo() throws IOException {
+    try (PostgresNodes nodes =
+        new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())))) {
+      Files.createDirectory(nodes.folder().resolve("store"));
+      Files.writeString(nodes.folder().resolve("initial.yaml"), SHARED.formatted("1kB"));
+      String next =
+          Files.writeString(nodes.folder().resolve("next.yaml"), SHARED.formatted("4kB"))
+              .toString();
+      Node first = nodes.node(11);
+      Node second = nodes.node(12);
+      for (Node node : List.of(first, second)) {
+        nodes.init(node).expect(0);
+        nodes.start(node, "agent");
+      }
+      nodes.awaitSuccess(second, "failover");
+      nodes.sql(first, "SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
+      nodes.sql(first, "SELECT pg_create_physical_replication_slot('barman', true)");
+      nodes.sql(first, "CREATE TABLE orders AS SELECT generate_series(1, 100)");
+
+      assertThat(nodes.run(second, "config", "apply", next, "--dry-run").expect(0).output())
+          .contains(": barman, feed. So the primary restarts in place");
+      nodes.run(second, "config", "apply", next).expect(0);
+
+      assertThat(nodes.sql(first, "SHOW track_activity_query_size")).isEqualTo("4kB");
+      assertThat(nodes.run(second, "handover").expect(3).output())
+          .contains("slot feed", "--leave-slots");
+      assertThat(nodes.sql(first, UNREAD)).isEqualTo("100");
+
+      nodes.awaitSuccess(second, "failover");
+      nodes.run(second, "handover", "--leave-slots").expect(0);
+
+      assertThat(nodes.run(second, "status").output())
+          .contains("nobody reads the replication slot barman")
+          .containsPattern("slot feed, which keeps .* of WAL and holds back the primary's vacuum");
+    }
+  }
+}
