@@ -41,15 +41,15 @@ class ConfigEditIT {
     Path config =
         Files.writeString(
             folder.resolve("config.yaml"),
-"""
-engine: postgres
-cluster: maindb
-cloud: local
-local-dir: %1$s/cloud
-dns: {primary-name: primary.example.com}
-cluster-config: %1$s/store
-cluster-config-initial: %1$s/initial.yaml
-"""
+            """
+            engine: postgres
+            cluster: maindb
+            cloud: local
+            local-dir: %1$s/cloud
+            dns: {primary-name: primary.example.com}
+            cluster-config: %1$s/store
+            cluster-config-initial: %1$s/initial.yaml
+            """
                 .formatted(folder));
     this.tool =
         new Tool(
@@ -134,15 +134,15 @@ cluster-config-initial: %1$s/initial.yaml
   @CsvSource(
       delimiter = '|',
       textBlock =
-"""
-''                       | ''        | y  | 2 | false | found no terminal
-true                     | ''        | y  | 0 | false | unchanged or empty
-sed -i s/8MB/9MB/ absent | ''        | y  | 5 | true  | has ended with exit code 2
-sed -i s/8MB/9MB/        | ''        | n  | 0 | true  | nothing was changed
-sed -i s/8MB/9MB/        | ''        | '' | 2 | true  | found no answer
-sed -i s/8MB/9MB/        | --dry-run | y  | 0 | true  | + postgres.settings.work_mem: 9MB
-sed -i s,/audit,/other,  | --yes     | '' | 2 | true  | a file or a program
-""")
+          """
+          ''                       | ''        | y  | 2 | false | found no terminal
+          true                     | ''        | y  | 0 | false | unchanged or empty
+          sed -i s/8MB/9MB/ absent | ''        | y  | 5 | true  | has ended with exit code 2
+          sed -i s/8MB/9MB/        | ''        | n  | 0 | true  | nothing was changed
+          sed -i s/8MB/9MB/        | ''        | '' | 2 | true  | found no answer
+          sed -i s/8MB/9MB/        | --dry-run | y  | 0 | true  | + postgres.settings.work_mem: 9MB
+          sed -i s,/audit,/other,  | --yes     | '' | 2 | true  | a file or a program
+          """)
   void anEditThatIsNotAppliedIsKept(
       String editor, String option, String answer, int exitCode, boolean kept, String message)
       throws IOException {
@@ -164,13 +164,13 @@ sed -i s,/audit,/other,  | --yes     | '' | 2 | true  | a file or a program
     ToolResult result =
         run(
             "",
-"""
-"$TOOL" config get | tee older >own
-for size in 9MB 9MB 7MB; do
-  sed -i "s/.MB/$size/" own && "$TOOL" config apply own
-done
-"$TOOL" config apply older --force
-""");
+            """
+            "$TOOL" config get | tee older >own
+            for size in 9MB 9MB 7MB; do
+              sed -i "s/.MB/$size/" own && "$TOOL" config apply own
+            done
+            "$TOOL" config apply older --force
+            """);
 
     assertThat(result.expect(3).errors())
         .containsSubsequence(

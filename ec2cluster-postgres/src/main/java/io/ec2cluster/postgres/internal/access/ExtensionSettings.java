@@ -20,19 +20,19 @@ final class ExtensionSettings {
    * decide who reaches files or acts as the superuser.
    */
   private static final String REFUSED =
-"""
-basebackup_to_shell.* duckdb.* extwlist.* pljava.* pllua.* plperl.on_* plr.* plrust.* pltcl*.*
-postgis.enable_outdb_rasters postgis.gdal_* set_user.* supautils.*
-""";
+      """
+      basebackup_to_shell.* duckdb.* extwlist.* pljava.* pllua.* plperl.on_* plr.* plrust.* pltcl*.*
+      postgis.enable_outdb_rasters postgis.gdal_* set_user.* supautils.*
+      """;
 
   /** With any value but on or off, these name a file, a program, code or a server to log in to. */
   private static final String SWITCHES_ONLY =
-"""
-*.*bin *.*binary *.*cmd *.*command *.*conninfo *.*dir *.*directories *.*directory *.*dirs
-*.*executable *.*file *.*file_mode *.*file_name *.*filename *.*files *.*folder *.*_home
-*.*_init *.*libraries *.*library *.location *.*_location *.*options *.*path *.*paths *.*_proc
-*.*program *.*script *.*socket
-""";
+      """
+      *.*bin *.*binary *.*cmd *.*command *.*conninfo *.*dir *.*directories *.*directory *.*dirs
+      *.*executable *.*file *.*file_mode *.*file_name *.*filename *.*files *.*folder *.*_home
+      *.*_init *.*libraries *.*library *.location *.*_location *.*options *.*path *.*paths *.*_proc
+      *.*program *.*script *.*socket
+      """;
 
   private static final Pattern SWITCH = Pattern.compile("(?i)on|off|true|false|yes|no|[01]");
   private static final Pattern PATH =

@@ -73,15 +73,15 @@ class PostgresSharedKeysTest {
       delimiter = '|',
       quoteCharacter = '`',
       textBlock =
-"""
-users: {Old: {}} | users: {} | ALTER ROLE "Old" NOLOGIN
-users: {a: {password: 'ssm:/a'}} | users: {a: {}} | the user 'a' stays valid
-databases: {a: {}} | databases: {} | the database 'a' stays
-databases: {a: {owner: b}} | databases: {a: {owner: c}} | ALTER DATABASE "a" OWNER TO "c"
-databases: {a: {extensions: [b]}} | databases: {a: {}} | the extension 'b' stays
-hba: [host all all all md5] | hba: [] | stay open
-settings: {any.workers: 1, app.a: 1} | settings: {} | reads any.workers only at the start
-""")
+          """
+          users: {Old: {}} | users: {} | ALTER ROLE "Old" NOLOGIN
+          users: {a: {password: 'ssm:/a'}} | users: {a: {}} | the user 'a' stays valid
+          databases: {a: {}} | databases: {} | the database 'a' stays
+          databases: {a: {owner: b}} | databases: {a: {owner: c}} | ALTER DATABASE "a" OWNER TO "c"
+          databases: {a: {extensions: [b]}} | databases: {a: {}} | the extension 'b' stays
+          hba: [host all all all md5] | hba: [] | stay open
+          settings: {any.workers: 1, app.a: 1} | settings: {} | reads any.workers only at the start
+          """)
   void whatStaysIsNamed(String before, String after, String warning) {
     assertThat(PostgresChangeEffects.of(read(before), read(after)).warnings())
         .singleElement()

@@ -60,10 +60,10 @@ class RedisSharedKeysTest {
       delimiter = '|',
       quoteCharacter = '`',
       textBlock =
-"""
-users: {a: {password: 'ssm:/a'}} | users: {} | the user 'a' stays
-users: {a: {password: 'ssm:/a', rules: +get}} | users: {a: {password: 'ssm:/a'}} | all keys
-""")
+          """
+          users: {a: {password: 'ssm:/a'}} | users: {} | the user 'a' stays
+          users: {a: {password: 'ssm:/a', rules: +get}} | users: {a: {password: 'ssm:/a'}} | all keys
+          """)
   void whatStaysIsNamed(String before, String after, String warning) {
     assertThat(RedisChangeEffects.of(read(before), read(after)).warnings())
         .singleElement()
