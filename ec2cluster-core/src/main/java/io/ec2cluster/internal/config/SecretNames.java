@@ -21,7 +21,7 @@ final class SecretNames {
   private static final Pattern SECRET_SETTING =
       Pattern.compile("(?i)key$|[._](keys?|pwd|salt|pepper|jwt|hmac)(?![a-z])");
 
-  private static final Pattern PASSWORD_IN_URL = Pattern.compile("://[^/:@\\s]*+:[^@\\s]++@");
+  private static final Pattern PASSWORD_IN_URL = Pattern.compile("://[^/:@\\s]*+:[^/@\\s]++@");
   private static final String SETTINGS = ".settings.";
 
   private SecretNames() {}
