@@ -98,6 +98,7 @@ class PostgresBackupsIT {
         sql(
             first,
             "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders SELECT FROM generate_series(1, 1000)");
+        sql(first, Migrations.WRITTEN_KEY);
         List<Row> deleted = application.rows();
         String time = sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
         sql(first, "DELETE FROM written; DROP TABLE orders");

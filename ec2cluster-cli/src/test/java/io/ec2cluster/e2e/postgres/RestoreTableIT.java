@@ -91,7 +91,7 @@ class RestoreTableIT {
 
   @Test
   @Tag("full")
-  void anInterruptedMergeIsRolledBackAndAKilledOneIsRepeated() {
+  void anInterruptedMergeIsRolledBackAndAKilledOneIsRepeated() throws InterruptedException {
     String time = deleteOrders();
     nodes.sql(
         primary,
@@ -180,9 +180,13 @@ class RestoreTableIT {
     return time;
   }
 
-  private ToolRun startMerge(String time) {
+  private ToolRun startMerge(String time) throws InterruptedException {
     ToolRun run = nodes.start(primary, "restore", "--to", time, "--table", "orders", "--merge");
-    nodes.awaitSql(primary, SESSIONS + " AND wait_event = 'PgSleep'", "1");
+    while (nodes.sql(primary, SESSIONS + " AND wait_event = 'PgSleep'").equals("0")) {
+      assertThat(run.process().waitFor(500, TimeUnit.MILLISECONDS))
+          .as("ended before its merge")
+          .isFalse();
+    }
     return run;
   }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Which column of today's table stands for which column of the restored one. */
@@ -20,7 +22,20 @@ record ColumnPairs(Table then, Table today, List<Pair> pairs) {
           ImmutableSet.of("text", "character varying"),
           ImmutableSet.of("json", "jsonb"));
 
+  private static final Pattern PLACES =
+      Pattern.compile("(?:numeric\\(\\d+,|(?:time|timestamp|interval[a-z ]*)\\()(-?\\d+)\\)");
+
   record Pair(Column then, Column today) {
+    /** Whether today's column would drop decimal places, which Postgres does without an error. */
+    boolean rounds() {
+      return places(today) < places(then);
+    }
+
+    private static int places(Column column) {
+      Matcher places = PLACES.matcher(column.type());
+      return places.lookingAt() ? Integer.parseInt(places.group(1)) : Integer.MAX_VALUE;
+    }
+
     /** Any other change of type may have had a USING clause, of which no trace is left. */
     boolean isCompatible() {
       return then.bareType().equals(today.bareType())

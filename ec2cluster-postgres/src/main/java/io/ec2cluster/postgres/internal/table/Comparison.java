@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -23,7 +24,7 @@ final class Comparison {
    */
   private static final String KEYS =
       """
-      SELECT indexrelid, attnum, attnotnull, format('OPERATOR(%%s.%%s)', oprnamespace::regnamespace, oprname) AS equals
+      SELECT indexrelid, attnum, quote_ident(attname) AS name, attnotnull, format('OPERATOR(%%s.%%s)', oprnamespace::regnamespace, oprname) AS equals
       FROM pg_index CROSS JOIN generate_series(0, indnkeyatts - 1) place
         JOIN pg_attribute ON (attrelid, attnum) = (indrelid, indkey[place])
         JOIN pg_opclass class ON class.oid = indclass[place] JOIN pg_am am ON am.oid = opcmethod AND amname = 'btree'
@@ -37,7 +38,8 @@ final class Comparison {
       """
       INSERT INTO ec2cluster_work.counts
       SELECT count(earlier.present), count(*) FILTER (WHERE later.present IS NULL),
-        count(*) FILTER (WHERE earlier.present AND later.present AND %s <> %s), count(*) FILTER (WHERE earlier.present IS NULL)
+        count(*) FILTER (WHERE earlier.present AND later.present AND %s <> %s), count(*) FILTER (WHERE earlier.present IS NULL),
+        (SELECT count(*) FROM %s AND %s)
       FROM %s FULL JOIN %s ON %s
       """;
 
@@ -59,24 +61,33 @@ final class Comparison {
     this.sameKey = sameKey;
   }
 
-  /** A parent's key does not hold across its child tables (documentation, "Inheritance"). */
   static Comparison of(Database database, ColumnPairs columns) throws InterruptedException {
-    List<Database.Row> parts =
-        columns.today().hasChildTables()
-            ? List.of()
-            : database.rows(KEYS.formatted(columns.today().root().oid()));
     return new Comparison(
         columns,
-        Multimaps.index(parts, part -> part.text("indexrelid")).asMap().values().stream()
-            .flatMap(key -> condition(key, columns).stream())
+        keys(database, columns.today()).stream()
+            .flatMap(key -> sameKey(key, columns, Pair::today).stream())
             .findFirst());
   }
 
-  private static Optional<String> condition(Collection<Database.Row> key, ColumnPairs columns) {
+  /** A parent's key does not hold across its child tables (documentation, "Inheritance"). */
+  static Collection<Collection<Database.Row>> keys(Database database, Table table)
+      throws InterruptedException {
+    List<Database.Row> parts =
+        table.hasChildTables() ? List.of() : database.rows(KEYS.formatted(table.root().oid()));
+    return Multimaps.index(parts, part -> part.text("indexrelid")).asMap().values();
+  }
+
+  /**
+   * The condition that two rows have the same key; empty unless both tables have all its columns.
+   *
+   * @param side the table that the key was read from
+   */
+  static Optional<String> sameKey(
+      Collection<Database.Row> key, ColumnPairs columns, Function<Pair, Column> side) {
     List<String> equal = new ArrayList<>();
     for (Database.Row part : key) {
       columns.pairs().stream()
-          .filter(pair -> pair.today().number() == part.number("attnum"))
+          .filter(pair -> side.apply(pair).number() == part.number("attnum"))
           .filter(pair -> pair.isCompatible() && part.is("attnotnull"))
           .forEach(
               pair ->
@@ -103,10 +114,6 @@ final class Comparison {
         columns.pairs().stream()
             .map(pair -> ", " + pair.then().name() + " AS " + alias(pair.today()))
             .collect(Collectors.joining());
-    String later =
-        columns.today().columns().stream()
-            .map(column -> ", " + column.name() + " AS " + alias(column))
-            .collect(Collectors.joining());
     sandbox.view(
         "earlier",
         "SELECT true AS present%s FROM %s".formatted(earlier, copy),
@@ -115,32 +122,39 @@ final class Comparison {
     sandbox.view(
         "later",
         "SELECT true AS present, tableoid AS leaf%s FROM %s"
-            .formatted(later, columns.today().name()),
+            .formatted(aliases(columns.today()), columns.today().name()),
         "SELECT, INSERT",
         sandbox.actor());
   }
 
-  /** Counts the copy of a table that is gone. */
-  static long rowsOf(Database database, Table then, String copy) throws InterruptedException {
-    Sandbox sandbox = Sandbox.begin(database, List.of(then), List.of());
-    sandbox.view("earlier", "SELECT FROM " + copy, "SELECT", sandbox.actor());
-    sandbox.table("counts", "total bigint");
-    sandbox.run("INSERT INTO ec2cluster_work.counts SELECT count(*) FROM ec2cluster_work.earlier");
-    sandbox.asSuperuser(Database.print("TABLE ec2cluster_work.counts"));
-    return sandbox.commit(database).get(0).number("total");
+  /** All columns for a SELECT list, each after a comma. */
+  static String aliases(Table today) {
+    return today.columns().stream()
+        .map(column -> ", " + column.name() + " AS " + alias(column))
+        .collect(Collectors.joining());
   }
 
-  Counts count(Database database, String copy) throws InterruptedException {
+  Counts count(Database database, String copy, MovedRows moved) throws InterruptedException {
     Sandbox sandbox = Sandbox.begin(database, List.of(columns.today(), columns.then()), List.of());
     createViews(sandbox, columns, copy);
-    sandbox.table("counts", "total bigint, missing bigint, differing bigint, newer bigint");
+    sandbox.table(
+        "counts", "total bigint, missing bigint, differing bigint, newer bigint, moved bigint");
     sandbox.run(
         COUNT.formatted(
-            content("earlier"), content("later"), side("earlier"), side("later"), match()));
+            content("earlier"),
+            content("later"),
+            unmatched("earlier", "later"),
+            moved.isAnywhere(sandbox, columns),
+            side("earlier"),
+            side("later"),
+            match()));
     sandbox.asSuperuser(Database.print("TABLE ec2cluster_work.counts"));
     Database.Row row = sandbox.commit(database).get(0);
     return new Counts(
-        row.number("total"), row.number("missing"), row.number("differing"), row.number("newer"));
+        row.number("total"),
+        row.number("missing") - row.number("moved"),
+        row.number("differing") + row.number("moved"),
+        row.number("newer"));
   }
 
   /**

@@ -40,9 +40,9 @@ record Database(Server server, String name) {
 
   /** How psql reports an error with {@code VERBOSITY=verbose} (source, pqBuildErrorMessage3). */
   private static final Pattern ERROR =
-      Pattern.compile("ERROR:  (\\w{5}): (.*)(?s:.*?)(?:\nDETAIL:  (.*)|\nLOCATION:)");
+      Pattern.compile("ERROR:  (\\w{5}): (.*+)(?:\nDETAIL:  (.*+))?");
 
-  /** A row of an answer. NULL reads as the empty text. */
+/** A row of an answer. NULL reads as the empty text. */
   record Row(Map<String, String> values) {
     String text(String column) {
       return Objects.requireNonNull(values.get(column), column);
@@ -66,6 +66,11 @@ record Database(Server server, String name) {
     StatementException(String state, String message) {
       super(message);
       this.state = state;
+    }
+
+    /** Whether a type or a check has refused a value. */
+    boolean isAboutValue() {
+      return state.startsWith("22") || state.startsWith("23");
     }
 
     /** Whether it met another transaction (documentation, "PostgreSQL Error Codes"). */

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What a DELETE or DROP takes from other objects, and a restore of one table does not bring back.
  */
-record Dependents(List<Database.Row> foreignKeys, List<String> views, boolean largeObjects) {
+record Dependents(List<Database.Row> foreignKeys, List<String> others, boolean largeObjects) {
   private static final String FOREIGN_KEYS =
       """
       SELECT conrelid::regclass AS referencing, confdeltype IN ('c', 'n', 'd') AS cascades,
@@ -14,16 +14,24 @@ record Dependents(List<Database.Row> foreignKeys, List<String> views, boolean la
       FROM pg_constraint WHERE confrelid IN %1$s AND conrelid NOT IN %1$s AND conparentid = 0 ORDER BY oid
       """;
 
-  private static final String VIEWS =
+  /**
+   * Views, policies, defaults and functions that use the tables, their row types or their
+   * sequences.
+   */
+  private static final String OTHERS =
       """
-      SELECT DISTINCT ev_class::regclass FROM pg_rewrite r JOIN pg_depend ON (classid, objid) = (r.tableoid, r.oid)
-      WHERE refclassid = 'pg_class'::regclass AND refobjid IN %s AND ev_type = '1' ORDER BY 1
+      WITH own (catalog, id) AS (
+        SELECT tableoid, oid FROM pg_class WHERE oid IN %1$s
+        UNION SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid IN %1$s AND deptype <> 'n')
+      SELECT DISTINCT regexp_replace(pg_describe_object(classid, objid, objsubid), '^rule _RETURN on ', '') FROM pg_depend
+      WHERE (refclassid, refobjid) IN (TABLE own) AND (classid, objid) NOT IN (TABLE own)
+        AND deptype = 'n' AND classid <> 'pg_constraint'::regclass ORDER BY 1
       """;
 
   static Dependents of(Database database, Table table) throws InterruptedException {
     return new Dependents(
         database.rows(FOREIGN_KEYS.formatted(table.oids())),
-        database.texts(VIEWS.formatted(table.oids())),
+        database.texts(OTHERS.formatted(table.oids())),
         table.columns().stream()
             .anyMatch(column -> column.type().equals("oid") || column.type().endsWith(".lo")));
   }
@@ -41,10 +49,10 @@ record Dependents(List<Database.Row> foreignKeys, List<String> views, boolean la
                 .formatted(key.text("referencing")));
       }
     }
-    List<String> gone = views.stream().filter(view -> !today.views().contains(view)).toList();
+    List<String> gone = others.stream().filter(other -> !today.others().contains(other)).toList();
     if (!gone.isEmpty()) {
       notes.add(
-          "views of this table are gone: %s. Look their definitions up with --into"
+          "these used the table, and are gone: %s. Look their definitions up with --into"
               .formatted(String.join(", ", gone)));
     }
     if (largeObjects) {

@@ -1,12 +1,16 @@
 package io.ec2cluster.postgres.internal.table;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.table.DumpScript.Statement;
 import io.ec2cluster.postgres.internal.table.Table.Relation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Creates a dropped table, or dropped partitions, as pg_dump describes them.
@@ -24,6 +28,8 @@ final class DroppedTables {
       Pattern.compile("ALTER TABLE (ONLY )?\\S+\\s+ADD CONSTRAINT \\S+ FOREIGN KEY");
   private static final Pattern ATTACH_TABLE =
       Pattern.compile("ALTER TABLE ONLY \\S+ ATTACH PARTITION");
+  private static final Pattern SWITCH_TRIGGER =
+      Pattern.compile("ALTER TABLE \\S+ (EN|DIS)ABLE (\\w+ )?TRIGGER");
   private static final Pattern ATTACH_INDEX = Pattern.compile("ALTER INDEX \\S+ ATTACH PARTITION");
 
   /** These need more than an owner's rights, and evaluate no expression of a user. */
@@ -40,11 +46,17 @@ final class DroppedTables {
       FROM pg_namespace WHERE oid IN (SELECT relnamespace FROM pg_class WHERE oid IN %s)
       """;
 
+  private static final String PARTITIONS =
+      """
+      SELECT inhrelid::regclass AS name, coalesce(pg_get_partition_constraintdef(inhrelid), 'true') AS bounds
+      FROM pg_inherits WHERE inhrelid IN %1$s AND inhparent NOT IN %1$s ORDER BY inhrelid
+      """;
+
   /** The tables that their foreign keys refer to, and the functions of their triggers. */
   private static final String NEEDS =
       """
       SELECT 'REFERENCES' AS privilege, 'table' AS kind, confrelid::regclass::text AS name, relnamespace::regnamespace AS schema, relowner::regrole AS owner
-        FROM pg_constraint JOIN pg_class c ON c.oid = confrelid WHERE conrelid IN %1$s AND confrelid NOT IN %1$s AND conparentid = 0
+        FROM pg_constraint JOIN pg_class c ON c.oid = confrelid WHERE conrelid IN %1$s AND confrelid NOT IN %1$s
       UNION SELECT 'EXECUTE', 'function', tgfoid::regprocedure::text, pronamespace::regnamespace, NULL
         FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE tgrelid IN %1$s AND NOT tgisinternal
       """;
@@ -77,10 +89,27 @@ final class DroppedTables {
         FROM pg_roles WHERE oid = %s::regrole \\gexec
       """;
 
+  /**
+   * A new foreign key is checked by a query, which has to see all rows (source, RI_Initial_Check).
+   */
+  private static final String UNFORCE =
+      """
+      CREATE UNLOGGED TABLE ec2cluster_work.forced AS
+        SELECT oid::regclass AS name FROM pg_class WHERE relforcerowsecurity AND oid = ANY (%s::regclass[]);
+      SELECT format('ALTER TABLE ONLY %%s NO FORCE ROW LEVEL SECURITY', name) FROM ec2cluster_work.forced \\gexec
+      """;
+
+  private static final String FORCE =
+      """
+      SELECT format('ALTER TABLE ONLY %s FORCE ROW LEVEL SECURITY', name) FROM ec2cluster_work.forced \\gexec
+      DROP TABLE ec2cluster_work.forced;
+      """;
+
   private final List<Relation> relations;
   private final List<Database.Row> schemas;
   private final List<Database.Row> needs;
-  private final List<String> tables = new ArrayList<>();
+  private final Map<String, String> bounds = new LinkedHashMap<>();
+private final List<String> tables = new ArrayList<>();
   private final List<String> indexes = new ArrayList<>();
   private final List<String> attachments = new ArrayList<>();
   private final List<String> foreignKeys = new ArrayList<>();
@@ -101,8 +130,8 @@ final class DroppedTables {
             relations,
             restored.rows(SCHEMAS.formatted(oids)),
             restored.rows(NEEDS.formatted(oids)));
-    List<String> parents =
-        restored.texts(
+    restored.rows(PARTITIONS.formatted(oids)).forEach(row -> dropped.bounds.put(row.text("name"), row.text("bounds")));
+List<String> parents = restored.texts(
             """
             SELECT format('ALTER %%s %%s ATTACH', CASE relkind WHEN 'p' THEN 'TABLE ONLY' ELSE 'INDEX' END, oid::regclass) FROM pg_class
               WHERE relkind IN ('p', 'I') AND (oid IN %1$s OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid IN %1$s))
@@ -139,7 +168,7 @@ final class DroppedTables {
       foreignKeys.add(text);
     } else if (statement.matches(STORAGE) || parents.stream().anyMatch(text::startsWith)) {
       section.add(text);
-    } else if (statement.matches(ATTACH_TABLE)) {
+    } else if (statement.matches(ATTACH_TABLE) || statement.matches(SWITCH_TRIGGER)) {
       attachments.add(text);
     } else if (!statement.matches(SESSION) && !statement.matches(ATTACH_INDEX)) {
       section.add(text);
@@ -148,6 +177,22 @@ final class DroppedTables {
 
   List<String> names() {
     return relations.stream().map(Relation::name).toList();
+  }
+
+  /** For each partition whose parent still exists, the condition that a row belongs in it. */
+  Map<String, String> bounds() {
+    return bounds;
+  }
+
+  /** What a person should check once they are back. */
+  List<String> warnings() {
+    return foreignKeys.stream()
+        .filter(key -> key.endsWith(" NOT VALID"))
+        .map(
+            key ->
+                "this foreign key was not validated then, so it was not checked now: "
+                    + ErrorText.inOneLine(key))
+        .toList();
   }
 
   /** The owners of the tables that the new foreign keys will read. */
@@ -209,19 +254,25 @@ final class DroppedTables {
                 privilege));
   }
 
-  /** Adds their indexes, triggers and policies, and attaches partitions. */
-  void equip(Sandbox sandbox) {
-    sandbox.runAs(BUILDER, indexes);
-    sandbox.runAs(BUILDER, attachments);
+  private void runOnAllRows(Sandbox sandbox, List<String> statements) {
+    if (!statements.isEmpty()) {
+      Stream<String> referenced =
+          needs.stream()
+              .filter(need -> need.text("kind").equals("table"))
+              .map(need -> need.text("name"));
+      sandbox.asSuperuser(
+          UNFORCE.formatted(Database.array(Stream.concat(names().stream(), referenced).toList())));
+      sandbox.runAs(BUILDER, statements);
+      sandbox.asSuperuser(FORCE);
+    }
   }
 
-  /**
-   * Adds their foreign keys, owners and grants. A new foreign key locks the table that it refers
-   * to.
-   */
+  /** Adds the rest once they have their rows. Attachments and foreign keys lock other tables, so they come after the indexes. */
   void finish(Sandbox sandbox) {
     setIfPublished(sandbox, "LOGGED");
-    sandbox.runAs(BUILDER, foreignKeys);
+    sandbox.runAs(BUILDER, indexes);
+    runOnAllRows(sandbox, attachments);
+runOnAllRows(sandbox, foreignKeys);
     privileged.forEach(sandbox::asSuperuser);
     sandbox.asSuperuser("DROP OWNED BY %1$s; DROP ROLE %1$s;".formatted(BUILDER));
   }

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.table;
 
+import java.util.Map;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.RefusedException;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The one transaction of {@code --merge}. It changes no row that exists. */
-record Merge(Database database, String copy, Sequences sequences) {
+record Merge(Database database, String copy, Sequences sequences, MovedRows moved) {
   /**
    * A replica's session still fires triggers and rules that are enabled ALWAYS or for replicas, and
    * skips the triggers that check deferrable keys (documentation, "ALTER TABLE"). Only for a table
@@ -50,7 +51,7 @@ record Merge(Database database, String copy, Sequences sequences) {
 
   private static final String INSERT =
       """
-      WITH inserted AS (INSERT INTO ec2cluster_work.later (%1$s) OVERRIDING SYSTEM VALUE SELECT %1$s FROM %2$s RETURNING leaf%3$s)
+      WITH inserted AS (INSERT INTO ec2cluster_work.%4$s (%1$s) OVERRIDING SYSTEM VALUE SELECT %1$s FROM %2$s RETURNING leaf%3$s)
       INSERT INTO ec2cluster_work.added TABLE inserted
       """;
 
@@ -72,9 +73,9 @@ record Merge(Database database, String copy, Sequences sequences) {
             partitions.map(DroppedTables::referencedOwners).orElse(List.of()));
     sandbox.asSuperuser(LOCK.formatted(today.name(), VERSION.formatted(tree), literal(version)));
     partitions.ifPresent(dropped -> dropped.create(sandbox));
-    partitions.ifPresent(dropped -> dropped.equip(sandbox));
+    
     sandbox.asSuperuser(SWITCH_TRIGGERS.formatted(tree));
-    insert(sandbox, columns, Comparison.of(database, columns).missingRows(), foreignKeys::use);
+    insert(sandbox, columns, Comparison.of(database, columns).missingRows(), foreignKeys::use, partitions.map(DroppedTables::bounds).orElse(Map.of()));
     sandbox.asSuperuser("SELECT afterwards FROM ec2cluster_work.switched \\gexec");
     foreignKeys.check(sandbox);
     partitions.ifPresent(dropped -> dropped.finish(sandbox));
@@ -88,8 +89,8 @@ record Merge(Database database, String copy, Sequences sequences) {
 
     Sandbox sandbox = Sandbox.begin(database, List.of(then), dropped.referencedOwners());
     dropped.create(sandbox);
-    insert(sandbox, columns, "ec2cluster_work.earlier", column -> false);
-    dropped.equip(sandbox);
+    insert(sandbox, columns, "ec2cluster_work.earlier WHERE true", column -> false, Map.of());
+    
     dropped.finish(sandbox);
     return commit(sandbox, columns);
   }
@@ -103,7 +104,7 @@ record Merge(Database database, String copy, Sequences sequences) {
       throw new RefusedException("today's table has none of the columns that it had");
     }
     for (Pair pair : columns.written()) {
-      if (!pair.isCompatible()) {
+      if (!pair.isCompatible() || pair.rounds()) {
         throw new RefusedException(
             "the column %s has changed from %s to %s, and only you know how its values were converted"
                 .formatted(pair.today().name(), pair.then().type(), pair.today().type()));
@@ -113,9 +114,11 @@ record Merge(Database database, String copy, Sequences sequences) {
 
   /**
    * Notes each new row in {@code ec2cluster_work.added}, with the columns that are checked later.
-   */
+ *
+ * @param unattached the bounds of partitions that get their rows directly
+ */
   private void insert(
-      Sandbox sandbox, ColumnPairs columns, String rows, Predicate<Column> checked) {
+      Sandbox sandbox, ColumnPairs columns, String rows, Predicate<Column> checked, Map<String, String> unattached) {
     List<Column> noted =
         Stream.concat(
                 columns.today().columns().stream().filter(checked),
@@ -129,19 +132,28 @@ record Merge(Database database, String copy, Sequences sequences) {
             + noted.stream()
                 .map(column -> ", " + Comparison.alias(column) + " " + column.type())
                 .collect(Collectors.joining()));
-    sandbox.run(
-        INSERT.formatted(
-            columns.written().stream()
-                .map(pair -> Comparison.alias(pair.today()))
-                .collect(Collectors.joining(", ")),
-            rows,
-            noted.stream()
-                .map(column -> ", " + Comparison.alias(column))
-                .collect(Collectors.joining())));
+    String written = columns.written().stream().map(pair -> Comparison.alias(pair.today())).collect(Collectors.joining(", "));
+    String returned = noted.stream().map(column -> ", " + Comparison.alias(column)).collect(Collectors.joining());
+    String wanted = rows + " AND NOT " + moved.isAnywhere(sandbox, columns);
+    StringBuilder rest = new StringBuilder(wanted);
+    unattached.forEach((partition, bounds) -> {
+      String within = within(bounds, columns);
+      sandbox.view("part", "SELECT tableoid AS leaf%s FROM %s".formatted(Comparison.aliases(columns.today()), partition), "SELECT, INSERT", sandbox.actor());
+      sandbox.run(INSERT.formatted(written, wanted + " AND " + within, returned, "part"));
+      sandbox.asSuperuser("DROP VIEW ec2cluster_work.part;");
+      rest.append(" AND NOT ").append(within);
+    });
+    sandbox.run(INSERT.formatted(written, rest, returned, "later"));
     sandbox.asSuperuser(Database.print("SELECT count(*) FROM ec2cluster_work.added"));
   }
 
-  private long commit(Sandbox sandbox, ColumnPairs columns) throws InterruptedException {
+  /** The bounds use the columns' own names. */
+  private static String within(String bounds, ColumnPairs columns) {
+    return columns.pairs().stream().map(pair -> "earlier." + Comparison.alias(pair.today()) + " AS " + pair.then().name())
+        .collect(Collectors.joining(", ", "(SELECT (" + bounds + ") IS TRUE FROM (SELECT ", ") named)"));
+  }
+
+private long commit(Sandbox sandbox, ColumnPairs columns) throws InterruptedException {
     sequences.advance(sandbox, columns);
     return sandbox.commit(database).get(0).number("count");
   }

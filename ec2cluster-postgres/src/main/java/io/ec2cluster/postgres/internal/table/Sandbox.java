@@ -54,12 +54,16 @@ final class Sandbox {
   private static final String RUN =
       """
       SELECT concat_ws(', ', 'pg_catalog', string_agg(quote_ident(nspname), ', ' ORDER BY nspname = 'public'), 'pg_temp') AS path
-        FROM pg_namespace n WHERE quote_ident(nspname) IN (%s, 'public') AND NOT EXISTS (
-          SELECT FROM pg_roles actor, pg_roles other WHERE actor.oid = %s::regrole AND actor.rolsuper
-            AND NOT other.rolsuper AND other.rolname !~ '^pg_'
-            AND (has_schema_privilege(other.oid, n.oid, 'CREATE') OR pg_has_role(other.oid, nspowner, 'MEMBER'))) \\gset
-      CREATE MATERIALIZED VIEW ec2cluster_work.sandbox AS SELECT ec2cluster_work.run(:'path', %s) WITH NO DATA;
-      ALTER MATERIALIZED VIEW ec2cluster_work.sandbox OWNER TO %s;
+        FROM pg_namespace n, pg_roles actor WHERE actor.oid = %2$s::regrole
+          AND (quote_ident(nspname) IN (%1$s, 'public') OR nspname = actor.rolname OR nspname::text IN (
+            SELECT btrim(unnest(string_to_array(path, ',')), ' "') FROM (
+              SELECT substring(unnest(setconfig) FROM '^search_path=(.*)') FROM pg_db_role_setting WHERE setrole IN (0, actor.oid)
+                AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+              UNION SELECT setting FROM pg_file_settings WHERE name = 'search_path') configured (path)))
+          AND NOT (actor.rolsuper AND EXISTS (SELECT FROM pg_roles other WHERE NOT other.rolsuper AND other.rolname !~ '^pg_'
+            AND (has_schema_privilege(other.oid, n.oid, 'CREATE') OR pg_has_role(other.oid, nspowner, 'MEMBER')))) \\gset
+      CREATE MATERIALIZED VIEW ec2cluster_work.sandbox AS SELECT ec2cluster_work.run(:'path', %3$s) WITH NO DATA;
+      ALTER MATERIALIZED VIEW ec2cluster_work.sandbox OWNER TO %4$s;
       REFRESH MATERIALIZED VIEW ec2cluster_work.sandbox;
       DROP MATERIALIZED VIEW ec2cluster_work.sandbox;
       """;
@@ -95,7 +99,7 @@ final class Sandbox {
                 versions.stream()
                     .flatMap(table -> table.tree().stream())
                     .map(Table.Relation::owner),
-                others.stream())
+                Stream.concat(versions.stream().map(Table::topOwner), others.stream()))
             .distinct()
             .toList();
     List<String> code = versions.stream().flatMap(table -> table.code().stream()).toList();
@@ -104,6 +108,17 @@ final class Sandbox {
         database
             .texts(ACTOR.formatted(Database.array(owners), Table.CODE, Database.array(code)))
             .get(0));
+  }
+
+  /** Asks for one number about a table, in a transaction of its own. NULL reads as 0. */
+  static long number(Database database, Table table, String query) throws InterruptedException {
+    Sandbox sandbox = begin(database, List.of(table), List.of());
+    sandbox.view("question", query, "SELECT", sandbox.actor);
+    sandbox.table("result", "number bigint");
+    sandbox.run("INSERT INTO ec2cluster_work.result TABLE ec2cluster_work.question");
+    sandbox.asSuperuser(
+        Database.print("SELECT coalesce(number, 0) AS number FROM ec2cluster_work.result"));
+    return sandbox.commit(database).get(0).number("number");
   }
 
   String actor() {

@@ -14,30 +14,33 @@ import java.util.Set;
  * All that is needed of a restored server, which can then be deleted to make room.
  *
  * @param target the primary's database that gets the table
- * @param dropped the table itself or those of its partitions that the primary no longer has
+ * @param dropped for a merge, the table itself or those of its partitions that the primary no
+ *     longer has
  */
 record SavedTable(
     Database target,
     Table table,
     TableCopy rows,
     Sequences sequences,
+    MovedRows movedRows,
     Dependents dependents,
     Optional<DroppedTables> dropped) {
   /** A transaction that was prepared at that time would hold its locks for ever. */
   private static final String ROLL_BACK =
       "SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \\gexec\n";
 
-  static SavedTable read(Database restored, String name, Database target, Path file)
+  static SavedTable read(Database restored, String name, Database target, Path file, boolean merge)
       throws InterruptedException {
     List<Database.Row> unused = restored.run(ROLL_BACK);
     Table table = Table.find(restored, name).orElseThrow();
     requireRows(table);
-    List<Relation> dropped = dropped(table, target);
+    List<Relation> dropped = merge ? dropped(table, target) : List.of();
     return new SavedTable(
         target,
         table,
         TableCopy.save(restored, table, file),
         Sequences.of(restored, table),
+        MovedRows.of(restored, table),
         Dependents.of(restored, table),
         dropped.isEmpty() ? Optional.empty() : Optional.of(DroppedTables.read(restored, dropped)));
   }
@@ -82,7 +85,7 @@ record SavedTable(
    * Today's names of the table or of its partitions, if they were renamed or detached with their
    * rows.
    */
-  List<String> moved() throws InterruptedException {
+  List<String> separated() throws InterruptedException {
     return target.texts(
         "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p') AND oid IN %s AND (oid IN %s) IS NOT TRUE ORDER BY oid"
             .formatted(table.oids(), Table.treeOf("to_regclass(" + literal(table.name()) + ")")));

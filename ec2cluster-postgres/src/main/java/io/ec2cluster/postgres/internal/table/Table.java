@@ -11,8 +11,17 @@ import java.util.stream.Collectors;
  *
  * @param tree the table itself, and then its partitions or child tables, level by level
  * @param code the names of the functions, operators and types that its rows pass through
+ * @param top the table itself, or the topmost one of which it is a partition
  */
-record Table(List<Relation> tree, List<Column> columns, List<String> code) {
+record Table(
+    List<Relation> tree, List<Column> columns, List<String> code, String top, String topOwner) {
+  private static final String TOP =
+      """
+      WITH RECURSIVE up (id) AS (
+        SELECT %d::oid UNION SELECT inhparent FROM pg_inherits JOIN up ON id = inhrelid JOIN pg_class c ON c.oid = id AND relispartition)
+      SELECT id::regclass AS name, relowner::regrole AS owner FROM up JOIN pg_class c ON c.oid = id WHERE NOT relispartition
+      """;
+
   private static final String TREE =
       """
       WITH RECURSIVE tree (oid, depth) AS (
@@ -95,13 +104,16 @@ record Table(List<Relation> tree, List<Column> columns, List<String> code) {
     if (tree.isEmpty()) {
       return Optional.empty();
     }
+    Database.Row top = database.rows(TOP.formatted(tree.get(0).oid())).get(0);
     return Optional.of(
         new Table(
             tree,
             database.rows(COLUMNS.formatted(tree.get(0).oid())).stream()
                 .map(Table::column)
                 .toList(),
-            database.texts(USED_CODE.formatted(CODE, oids(tree)))));
+            database.texts(USED_CODE.formatted(CODE, oids(tree))),
+            top.text("name"),
+            top.text("owner")));
   }
 
   private static Relation relation(Database.Row row) {

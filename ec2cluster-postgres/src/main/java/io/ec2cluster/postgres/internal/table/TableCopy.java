@@ -101,12 +101,33 @@ final class TableCopy {
 
   /** Creates the copy in one transaction, and returns the name of its schema. */
   String load(Database database, Instant time, Consumer<String> notes) throws InterruptedException {
+    try {
+      return load(database, time, types(database, "to_regtype(type) IS NOT NULL"), notes);
+    } catch (Database.StatementException refused) {
+      if (!refused.isAboutValue()) {
+        throw refused;
+      }
+      // An enum's value was renamed, or a domain has got a new check.
+      notes.accept("a type no longer takes an earlier value: " + refused.getMessage());
+      return load(
+          database,
+          time,
+          types(
+              database,
+              "to_regtype(type) IN (SELECT oid FROM pg_type WHERE typnamespace = 'pg_catalog'::regnamespace)"),
+          notes);
+    }
+  }
+
+  /** Columns whose types are not among the known ones become text. */
+  private String load(Database database, Instant time, Set<String> known, Consumer<String> notes)
+      throws InterruptedException {
     String schema = newSchema(database, time);
     String copy = schema + "." + table.root().bareName();
     Table model = Table.find(database, table.name()).filter(table::isSameAs).orElse(table);
     boolean followed = database.rows(IS_FOLLOWED).get(0).is("followed");
-    Set<String> known = types(database, "to_regtype(type) IS NOT NULL");
-    Set<String> inert = types(database, IS_INERT.formatted("to_regtype(type)"));
+    Set<String> inert =
+        Sets.intersection(known, types(database, IS_INERT.formatted("to_regtype(type)")));
 
     Sandbox sandbox = Sandbox.begin(database, List.of(model, table), List.of());
     sandbox.asSuperuser(
@@ -136,7 +157,7 @@ final class TableCopy {
         .forEach(
             column ->
                 notes.accept(
-                    "the copy has the column %s as text, because its type %s is gone"
+                    "the copy has the column %s as text, instead of %s"
                         .formatted(column.name(), column.type())));
     return schema;
   }

@@ -100,7 +100,8 @@ public final class TableRestore {
     Database target = target(request.database().orElse(match.database().name()));
     requireNoMigration(target);
     step.progress("reading " + match.text());
-    saved = Optional.of(SavedTable.read(match.database(), match.name(), target, file));
+    saved =
+        Optional.of(SavedTable.read(match.database(), match.name(), target, file, request.merge()));
   }
 
   private UsageException notFound() {
@@ -142,6 +143,7 @@ public final class TableRestore {
                   removal));
     }
     if (request.merge()) {
+      table.dropped().ifPresent(dropped -> dropped.warnings().forEach(this::report));
       Optional<Table> merged = Table.find(table.target(), table.table().name());
       if (merged.isPresent()) {
         table.dependents().notes(Dependents.of(table.target(), merged.get())).forEach(this::report);
@@ -188,11 +190,11 @@ public final class TableRestore {
     Optional<Table> today = Table.find(table.target(), table.table().name());
     if (today.isEmpty()) {
       return "%d rows, all missing today: the table is gone"
-          .formatted(Comparison.rowsOf(table.target(), table.table(), copy));
+          .formatted(Sandbox.number(table.target(), table.table(), "SELECT count(*) FROM " + copy));
     }
     ColumnPairs columns = ColumnPairs.of(table.table(), today.get());
     Comparison comparison = Comparison.of(table.target(), columns);
-    Comparison.Counts counts = comparison.count(table.target(), copy);
+    Comparison.Counts counts = comparison.count(table.target(), copy, table.movedRows());
     columns.changes().forEach(this::report);
     return comparison.hasKey()
         ? "%d rows: %d are missing today, and %d differ"
@@ -203,18 +205,20 @@ public final class TableRestore {
 
   private String merge(SavedTable table, String copy) throws InterruptedException {
     step.progress("merging");
-    List<String> moved = table.moved();
-    if (!moved.isEmpty()
+    List<String> separated = table.separated();
+    if (!separated.isEmpty()
         && Table.find(table.target(), table.table().name())
             .map(table.table()::isSameAs)
             .orElse(true)) {
       throw new RefusedException(
           "its rows would be there twice, because %s was renamed or detached since, and not dropped"
-              .formatted(moved.get(0)));
+              .formatted(separated.get(0)));
     }
-    Merge merge = new Merge(table.target(), copy, table.sequences());
+    Sequences sequences =
+        table.isDropped() ? table.sequences().pastReferences(table.target()) : table.sequences();
+    Merge merge = new Merge(table.target(), copy, sequences, table.movedRows());
     if (table.isDropped()) {
-      return "merged: %s is back, with %d rows"
+      return "merged: %s is back, with %d rows. What was written to it after that time is not"
           .formatted(
               table.table().name(), merge.bringBack(table.table(), table.dropped().orElseThrow()));
     }

@@ -130,7 +130,7 @@ class TableRestoreIT {
     "DELETE FROM orders WHERE n > 2, orders",
     "TRUNCATE orders RESTART IDENTITY, orders",
     "DROP TABLE orders, orders",
-    "DROP TABLE low, orders",
+    "DROP TABLE low; DELETE FROM high WHERE n > 8, orders",
     "DROP TABLE high, high",
     "DELETE FROM high, high"
   })
@@ -260,6 +260,86 @@ class TableRestoreIT {
     assertAsBefore();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", "open"})
+  void aRowThatHasMovedToAnotherPartitionIsNotMissing(String table) throws InterruptedException {
+    backUp(
+        """
+        CREATE TABLE orders (n int, state text, PRIMARY KEY (n, state)) PARTITION BY LIST (state);
+        CREATE TABLE open PARTITION OF orders FOR VALUES IN ('open'); CREATE TABLE other PARTITION OF orders DEFAULT;
+        INSERT INTO orders VALUES (1, 'open'), (2, 'open');
+        """);
+    sql("UPDATE orders SET state = 'paid' WHERE n = 1; DELETE FROM orders WHERE n = 2;");
+
+    assertThat(restore(table, true)).contains("1 are missing today, and 1 differ");
+
+    assertThat(sql("TABLE orders ORDER BY n;")).isEqualTo("1|paid\n2|open");
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      CREATE TABLE t (device int, day int, PRIMARY KEY (device, day)) PARTITION BY LIST (day); CREATE TABLE p PARTITION OF t DEFAULT; \
+        INSERT INTO t VALUES (1, 1), (1, 2) | DELETE FROM t WHERE day = 1
+      CREATE TABLE p (n int GENERATED ALWAYS AS IDENTITY PRIMARY KEY) PARTITION BY LIST (n); CREATE TABLE t PARTITION OF p DEFAULT; \
+        INSERT INTO p DEFAULT VALUES | TRUNCATE p RESTART IDENTITY
+      CREATE TABLE p (n int PRIMARY KEY); CREATE TABLE t (n int REFERENCES p); INSERT INTO p VALUES (1); INSERT INTO t VALUES (1); \
+        ALTER TABLE p ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY | DROP TABLE t
+      CREATE TABLE p (n int) PARTITION BY LIST (n); CREATE TABLE t PARTITION OF p DEFAULT; \
+        CREATE TRIGGER g AFTER UPDATE ON p FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger(); ALTER TABLE t DISABLE TRIGGER g | DROP TABLE t
+      CREATE SCHEMA util; SET search_path = public, util; ALTER ROLE app SET search_path FROM CURRENT; CREATE FUNCTION util.a() RETURNS boolean LANGUAGE sql AS 'SELECT true'; \
+        CREATE FUNCTION b() RETURNS boolean LANGUAGE sql AS 'SELECT a()'; CREATE TABLE t (n int CHECK (b())); INSERT INTO t VALUES (1) | DELETE FROM t
+      """)
+  void rarerTablesComeBack(String setUp, String mistake) throws InterruptedException {
+    backUp(setUp);
+    sql(mistake);
+
+    restore("t", true);
+
+    assertAsBefore();
+  }
+
+  @Test
+  void aDroppedPartitionIsFilledBeforeItLocksOtherTables() throws InterruptedException {
+    backUp(PARTITIONED + """
+        CREATE FUNCTION unlocked() RETURNS boolean LANGUAGE sql AS $$ SELECT current_setting('application_name') <> 'ec2cluster restore'
+          OR NOT EXISTS (SELECT FROM pg_locks WHERE relation::regclass::text IN ('high', 'customers') AND mode IN ('AccessExclusiveLock', 'ShareRowExclusiveLock')) $$;
+        ALTER TABLE low ADD CHECK (unlocked());
+        """);
+    sql("DROP TABLE low;");
+
+    restore("orders", true);
+
+    assertAsBefore();
+  }
+
+  @Test void aNewRowInheritsNothingFromOneThatWasLostWithTheTable() throws InterruptedException {
+    backUp(
+        "CREATE TABLE orders (n serial PRIMARY KEY); CREATE TABLE items (n int REFERENCES orders); INSERT INTO orders DEFAULT VALUES;");
+    sql(
+        "INSERT INTO orders DEFAULT VALUES; INSERT INTO items VALUES (2); DROP TABLE orders CASCADE;");
+
+    restore("orders", true);
+
+    assertThat(sql("INSERT INTO orders DEFAULT VALUES RETURNING n;")).isEqualTo("3");
+  }
+
+  @Test
+  void valuesThatNoLongerFitAreInTheCopyAndAreNotRounded() throws InterruptedException {
+    backUp(
+        "CREATE TYPE mood AS ENUM ('fine'); CREATE TABLE orders (price numeric(10, 2), m mood); INSERT INTO orders VALUES (1.25, 'fine');");
+    sql(
+        "DELETE FROM orders; ALTER TYPE mood RENAME VALUE 'fine' TO 'good'; ALTER TABLE orders ALTER price TYPE numeric(12) USING price * 100;");
+
+    assertRefused("from numeric(10,2) to numeric(12,0)");
+
+    assertThat(sql("TABLE " + SCHEMA + ".orders;")).isEqualTo("1.25|fine");
+  }
+
   @Test
   void columnsMayHaveChanged() throws InterruptedException {
     backUp(
@@ -283,7 +363,7 @@ class TableRestoreIT {
 
     sql("DROP TABLE orders CASCADE;");
     assertThat(restore("orders", true))
-        .contains("ALTER TABLE public.items ADD CONSTRAINT", "gone: public.recent");
+        .contains("ALTER TABLE public.items ADD CONSTRAINT", "gone: view public.recent");
   }
 
   @ParameterizedTest
