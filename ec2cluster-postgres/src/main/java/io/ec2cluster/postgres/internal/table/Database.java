@@ -42,7 +42,7 @@ record Database(Server server, String name) {
   private static final Pattern ERROR =
       Pattern.compile("ERROR:  (\\w{5}): (.*+)(?:\nDETAIL:  (.*+))?");
 
-/** A row of an answer. NULL reads as the empty text. */
+  /** A row of an answer. NULL reads as the empty text. */
   record Row(Map<String, String> values) {
     String text(String column) {
       return Objects.requireNonNull(values.get(column), column);

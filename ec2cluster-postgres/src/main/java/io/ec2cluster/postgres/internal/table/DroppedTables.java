@@ -1,14 +1,14 @@
 package io.ec2cluster.postgres.internal.table;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.table.DumpScript.Statement;
 import io.ec2cluster.postgres.internal.table.Table.Relation;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -109,7 +109,7 @@ final class DroppedTables {
   private final List<Database.Row> schemas;
   private final List<Database.Row> needs;
   private final Map<String, String> bounds = new LinkedHashMap<>();
-private final List<String> tables = new ArrayList<>();
+  private final List<String> tables = new ArrayList<>();
   private final List<String> indexes = new ArrayList<>();
   private final List<String> attachments = new ArrayList<>();
   private final List<String> foreignKeys = new ArrayList<>();
@@ -130,8 +130,11 @@ private final List<String> tables = new ArrayList<>();
             relations,
             restored.rows(SCHEMAS.formatted(oids)),
             restored.rows(NEEDS.formatted(oids)));
-    restored.rows(PARTITIONS.formatted(oids)).forEach(row -> dropped.bounds.put(row.text("name"), row.text("bounds")));
-List<String> parents = restored.texts(
+    restored
+        .rows(PARTITIONS.formatted(oids))
+        .forEach(row -> dropped.bounds.put(row.text("name"), row.text("bounds")));
+    List<String> parents =
+        restored.texts(
             """
             SELECT format('ALTER %%s %%s ATTACH', CASE relkind WHEN 'p' THEN 'TABLE ONLY' ELSE 'INDEX' END, oid::regclass) FROM pg_class
               WHERE relkind IN ('p', 'I') AND (oid IN %1$s OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid IN %1$s))
@@ -267,12 +270,15 @@ List<String> parents = restored.texts(
     }
   }
 
-  /** Adds the rest once they have their rows. Attachments and foreign keys lock other tables, so they come after the indexes. */
+  /**
+   * Adds the rest once they have their rows. Attachments and foreign keys lock other tables, so
+   * they come after the indexes.
+   */
   void finish(Sandbox sandbox) {
     setIfPublished(sandbox, "LOGGED");
     sandbox.runAs(BUILDER, indexes);
     runOnAllRows(sandbox, attachments);
-runOnAllRows(sandbox, foreignKeys);
+    runOnAllRows(sandbox, foreignKeys);
     privileged.forEach(sandbox::asSuperuser);
     sandbox.asSuperuser("DROP OWNED BY %1$s; DROP ROLE %1$s;".formatted(BUILDER));
   }

@@ -1,12 +1,12 @@
 package io.ec2cluster.postgres.internal.table;
 
-import java.util.Map;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.table.ColumnPairs.Pair;
 import io.ec2cluster.postgres.internal.table.Table.Column;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -73,9 +73,14 @@ record Merge(Database database, String copy, Sequences sequences, MovedRows move
             partitions.map(DroppedTables::referencedOwners).orElse(List.of()));
     sandbox.asSuperuser(LOCK.formatted(today.name(), VERSION.formatted(tree), literal(version)));
     partitions.ifPresent(dropped -> dropped.create(sandbox));
-    
+
     sandbox.asSuperuser(SWITCH_TRIGGERS.formatted(tree));
-    insert(sandbox, columns, Comparison.of(database, columns).missingRows(), foreignKeys::use, partitions.map(DroppedTables::bounds).orElse(Map.of()));
+    insert(
+        sandbox,
+        columns,
+        Comparison.of(database, columns).missingRows(),
+        foreignKeys::use,
+        partitions.map(DroppedTables::bounds).orElse(Map.of()));
     sandbox.asSuperuser("SELECT afterwards FROM ec2cluster_work.switched \\gexec");
     foreignKeys.check(sandbox);
     partitions.ifPresent(dropped -> dropped.finish(sandbox));
@@ -90,7 +95,7 @@ record Merge(Database database, String copy, Sequences sequences, MovedRows move
     Sandbox sandbox = Sandbox.begin(database, List.of(then), dropped.referencedOwners());
     dropped.create(sandbox);
     insert(sandbox, columns, "ec2cluster_work.earlier WHERE true", column -> false, Map.of());
-    
+
     dropped.finish(sandbox);
     return commit(sandbox, columns);
   }
@@ -114,11 +119,15 @@ record Merge(Database database, String copy, Sequences sequences, MovedRows move
 
   /**
    * Notes each new row in {@code ec2cluster_work.added}, with the columns that are checked later.
- *
- * @param unattached the bounds of partitions that get their rows directly
- */
+   *
+   * @param unattached the bounds of partitions that get their rows directly
+   */
   private void insert(
-      Sandbox sandbox, ColumnPairs columns, String rows, Predicate<Column> checked, Map<String, String> unattached) {
+      Sandbox sandbox,
+      ColumnPairs columns,
+      String rows,
+      Predicate<Column> checked,
+      Map<String, String> unattached) {
     List<Column> noted =
         Stream.concat(
                 columns.today().columns().stream().filter(checked),
@@ -132,28 +141,40 @@ record Merge(Database database, String copy, Sequences sequences, MovedRows move
             + noted.stream()
                 .map(column -> ", " + Comparison.alias(column) + " " + column.type())
                 .collect(Collectors.joining()));
-    String written = columns.written().stream().map(pair -> Comparison.alias(pair.today())).collect(Collectors.joining(", "));
-    String returned = noted.stream().map(column -> ", " + Comparison.alias(column)).collect(Collectors.joining());
+    String written =
+        columns.written().stream()
+            .map(pair -> Comparison.alias(pair.today()))
+            .collect(Collectors.joining(", "));
+    String returned =
+        noted.stream().map(column -> ", " + Comparison.alias(column)).collect(Collectors.joining());
     String wanted = rows + " AND NOT " + moved.isAnywhere(sandbox, columns);
     StringBuilder rest = new StringBuilder(wanted);
-    unattached.forEach((partition, bounds) -> {
-      String within = within(bounds, columns);
-      sandbox.view("part", "SELECT tableoid AS leaf%s FROM %s".formatted(Comparison.aliases(columns.today()), partition), "SELECT, INSERT", sandbox.actor());
-      sandbox.run(INSERT.formatted(written, wanted + " AND " + within, returned, "part"));
-      sandbox.asSuperuser("DROP VIEW ec2cluster_work.part;");
-      rest.append(" AND NOT ").append(within);
-    });
+    unattached.forEach(
+        (partition, bounds) -> {
+          String within = within(bounds, columns);
+          sandbox.view(
+              "part",
+              "SELECT tableoid AS leaf%s FROM %s"
+                  .formatted(Comparison.aliases(columns.today()), partition),
+              "SELECT, INSERT",
+              sandbox.actor());
+          sandbox.run(INSERT.formatted(written, wanted + " AND " + within, returned, "part"));
+          sandbox.asSuperuser("DROP VIEW ec2cluster_work.part;");
+          rest.append(" AND NOT ").append(within);
+        });
     sandbox.run(INSERT.formatted(written, rest, returned, "later"));
     sandbox.asSuperuser(Database.print("SELECT count(*) FROM ec2cluster_work.added"));
   }
 
   /** The bounds use the columns' own names. */
   private static String within(String bounds, ColumnPairs columns) {
-    return columns.pairs().stream().map(pair -> "earlier." + Comparison.alias(pair.today()) + " AS " + pair.then().name())
-        .collect(Collectors.joining(", ", "(SELECT (" + bounds + ") IS TRUE FROM (SELECT ", ") named)"));
+    return columns.pairs().stream()
+        .map(pair -> "earlier." + Comparison.alias(pair.today()) + " AS " + pair.then().name())
+        .collect(
+            Collectors.joining(", ", "(SELECT (" + bounds + ") IS TRUE FROM (SELECT ", ") named)"));
   }
 
-private long commit(Sandbox sandbox, ColumnPairs columns) throws InterruptedException {
+  private long commit(Sandbox sandbox, ColumnPairs columns) throws InterruptedException {
     sequences.advance(sandbox, columns);
     return sandbox.commit(database).get(0).number("count");
   }

@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 
 /** Finds the table that {@code --table} names. */
 final class TableSearch {
-  private static final String PART = "(?!\"\"(?!\"))(?:(?:\"[^\"]*+\"){1,64}+|[\\p{Alpha}_\\P{ASCII}][\\w$\\P{ASCII}]*+)";
-private static final Pattern SQL_NAME = Pattern.compile(PART + "(?:\\." + PART + ")?");
+  private static final String PART =
+      "(?!\"\"(?!\"))(?:(?:\"[^\"]*+\"){1,64}+|[\\p{Alpha}_\\P{ASCII}][\\w$\\P{ASCII}]*+)";
+  private static final Pattern SQL_NAME = Pattern.compile(PART + "(?:\\." + PART + ")?");
 
   /**
    * The best matches in a database. The name counts as in SQL, or else as it stands, because a

@@ -305,7 +305,9 @@ class TableRestoreIT {
 
   @Test
   void aDroppedPartitionIsFilledBeforeItLocksOtherTables() throws InterruptedException {
-    backUp(PARTITIONED + """
+    backUp(
+        PARTITIONED
+            + """
         CREATE FUNCTION unlocked() RETURNS boolean LANGUAGE sql AS $$ SELECT current_setting('application_name') <> 'ec2cluster restore'
           OR NOT EXISTS (SELECT FROM pg_locks WHERE relation::regclass::text IN ('high', 'customers') AND mode IN ('AccessExclusiveLock', 'ShareRowExclusiveLock')) $$;
         ALTER TABLE low ADD CHECK (unlocked());
@@ -317,7 +319,8 @@ class TableRestoreIT {
     assertAsBefore();
   }
 
-  @Test void aNewRowInheritsNothingFromOneThatWasLostWithTheTable() throws InterruptedException {
+  @Test
+  void aNewRowInheritsNothingFromOneThatWasLostWithTheTable() throws InterruptedException {
     backUp(
         "CREATE TABLE orders (n serial PRIMARY KEY); CREATE TABLE items (n int REFERENCES orders); INSERT INTO orders DEFAULT VALUES;");
     sql(
