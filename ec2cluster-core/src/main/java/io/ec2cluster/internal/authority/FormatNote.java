@@ -11,14 +11,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a machine keeps in its state directory about a cluster that was moved, so that it finds the
- * item while Route 53 is down. It only says where to ask first, so it may be missing or outdated.
+ * item while Route 53 is down. It says where to ask first, and which items are too old. It may be
+ * missing or outdated.
  *
  * @param zoneId part of the item's key
  * @param table the one that the mirror named last
  * @param endedMove a move whose item is known to decide no longer
  */
-record FormatNote(boolean inTable, String zoneId, String table, String endedMove) {
-  static final FormatNote NONE = new FormatNote(false, "", "", "");
+record FormatNote(
+    boolean inTable, String zoneId, String table, String endedMove, SeenEpoch latest) {
+  static final FormatNote NONE = new FormatNote(false, "", "", "", SeenEpoch.NONE);
 
   private static final Logger LOG = LoggerFactory.getLogger(FormatNote.class);
 
@@ -29,7 +31,8 @@ record FormatNote(boolean inTable, String zoneId, String table, String endedMove
           QueryString.number(fields, "format") == 2,
           fields.getOrDefault("zone", ""),
           fields.getOrDefault("table", ""),
-          fields.getOrDefault("ended", ""));
+          fields.getOrDefault("ended", ""),
+          new SeenEpoch(fields.getOrDefault("move", ""), QueryString.number(fields, "epoch")));
     } catch (IOException unreadable) {
       LOG.debug("cannot read {}", file, unreadable);
       return NONE;
@@ -53,7 +56,11 @@ record FormatNote(boolean inTable, String zoneId, String table, String endedMove
                           "table",
                           table,
                           "ended",
-                          endedMove))
+                          endedMove,
+                          "move",
+                          latest.move(),
+                          "epoch",
+                          Long.toString(latest.epoch())))
                   + "\n",
               AtomicFile.WORLD_READABLE);
       return true;

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the item, and changes one of its two parts while keeping the other. Failures are thrown as
@@ -25,6 +28,7 @@ public final class ItemStore {
   static final int ATTEMPTS = 20;
 
   private static final int HASH_LENGTH = 12;
+  private static final Logger LOG = LoggerFactory.getLogger(ItemStore.class);
 
   private final RecordTable table;
   private final RecordKey key;
@@ -91,10 +95,21 @@ public final class ItemStore {
    * @return the lease that is stored afterwards
    */
   public Optional<StoredRecord> replaceHeartbeat(Optional<StoredRecord> seen, StoredRecord next) {
+    return replaceHeartbeat(seen, next, any -> false);
+  }
+
+  /**
+   * The same for the lease's holder. If the table was restored from a copy, it puts the names back
+   * as it has last written them: nobody can have taken over from a holder that still renews.
+   *
+   * @param isEarlier whether a lease was written before {@code seen}
+   */
+  public Optional<StoredRecord> replaceHeartbeat(
+      Optional<StoredRecord> seen, StoredRecord next, Predicate<StoredRecord> isEarlier) {
     long begun = time.nanos();
     Optional<Item> base = sightings.item();
     if (base.isEmpty() || !isSame(base.map(Item::heartbeat), seen)) {
-      base = sightings.holdsRole() ? read() : seen.map(Item::plain);
+      base = sightings.holdsRole() ? read(isEarlier) : seen.map(Item::plain);
     }
     for (int i = 0; isSame(heartbeatOf(base), seen); i++) {
       requireAttempt(i);
@@ -104,7 +119,7 @@ public final class ItemStore {
         return Optional.of(next);
       }
       // Another node has written, or an earlier attempt of this call has arrived.
-      base = rest(begun).read();
+      base = rest(begun).read(isEarlier);
     }
     return heartbeatOf(base);
   }
@@ -121,11 +136,49 @@ public final class ItemStore {
     return one.isEmpty() ? other.isEmpty() : other.map(one.get()::isSameWrite).orElse(false);
   }
 
+  /** Refuses an item from before the last change of the primary, as if it were missing. */
   Optional<Item> read() {
+    return read(any -> false);
+  }
+
+  private Optional<Item> read(Predicate<StoredRecord> isEarlier) {
+    long begun = time.nanos();
+    // Reads are consistent, so the answer is at least as new as all that was seen before.
+    SeenEpoch known = sightings.latest();
     Optional<Item> found =
         ask(limited -> limited.read(key).map(stored -> Item.of(stored, sightings.item())));
+    Optional<Item> own =
+        found.filter(item -> isEarlier.test(item.heartbeat())).flatMap(any -> sightings.written());
+    if (own.isPresent()) {
+      return Optional.of(rest(begun).putBack(own.get(), found.orElseThrow()));
+    }
+    Optional<SeenEpoch> outdated =
+        found
+            .flatMap(sightings::namesOf)
+            .filter(StoredNames::isActive)
+            .map(SeenEpoch::of)
+            .filter(known::isAfter);
+    if (outdated.isPresent()) {
+      sightings.sawTableFail();
+      throw new EnvironmentException(
+          "the item %s in the %s has epoch %d, expected %d or later: the table was restored from a copy. If the primary's agent does not repair that within seconds, run 'ec2cluster lease move --to zone --force'"
+              .formatted(key, table.id(), outdated.get().epoch(), known.epoch()));
+    }
     sightings.sawItem(found);
     return found;
+  }
+
+  /** The new revision makes the mirror follow, which may have been written meanwhile. */
+  private Item putBack(Item own, Item restored) {
+    long revision = restored.names().map(StoredNames::revision).orElse(0L);
+    Item next = own.withNames(own.names().orElseThrow().revisedAfter(revision, time.now()));
+    if (!put(Optional.of(restored), next)) {
+      throw new EnvironmentException(
+          "the restored item %s in the %s has changed during its repair"
+              .formatted(key, table.id()));
+    }
+    LOG.warn("the item {} was replaced by an older copy: the current one is written back", key);
+    return next;
   }
 
   Optional<StoredNames> names() {
@@ -169,6 +222,7 @@ public final class ItemStore {
               }
             });
     if (written) {
+      sightings.wrote(next);
       sightings.sawItem(Optional.of(next));
     }
     return written;

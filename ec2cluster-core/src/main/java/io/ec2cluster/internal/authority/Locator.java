@@ -159,7 +159,8 @@ final class Locator {
       return Optional.of(stores.names().record() + " is no mirror of it");
     }
     return Optional.of("its mirror is newer")
-        .filter(any -> shown.revision() > table.names().revision());
+        .filter(any -> shown.revision() > table.names().revision())
+        .filter(any -> !shown.isSameTenure(new RecordFields(table.names().record())));
   }
 
   /** Whether the pool can be taken from the zone without reading the TXT record. */

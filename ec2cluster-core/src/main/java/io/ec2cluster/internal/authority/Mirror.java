@@ -9,6 +9,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.spi.ClusterAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +99,9 @@ final class Mirror {
         new Move(stores).giveUp(names, shown);
         return;
       }
+      if (shown.revision() > names.revision() && adoptPool(names, zone)) {
+        return;
+      }
       if (shown.revision() > names.revision()) {
         throw new EnvironmentException(
             "the zone has revision %d of the names, the table only %d. If the table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
@@ -111,6 +115,31 @@ final class Mirror {
       write(zone, record, pointers, names);
     }
     stores.items().update(names, now -> Optional.of(now.copied(names, stores.time().now())));
+  }
+
+  /**
+   * Brings a restored item up to its mirror, if both have the same primary. Returns whether they
+   * do.
+   */
+  private boolean adoptPool(StoredNames restored, ZoneNames zone) {
+    RecordFields shown = zone.record().orElseThrow();
+    if (!shown.isSameTenure(new RecordFields(restored.record()))
+        || restored.forwardsTo().isPresent()
+        || !zone.pointers().containsAll(restored.primary())) {
+      return false;
+    }
+    List<RecordSet> sets = new ArrayList<>(ZoneNames.withoutStandIn(zone.pointers()));
+    sets.add(restored.record());
+    Instant moment = stores.time().now();
+    return stores
+        .items()
+        .update(
+            restored,
+            now ->
+                Optional.of(
+                    now.revision() == restored.revision()
+                        ? now.revised(sets, moment).revisedAfter(shown.revision(), moment)
+                        : now));
   }
 
   /**

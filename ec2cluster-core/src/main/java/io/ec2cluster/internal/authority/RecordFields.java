@@ -75,6 +75,17 @@ final class RecordFields {
     return field(TABLE);
   }
 
+  /** 0 if it is missing or damaged. */
+  long epoch() {
+    return Optional.ofNullable(Longs.tryParse(field("epoch"))).orElse(0L);
+  }
+
+  /** Whether both give the role to the same node, in the same epoch and state. */
+  boolean isSameTenure(RecordFields other) {
+    return Stream.of("owner", "epoch", "state")
+        .allMatch(key -> field(key).equals(other.field(key)));
+  }
+
   String owner() {
     return field("owner");
   }

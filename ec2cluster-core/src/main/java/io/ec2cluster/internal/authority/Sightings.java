@@ -22,6 +22,8 @@ final class Sightings {
   private String zoneId;
   private String table;
   private String endedMove;
+  private SeenEpoch latest;
+  private Optional<Item> written = Optional.empty();
   private Optional<Item> item = Optional.empty();
   private OptionalLong zoneDecided = OptionalLong.empty();
   private OptionalLong tableFailed = OptionalLong.empty();
@@ -36,6 +38,7 @@ final class Sightings {
     this.zoneId = note.zoneId();
     this.table = note.table();
     this.endedMove = note.endedMove();
+    this.latest = note.latest();
   }
 
   /** The listener is told when the item's names have changed. It must not block. */
@@ -53,6 +56,13 @@ final class Sightings {
   private synchronized boolean remember(Optional<Item> found) {
     boolean changed = !found.map(Item::namesText).equals(item.map(Item::namesText));
     item = found;
+    if (changed) {
+      names()
+          .filter(StoredNames::isActive)
+          .map(SeenEpoch::of)
+          .filter(seen -> !latest.isAfter(seen))
+          .ifPresent(seen -> latest = seen);
+    }
     tableFailed = OptionalLong.empty();
     if (hasLiveItem()) {
       inTable = true;
@@ -85,6 +95,23 @@ final class Sightings {
       onChange.run();
     }
     save();
+  }
+
+  synchronized void wrote(Item next) {
+    written = Optional.of(next);
+  }
+
+  /** What this process has written last, unless it knows that the role has moved since. */
+  synchronized Optional<Item> written() {
+    return written.filter(
+        own ->
+            namesOf(own)
+                .filter(names -> names.isActive() && !latest.isAfter(SeenEpoch.of(names)))
+                .isPresent());
+  }
+
+  synchronized SeenEpoch latest() {
+    return latest;
   }
 
   synchronized void sawZone(String id) {
@@ -148,7 +175,12 @@ final class Sightings {
   }
 
   private synchronized FormatNote note() {
-    return new FormatNote(inTable, inTable ? zoneId : "", inTable ? table : "", endedMove);
+    return new FormatNote(
+        inTable,
+        inTable ? zoneId : "",
+        inTable ? table : "",
+        endedMove,
+        inTable ? latest : SeenEpoch.NONE);
   }
 
   /** Holds no lock, so a disk that hangs stops one caller only. */

@@ -114,6 +114,12 @@ record StoredNames(
     return new StoredNames(form, move, revision + 1, pools, sets, behind, other);
   }
 
+  /** The same names, in a revision after this one and after {@code other}. */
+  StoredNames revisedAfter(long other, Instant now) {
+    return new StoredNames(form, move, Math.max(revision, other), pools, sets, copy, forwardsTo)
+        .revised(sets, now);
+  }
+
   /** Notes that the zone shows this or an earlier revision. */
   StoredNames copied(StoredNames shown, Instant now) {
     if (shown.revision < copy.revision()) {

@@ -6,10 +6,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.spi.Position;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -45,6 +47,7 @@ import java.util.stream.Stream;
  * @param handedOver the old primary's final position, if this grant began with a handover. Without
  *     positions it only marks the handover of a pair
  * @param seconded whether a candidate needs the agreement of another one's agent to take the lease
+ * @param deferred whom the holder would name if failover were not paused
  */
 public record Heartbeat(
     long version,
@@ -60,7 +63,8 @@ public record Heartbeat(
     Optional<Position> floor,
     Optional<TakeoverCause> givenBackFor,
     Optional<Position> handedOver,
-    boolean seconded) {
+    boolean seconded,
+    CandidateSet deferred) {
   private static final String WORD = "failover";
   private static final Duration LEAST_MARGIN = Duration.ofSeconds(1);
   private static final int MARGIN = 10;
@@ -69,7 +73,9 @@ public record Heartbeat(
 
   public Heartbeat {
     candidates = ImmutableSet.copyOf(candidates);
-    places = ImmutableMap.copyOf(Maps.filterKeys(places, candidates::contains));
+    places =
+        ImmutableMap.copyOf(
+            Maps.filterKeys(places, Sets.union(candidates, deferred.candidates())::contains));
   }
 
   /** The lease before any node has held it. */
@@ -88,7 +94,8 @@ public record Heartbeat(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        CandidateSet.NOBODY);
   }
 
   /** The next grant, which names no candidates yet. For the same holder the floor stays. */
@@ -107,7 +114,8 @@ public record Heartbeat(
         isHeldBy(newHolder) ? floor : Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        CandidateSet.NOBODY);
   }
 
   /**
@@ -129,7 +137,8 @@ public record Heartbeat(
         floor,
         Optional.empty(),
         handedOver,
-        false);
+        false,
+        CandidateSet.NOBODY);
   }
 
   /**
@@ -161,7 +170,8 @@ public record Heartbeat(
             () ->
                 Position.parse(TakeoverPriority.UNTOLD)
                     .filter(any -> named.candidates().size() == 1)),
-        false);
+        false,
+        CandidateSet.NOBODY);
   }
 
   private static Instant seconds(Instant now) {
@@ -176,7 +186,28 @@ public record Heartbeat(
   /** The next heartbeat of the same grant. */
   Heartbeat renewed(
       Set<String> newCandidates, int newAnswers, Map<String, String> newPlaces, String newNonce) {
-    return sameGrant(newCandidates, newAnswers, newPlaces, paused, newNonce);
+    return sameGrant(newCandidates, newAnswers, newPlaces, paused, CandidateSet.NOBODY, newNonce);
+  }
+
+  /** The next heartbeat during a pause. It names nobody, so the holder's write lease has no end. */
+  Heartbeat deferring(CandidateSet fit, Map<String, String> newPlaces, String newNonce) {
+    return sameGrant(Set.of(), 0, newPlaces, paused, fit, newNonce);
+  }
+
+  /**
+   * Whether the deferred candidates may replace a holder in this state. It may have written after
+   * its last heartbeat. So one that can start again is replaced only if its commits waited for
+   * them.
+   */
+  public boolean isAbandoned(OwnerLife life) {
+    return !deferred.candidates().isEmpty()
+        && (life == OwnerLife.DEAD || (life == OwnerLife.STOPPED && deferred.answers() > 0));
+  }
+
+  /** The lease as its holder would have given it back, had failover not been paused. */
+  Heartbeat abandoned(String newNonce) {
+    return renewed(deferred.candidates(), deferred.answers(), places, newNonce)
+        .givenBack(TakeoverCause.SILENT, newNonce);
   }
 
   private Heartbeat sameGrant(
@@ -184,6 +215,7 @@ public record Heartbeat(
       int newAnswers,
       Map<String, String> newPlaces,
       Optional<Instant> newPaused,
+      CandidateSet newDeferred,
       String newNonce) {
     return new Heartbeat(
         version + 1,
@@ -199,7 +231,8 @@ public record Heartbeat(
         floor,
         givenBackFor,
         handedOver,
-        false);
+        false,
+        newDeferred);
   }
 
   /** The same write with another floor. */
@@ -241,7 +274,8 @@ public record Heartbeat(
         newFloor,
         givenBackFor,
         handedOver,
-        newSeconded);
+        newSeconded,
+        deferred);
   }
 
   /**
@@ -258,7 +292,9 @@ public record Heartbeat(
    * next heartbeat keeps that.
    */
   public Heartbeat paused(Optional<Instant> until, String newNonce) {
-    return sameGrant(Set.of(), 0, Map.of(), until.map(Heartbeat::seconds), newNonce);
+    // Only the holder knows whether commits still wait for its candidates: they may have waived.
+    CandidateSet kept = candidates.isEmpty() || answers > 0 ? deferred : CandidateSet.by(this);
+    return sameGrant(Set.of(), 0, places, until.map(Heartbeat::seconds), kept, newNonce);
   }
 
   /** Whether a person has paused failover. */
@@ -282,7 +318,8 @@ public record Heartbeat(
         floor,
         Optional.of(cause),
         handedOver,
-        false);
+        false,
+        CandidateSet.NOBODY);
   }
 
   /** Why a candidate takes over if this is the holder's last write. */
@@ -303,6 +340,14 @@ public record Heartbeat(
   /** Whether both have the same holder and the same grant. */
   public boolean isSameGrant(Heartbeat other) {
     return token == other.token && holder.equals(other.holder);
+  }
+
+  /**
+   * Whether this write came before the other one. If the item is lost, versions and tokens start
+   * again, but with a later grant.
+   */
+  boolean precedes(Heartbeat other) {
+    return version < other.version && token <= other.token && !since.isAfter(other.since);
   }
 
   /** Whether the given node holds the lease. */
@@ -346,6 +391,10 @@ public record Heartbeat(
                 floor.stream().map(least -> "floor=" + least.recorded()),
                 givenBackFor.stream().map(cause -> "cause=" + cause.label()),
                 handedOver.stream().map(last -> "handed-over=" + last.recorded()),
+                deferred.candidates().stream().sorted().map(id -> "deferred=" + id),
+                deferred.answers() > 0
+                    ? Stream.of("deferred-answers=" + deferred.answers())
+                    : Stream.<String>empty(),
                 seconded ? Stream.of("seconded=true") : Stream.<String>empty())
             .flatMap(words -> words)
             .collect(Collectors.joining(" "));
@@ -386,7 +435,13 @@ public record Heartbeat(
           position(fields.get("floor")),
           fields.get("cause").stream().findFirst().flatMap(TakeoverCause::of),
           position(fields.get("handed-over")),
-          fields.containsKey("seconded"));
+          fields.containsKey("seconded"),
+          new CandidateSet(
+              ImmutableSet.copyOf(fields.get("deferred")),
+              fields.get("deferred-answers").stream()
+                  .findFirst()
+                  .map(Integer::parseInt)
+                  .orElse(0)));
     } catch (IllegalArgumentException
         | IndexOutOfBoundsException
         | DateTimeException

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.failover;
 
 import com.google.common.collect.Maps;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import java.util.Map;
@@ -60,6 +61,9 @@ public interface Peers {
 
   /** Whether these nodes and this one are known to have an Availability Zone each. */
   boolean areInOwnZones(Set<String> instanceIds);
+
+  /** What the back end proves about the owner's instance; nothing if it does not answer soon. */
+  OwnerLife lifeOf(RoleRecord record);
 
   /** Asks these nodes at once, and returns those that say yes. */
   static CompletableFuture<Set<String>> agreeing(

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.failover.CommitQuorum.CandidateSet;
 import io.ec2cluster.internal.failover.PrimaryState.Electorate;
 import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -124,7 +125,8 @@ class PrimaryProtocol {
    * @return whether it is certain that nobody can take over
    */
   CompletableFuture<Boolean> pause() {
-    if (state.lease().isEmpty() || state.named().isEmpty()) {
+    // Deferred candidates may fall behind while no agent watches them.
+    if (state.lease().isEmpty() || (state.named().isEmpty() && !defers())) {
       return CompletableFuture.completedFuture(true);
     }
     return beat(CandidateSet.NOBODY)
@@ -140,16 +142,29 @@ class PrimaryProtocol {
   private CompletableFuture<Optional<Heartbeat>> beat() {
     Set<String> fit = context.peers().fit();
     CandidateSet next = attending(quorum.next(fit));
-    return beat(waiving || lease().isPaused(context.wall().get()) ? CandidateSet.NOBODY : next)
+    return beat(waiving ? CandidateSet.NOBODY : next)
         .thenApply(
             now -> {
               if (now.isPresent() && state.isNamed(now.get())) {
-                quorum.adapt(fit, CandidateSet.by(now.get()));
-              } else if (waiving && state.named().isEmpty()) {
+                quorum.adapt(
+                    fit,
+                    now.get().candidates().isEmpty()
+                        ? now.get().deferred()
+                        : CandidateSet.by(now.get()));
+              } else if (waiving && state.named().isEmpty() && !defers()) {
                 quorum.adapt(fit, CandidateSet.NOBODY);
               }
               return now;
             });
+  }
+
+  private boolean isPaused() {
+    return lease().isPaused(context.wall().get());
+  }
+
+  /** Whether the store may hold deferred candidates. They are asked for no waiver. */
+  private boolean defers() {
+    return isPaused() || !lease().deferred().candidates().isEmpty();
   }
 
   /**
@@ -168,24 +183,24 @@ class PrimaryProtocol {
   /** Sends one heartbeat. The candidates that it names may take over even if no answer arrives. */
   private CompletableFuture<Optional<Heartbeat>> beat(CandidateSet named) {
     long sent = context.clock().nanos();
-    if (!named.candidates().isEmpty()) {
+    boolean paused = isPaused();
+    if (!paused && !named.candidates().isEmpty()) {
       writes.limit(sent, lease().writeLease());
     }
 
+    Heartbeat last = context.peers().floor().map(lease()::withFloor).orElseGet(this::lease);
+    Map<String, String> places = context.peers().places();
+    String nonce = context.nonces().get();
     Heartbeat next =
-        context
-            .peers()
-            .floor()
-            .map(lease()::withFloor)
-            .orElseGet(this::lease)
-            .renewed(
-                named.candidates(),
-                named.answers(),
-                context.peers().places(),
-                context.nonces().get())
-            .seconded(needsSecond(named));
+        paused
+            ? last.deferring(named, places, nonce)
+            : last.renewed(named.candidates(), named.answers(), places, nonce)
+                .seconded(needsSecond(named));
     state.onSending(next);
-    return context.heartbeats().replace(lease(), next).thenCompose(now -> beaten(now, next, sent));
+    return context
+        .heartbeats()
+        .replace(lease(), next)
+        .thenCompose(now -> beaten(now, next, named, sent));
   }
 
   /**
@@ -201,7 +216,7 @@ class PrimaryProtocol {
   }
 
   private CompletableFuture<Optional<Heartbeat>> beaten(
-      Optional<Heartbeat> now, Heartbeat next, long sent) {
+      Optional<Heartbeat> now, Heartbeat next, CandidateSet named, long sent) {
     if (next.isStoredAs(now)) {
       state.beat(next);
       onConfirmed();
@@ -213,10 +228,7 @@ class PrimaryProtocol {
     } else if (now.isPresent() && next.isSameGrant(now.get())) {
       state.adoptEarlierHeartbeat(now.get());
       return writes.lasts(context.clock().nanos())
-          ? beat(
-              now.get().isPaused(context.wall().get())
-                  ? CandidateSet.NOBODY
-                  : CandidateSet.by(next))
+          ? beat(named)
           : CompletableFuture.completedFuture(Optional.empty());
     }
     return CompletableFuture.completedFuture(now);

@@ -125,9 +125,42 @@ class ReplicaProtocol {
       return NOT_DONE;
     }
     lastRead = Deadline.at(now);
+    if (doubtful && !mustReadRecord && isDeferred(lease.get(), now)) {
+      return releaseIfAbandoned(lease.get());
+    }
     Optional<Heartbeat> free = mayTake ? lease : Optional.empty();
     return record(mayTake && !mustReadRecord && isPreparedFor(lease.get()))
         .thenCompose(record -> record.isPresent() ? decide(record.get(), free) : NOT_DONE);
+  }
+
+  private boolean isDeferred(Heartbeat lease, long now) {
+    return lease.deferred().candidates().contains(context.self())
+        && !lease.isPaused(context.wall().get())
+        && isFree(lease, now);
+  }
+
+  /**
+   * Gives the lease back for a primary that died during a pause. Its write lease has no end, so its
+   * silence proves nothing, and the back end is asked. If it boots after that, it drops the token.
+   */
+  private CompletableFuture<Boolean> releaseIfAbandoned(Heartbeat silent) {
+    return context
+        .records()
+        .read()
+        .thenCompose(
+            record -> {
+              if (record.isEmpty()) {
+                return NOT_DONE;
+              }
+              return silent.isHeldBy(record.get().owner().instanceId())
+                      && record.get().token().equals(OptionalLong.of(silent.token()))
+                      && silent.isAbandoned(context.peers().lifeOf(record.get()))
+                  ? context
+                      .heartbeats()
+                      .replace(silent, silent.abandoned(context.nonces().get()))
+                      .thenApply(any -> false)
+                  : decide(record.get(), Optional.empty());
+            });
   }
 
   /** Whether an agent before this one has left a write lease that is running out. */

@@ -105,7 +105,11 @@ public final class TableHeartbeatStore implements HeartbeatStore {
                   .filter(found -> found.version() > 0)
                   .map(found -> found.stored(key));
           StoredRecord written = next.stored(key);
-          Optional<StoredRecord> now = items.replaceHeartbeat(old, written);
+          Optional<StoredRecord> now =
+              items.replaceHeartbeat(
+                  old,
+                  written,
+                  found -> next.isSameGrant(seen) && Heartbeat.of(found).precedes(seen));
           return now.equals(Optional.of(written)) ? next : parsed(now);
         });
   }

@@ -95,7 +95,11 @@ class StoredFormat2Test {
     assertThat(FormatNote.read(note))
         .isEqualTo(
             new FormatNote(
-                true, "local zone example.com (/srv/cloud/zone/example.com.zone)", "local", ""));
+                true,
+                "local zone example.com (/srv/cloud/zone/example.com.zone)",
+                "local",
+                "",
+                SeenEpoch.NONE));
   }
 
   private OperationContext process() {

@@ -107,6 +107,12 @@ class FailoverSimulationTest {
         .isGreaterThanOrEqualTo(SEEDS / 2);
   }
 
+  @Test
+  void aPrimaryThatDiedDuringAPauseIsReplacedWithoutLoss() {
+    assertThat(play(Kind.PAUSED, FIRST_SEED, SEEDS, world -> world.abandoned))
+        .isGreaterThanOrEqualTo(SEEDS / 20);
+  }
+
   private static void play(Kind kind, long count) {
     play(kind, FIRST_SEED, count, SimulatedCluster::takeovers);
   }

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import java.time.Duration;
@@ -56,6 +57,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   boolean streamEnds = true;
   boolean holdsRole;
   boolean ownZones;
+  OwnerLife life = OwnerLife.NOT_PROVEN;
   boolean caughtUp = true;
   Optional<Position> floor = Optional.empty();
   TakeoverPriority priority = TakeoverPriority.FIRST;
@@ -287,5 +289,10 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   public CompletableFuture<Boolean> await(Set<String> instanceIds) {
     awaited.add(instanceIds);
     return synchronised;
+  }
+
+  @Override
+  public OwnerLife lifeOf(RoleRecord read) {
+    return life;
   }
 }

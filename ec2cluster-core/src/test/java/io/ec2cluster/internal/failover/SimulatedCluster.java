@@ -141,6 +141,9 @@ final class SimulatedCluster {
    */
   private final Random late;
 
+  /** How often a replica has given the lease back for a primary that died during a pause. */
+  int abandoned;
+
   final BrokenRules rules;
   final SharedStore<RoleRecord> zone = new SharedStore<>(founded(), PrimaryProtocol::isSameWrite);
   final SharedStore<Heartbeat> leases = new SharedStore<>(Heartbeat.none(), Heartbeat::isSameWrite);
@@ -191,7 +194,9 @@ final class SimulatedCluster {
      * The role moves between zone and table, under the faults of {@link #TABLE} or {@link
      * #HEALING}.
      */
-    MOVES;
+    MOVES,
+    /** The faults of {@link #PROTOCOL} in either format, and the primary is lost during a pause. */
+    PAUSED;
 
     static Kind of(SafetyRule rule) {
       return switch (rule) {
@@ -221,7 +226,10 @@ final class SimulatedCluster {
     heals = kind == Kind.HEALING || kind == Kind.DEATH || (kind == Kind.MOVES && seed % 11 == 0);
     storage =
         new SimulatedStorage(
-            this, kind == Kind.TABLE || kind == Kind.OUTAGE || (heals && seed % 3 == 0));
+            this,
+            kind == Kind.TABLE
+                || kind == Kind.OUTAGE
+                || ((heals || kind == Kind.PAUSED) && seed % 3 == 0));
     ownZones = kind == Kind.OUTAGE || seed % 5 > 1;
     random = new Random(seed);
     late = new Random(~seed);
@@ -252,7 +260,10 @@ final class SimulatedCluster {
       case HARMLESS -> planTroubles();
       case OUTAGE -> planOutage();
       case DEATH -> planDeath(earlierRelease);
-      case PROTOCOL, HEALING, TABLE, MOVES -> planFaults(tried);
+      case PROTOCOL, HEALING, TABLE, MOVES, PAUSED -> planFaults(tried);
+    }
+    if (kind == Kind.PAUSED) {
+      planPause();
     }
     if (heals && !isOrderly() && random.nextBoolean()) {
       planHandover();
@@ -298,6 +309,26 @@ final class SimulatedCluster {
     long begin = between(25, 30);
     at(begin, () -> owner().ask(Request.HANDOVER));
     at(begin + between(0, 20), () -> fault(victim.get(), FaultKind.NODE_DIES, FOREVER));
+  }
+
+  private void planPause() {
+    long begin = between(10, 20);
+    long loss = begin + between(0, 45);
+    FaultKind kind = random.nextInt(4) == 0 ? FaultKind.AGENT_DIES : FaultKind.NODE_DIES;
+    at(begin, () -> pause(Optional.of(Instant.MAX)));
+    if (random.nextBoolean()) {
+      at(
+          begin + between(0, 6),
+          () -> cut(List.of(owner()), new ArrayList<>(List.of(LEASES)), loss));
+    }
+    at(loss, () -> fault(owner(), kind, between(70, 80)));
+    at(loss + between(0, 5), () -> pause(Optional.empty()));
+  }
+
+  private void pause(Optional<Instant> until) {
+    Heartbeat seen = leases.value();
+    log(until.isPresent() ? "failover is paused" : "failover is resumed");
+    leases.swap(seen, seen.paused(until, "pause" + now));
   }
 
   /** Often a fault strikes in the middle of it. */
@@ -503,7 +534,8 @@ final class SimulatedCluster {
   /** A node begins to accept writes: what it lacks is lost. */
   void accepts(SimulatedNode node) {
     log(node.id() + " accepts writes");
-    if (stored - node.has() > LAG + AFTER.toNanos()) {
+    // During a pause nothing stops a primary that is cut off, but it confirms none of those writes.
+    if (abandoned == 0 && stored - node.has() > LAG + AFTER.toNanos()) {
       throw new AssertionError(
           node.id()
               + " lacks writes of "

@@ -7,6 +7,7 @@ import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.SimulatedCluster.Step;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.NodeData;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PromotionVerdict;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
@@ -87,6 +88,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
   private long next;
   private long promotedAt;
   private long failedUntil;
+  private long offUntil;
 
   /** The replicas that commits wait for, as the engine's settings say. */
   private Set<String> awaited = Set.of();
@@ -310,6 +312,7 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
       if (world.rules.lack(SafetyRule.WAIVER_ON_DISK)) {
         waivers.given.clear();
       }
+      offUntil = Math.max(offUntil, until);
       // What /run held is gone.
       saved = Optional.empty();
       runs = false;
@@ -763,6 +766,13 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
         .thenApply(answer -> answer.orElse(false));
   }
 
+  @Override
+  public OwnerLife lifeOf(RoleRecord record) {
+    return find(record.owner().instanceId()).offUntil > world.now()
+        ? OwnerLife.STOPPED
+        : OwnerLife.NOT_PROVEN;
+  }
+
   // The stores.
 
   @Override
@@ -780,6 +790,9 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
 
   @Override
   public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
+    if (next.holder().isEmpty() && !seen.isHeldBy(id)) {
+      world.abandoned++;
+    }
     Step step =
         next.holder().isEmpty()
             ? Step.GIVE_BACK

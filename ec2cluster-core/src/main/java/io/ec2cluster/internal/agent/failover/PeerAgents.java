@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -18,6 +19,7 @@ import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Peers;
 import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.internal.failover.Waiver;
+import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
@@ -43,6 +45,7 @@ final class PeerAgents implements Peers {
   private static final int REACHABILITY_MILLIS = 100;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(4);
 
   private final ManagedEngine engine;
   private final Samples samples;
@@ -67,6 +70,7 @@ final class PeerAgents implements Peers {
   /** The Availability Zones that the agents have told; an empty one for a node without. */
   private final Map<String, Optional<String>> zones = new ConcurrentHashMap<>();
 
+  private final TimeLimiter calls = new TimeLimiter();
   private final AbsentCandidates absent;
   private final CandidateComparison comparison;
 
@@ -323,6 +327,16 @@ final class PeerAgents implements Peers {
             isYes(
                 "asking " + member + " to agree to a takeover",
                 AgentClient.of(engine.context(), engine.id(), member).second(lease)));
+  }
+
+  @Override
+  public OwnerLife lifeOf(RoleRecord record) {
+    try {
+      return calls.within(PROOF_TIMEOUT, () -> engine.context().cloud().liveness().lifeOf(record));
+    } catch (Ec2ClusterException unanswered) {
+      log.warn("the state of the silent primary", "is not known: " + unanswered.getMessage());
+      return OwnerLife.NOT_PROVEN;
+    }
   }
 
   @Override

@@ -1,16 +1,21 @@
 package io.ec2cluster.internal.role.status;
 
+import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.Nonces;
+import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The operations {@code failover pause} and {@code failover resume}. They write into the heartbeat
@@ -22,6 +27,8 @@ public final class FailoverPause {
 
   /** The holder writes every two seconds, so a few conflicts are normal. */
   private static final int ATTEMPTS = 10;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private final OperationContext context;
   private final TableHeartbeatStore heartbeats;
@@ -41,10 +48,36 @@ public final class FailoverPause {
 
   /** Lets the holder name candidates again. */
   public Plan resume() {
-    context.conclude(
-        () ->
-            Optional.of("replicas can take over again within seconds: see 'ec2cluster failover'"));
-    return plan("resume failover", "End the pause in the heartbeat lease", Optional.empty());
+    Plan plan = plan("resume failover", "End the pause in the heartbeat lease", Optional.empty());
+    String outlook = outlook(read());
+    context.conclude(() -> Optional.of(outlook));
+    return plan;
+  }
+
+  private String outlook(Heartbeat lease) {
+    String primary = lease.holder().orElse("");
+    OwnerLife life = OwnerLife.NOT_PROVEN;
+    boolean armed = false;
+    try {
+      Optional<RoleRecord> record =
+          RoleSteps.lease(context, TIMEOUT)
+              .view()
+              .record()
+              .filter(found -> found.isOwnedBy(primary));
+      armed = record.isPresent() && record.get().token().equals(OptionalLong.of(lease.token()));
+      life = record.map(context.cloud().liveness()::lifeOf).orElse(life);
+    } catch (Ec2ClusterException unknown) {
+      // The pause ends all the same, and the answer covers a living and a dead primary.
+    }
+    if (life == OwnerLife.NOT_PROVEN) {
+      return "replicas can take over again once the primary %s has sent its next heartbeat: see 'ec2cluster failover'. If it has died during the pause, start it again or run 'ec2cluster promote' on the most advanced replica"
+          .formatted(primary);
+    }
+    return armed && (lease.isAbandoned(life) || !lease.candidates().isEmpty())
+        ? "the primary %s is down: unless it comes back, a replica that has its data takes over in about %d s. If none does, see 'ec2cluster promote --dry-run'"
+            .formatted(primary, lease.after().toSeconds())
+        : "the primary %s is down and may have writes that the replicas lack, so none takes over by itself: start it again, or run 'ec2cluster promote' on the most advanced replica"
+            .formatted(primary);
   }
 
   private Plan plan(String name, String description, Optional<Instant> until) {
@@ -60,6 +93,11 @@ public final class FailoverPause {
   private void write(Optional<Instant> until) {
     for (int i = 0; i < ATTEMPTS; i++) {
       Heartbeat seen = read();
+      if (until.isEmpty() && !seen.isPaused(context.time().now())) {
+        // A write would remove the candidates, which a primary that has just died cannot name
+        // again.
+        return;
+      }
       Heartbeat next = seen.paused(until, Nonces.fresh(context.random()));
       Optional<Heartbeat> stored = heartbeats.replace(seen, next).join();
       if (next.isStoredAs(stored)) {
