@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.Iterables;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
@@ -49,19 +50,34 @@ public final class UnarchivedWal {
    * copies of the files that the repository does not take are kept for {@link #sendKept}.
    *
    * @param before the timeline from which on files are left out
+   * @param discard whether files may be lost for which there is no room
+   * @throws EnvironmentException if they must not be lost, and cannot be kept
    */
-  public void save(int before, StepContext step) throws InterruptedException {
+  public void save(int before, boolean discard, StepContext step) throws InterruptedException {
     Supplier<List<Path>> files =
         () -> ready().stream().filter(file -> ArchivedLog.timeline(name(file)) < before).toList();
     Optional<String> left = archive(files.get(), this::byOwnCommand, this::markDone, step);
-    if (left.isPresent()) {
-      step.note(
-          left.get()
-              + (new PgBackRest(server).isOn() && keep(files.get())
-                  ? ". They are kept in %s, until the agent or 'ec2cluster init' can send them"
-                      .formatted(kept())
-                  : ". No restore can pass that hole: a new backup is needed"));
+    if (left.isEmpty()) {
+      return;
     }
+    boolean backups = new PgBackRest(server).isOn();
+    if (backups && keep(files.get())) {
+      step.note(
+          "%s. They are kept in %s, until the agent or 'ec2cluster init' can send them"
+              .formatted(left.get(), kept()));
+    } else if (backups && !discard) {
+      throw new EnvironmentException(
+          left.get()
+              + ". There is no room to keep them, so this node rejoins only once the repository works again. 'ec2cluster rejoin --reclone --discard' gives them up");
+    } else {
+      step.note(left.get() + ". No restore can pass that hole: a new backup is needed");
+    }
+  }
+
+  /** Runs the server's {@code archive_command} for the oldest. Returns what stays out, and why. */
+  Optional<String> archiveOldest(int count, StepContext step) throws InterruptedException {
+    return archive(
+        ready().stream().limit(count).toList(), this::byOwnCommand, this::markDone, step);
   }
 
   private boolean keep(List<Path> files) throws InterruptedException {
@@ -107,10 +123,15 @@ public final class UnarchivedWal {
     return new PgBackRest(server).push(file);
   }
 
-  private Command byOwnCommand(Path file) {
+  /** The server's {@code archive_command}; empty text if it has none. */
+  String ownCommand() {
     Map<String, String> values = new HashMap<>(server.config().userValues());
     values.putAll(server.config().ownedValues());
-    String command = values.getOrDefault("archive_command", "");
+    return values.getOrDefault("archive_command", "");
+  }
+
+  private Command byOwnCommand(Path file) {
+    String command = ownCommand();
     String filled =
         Pattern.compile("%[%pf]")
             .matcher(command.isEmpty() ? "echo there is no archive_command >&2; false" : command)

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.steps;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -37,6 +38,7 @@ public final class PrimaryPreparation {
             .description(description())
             .check(step -> server.data().isEmpty() ? Check.State.NEEDED : Check.State.DONE)
             .action(this::makeData));
+    steps.addAll(new WalReserve(server).releasing());
     steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).steps());
     if (new PgBackRest(server).isOn()) {
       steps.add(new PostgresBackups(() -> server).preparation());

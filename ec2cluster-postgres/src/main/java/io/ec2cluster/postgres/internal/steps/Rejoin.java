@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.steps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.backup.UnarchivedWal;
+import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.data.Rewind;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
@@ -113,7 +114,8 @@ public final class Rejoin {
     StagedDataDirectory data = new StagedDataDirectory(server);
     data.removeDiscarded();
     if (server.data().preparedRole() == Role.PRIMARY) {
-      new UnarchivedWal(server).save(timeline, step);
+      new UnarchivedWal(server).save(timeline, how.discard(), step);
+      new WalReserve(server).release(step).ifPresent(step::note);
     }
     Optional<String> obstacle = obstacle(step);
     if (obstacle.isPresent()) {

@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerControl;
@@ -85,8 +86,16 @@ public final class StartSteps {
   }
 
   private void startAsWritten(StepContext step) throws InterruptedException {
-    control.start(step);
-    awaitAnswer(step);
+    WalReserve reserve = new WalReserve(server);
+    Optional<String> full = reserve.release(step);
+    try {
+      control.start(step);
+      awaitAnswer(step);
+    } catch (EnvironmentException failed) {
+      throw full.map(why -> new EnvironmentException(why + ". " + failed.getMessage(), failed))
+          .orElse(failed);
+    }
+    reserve.keep(step);
   }
 
   /** Never starts a primary with a standby's data, or the other way round. */
