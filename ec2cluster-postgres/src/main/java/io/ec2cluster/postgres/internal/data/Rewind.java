@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Rewinds data with pg_rewind to the point where it left the primary's history. A dry run finds
@@ -33,7 +32,6 @@ public final class Rewind {
   private static final Pattern LOST_CONNECTION =
       Pattern.compile("connect|could not (receive|send) data|SSL (SYSCALL )?error");
 
-  private static final int TIMELINE_DIGITS = 8;
   private static final Pattern BACKUP_START =
       Pattern.compile("START WAL LOCATION: \\S+ \\(file ([0-9A-F]{24})\\)");
 
@@ -208,28 +206,16 @@ public final class Rewind {
    * The server will replay from the last checkpoint before the fork. pg_rewind has copied the log
    * that the primary still has; only an archive can supply what is missing now.
    */
-  private Optional<String> missingLog() {
+  private Optional<String> missingLog() throws InterruptedException {
     Matcher start = BACKUP_START.matcher(OwnedFiles.read(place.resolve("backup_label")));
-    boolean there =
-        !start.find()
-            || hasSegment(start.group(1))
-            || server.settings().restoreCommand().isPresent();
-    return there
-        ? Optional.empty()
-        : Optional.of(
-            ("the primary does not have the WAL file %s any more, from which this node would "
-                    + "have to replay; what is left of the data is in %s")
-                .formatted(start.group(1), place));
-  }
-
-  /**
-   * A primary that archives renames the segment in which it was promoted to {@code .partial}. A
-   * recovery reads the new timeline's copy of it (source, {@code XLogFileReadAnyTLI}).
-   */
-  private boolean hasSegment(String name) {
-    String number = name.substring(TIMELINE_DIGITS);
-    return Stream.ofNullable(place.resolve("pg_wal").toFile().list())
-        .flatMap(Stream::of)
-        .anyMatch(file -> file.endsWith(number) && file.compareTo(name) >= 0);
+    if (!start.find() || server.settings().restoreCommand().isPresent()) {
+      return Optional.empty();
+    }
+    return WalGap.find(
+            place.resolve("pg_wal"), start.group(1), server.data().control(place).minimumRecovery())
+        .map(
+            name ->
+                "the primary does not have the WAL file %s any more, from which this node would have to replay; what is left of the data is in %s"
+                    .formatted(name, place));
   }
 }
