@@ -87,7 +87,9 @@ final class AlternateUser {
         .sql()
         .rows(
             QUESTION.formatted(
-                SqlQuoting.literal(user), SqlQuoting.literal(name), MachineAccess.condition(server.layout().version())))
+                SqlQuoting.literal(user),
+                SqlQuoting.literal(name),
+                MachineAccess.condition(server.layout().version())))
         .stream()
         .map(row -> new Role(row.get(0), row.get(1).equals("t"), row.get(2).equals("t")))
         .findFirst()
