@@ -104,6 +104,19 @@ class RedisBadInputIT {
     assertThat(report.toString()).doesNotContain(RedisTestCluster.PASSWORD);
   }
 
+  @Test
+  void missingRightToPromoteIsNamedBeforeItIsNeeded() throws IOException {
+    Node poor = cluster.node(13);
+    configure(
+        poor, "user default on >%s ~* &* +@all -replicaof\n".formatted(RedisTestCluster.QUOTED));
+    expect(cluster.init(cluster.node(11)), 0);
+
+    assertThat(expect(cluster.init(cluster.node(12)), 0).toString())
+        .doesNotContain("cannot become");
+    assertThat(expect(cluster.init(poor), 0).toString())
+        .contains("cannot become the primary", "+replicaof");
+  }
+
   private void configure(Node node, String lines) throws IOException {
     cluster.ownedFolder(node.folder());
     cluster.ownedFolder(node.data());

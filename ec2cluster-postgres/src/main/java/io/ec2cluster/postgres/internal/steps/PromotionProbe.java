@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
@@ -14,11 +15,16 @@ import java.util.Optional;
  * us would go on doing so, while the wait holds the role and the node's lock.
  */
 final class PromotionProbe {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /** One refusal may only mean that somebody has ended the session. */
+  private static final int MOST_REFUSALS = 3;
+
+  /** A full server admits us as soon as a client leaves. */
+  private static final Duration WHILE_FULL = Duration.ofSeconds(10);
 
   private final Server server;
   private final StepContext step;
   private long notRefusedAt;
+  private int refusals;
 
   PromotionProbe(Server server, StepContext step) {
     this.server = server;
@@ -30,18 +36,21 @@ final class PromotionProbe {
   Optional<ServerState> state() throws InterruptedException {
     Reply<ServerState> reply = ServerState.reply(server);
     if (!(reply instanceof Reply.Refusal<ServerState> refusal)
-        || LocalSql.isStartingOrStopping(refusal.why())) {
+        || LocalSql.isStartingOrStopping(refusal.why())
+        || server.processes().postmaster().filter(PostmasterPidFile::isUp).isEmpty()) {
       notRefusedAt = step.time().nanos();
-    } else if (step.time().nanos() - notRefusedAt > PATIENCE.toNanos()) {
+      refusals = 0;
+    } else if (++refusals >= MOST_REFUSALS && !mayGetRoom(refusal.why())) {
       throw new EnvironmentException(
-          "the server of %s has refused the questions of user '%s' for %d s: %s. Remove the cause and run this again, or promote another replica"
-              .formatted(
-                  server.data().path(),
-                  server.layout().user(),
-                  PATIENCE.toSeconds(),
-                  refusal.why()));
+          "the server of %s has refused the questions of user '%s': %s. Remove the cause and run this again, or promote another replica"
+              .formatted(server.data().path(), server.layout().user(), refusal.why()));
     }
     return reply.answer();
+  }
+
+  private boolean mayGetRoom(String why) {
+    return why.contains("too many clients")
+        && step.time().nanos() - notRefusedAt < WHILE_FULL.toNanos();
   }
 
   boolean hasLeftRecovery() throws InterruptedException {
