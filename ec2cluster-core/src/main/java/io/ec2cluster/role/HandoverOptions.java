@@ -16,16 +16,7 @@ public record HandoverOptions(
             value =
                 "the replica waits for the offer already, with promote --await-offer: it is not called",
             defaultValue = "false")
-        boolean candidateWaits,
-    @Setting(
-            value = "hand over although readers outside the cluster lose their replication slots",
-            defaultValue = "false")
-        boolean leaveSlots) {
-  /** Options without {@code leaveSlots}. */
-  public HandoverOptions(Optional<String> to, Duration deadline, boolean candidateWaits) {
-    this(to, deadline, candidateWaits, false);
-  }
-
+        boolean candidateWaits) {
   /** Hands over to the most advanced replica, with an offer that stands for one minute. */
   public static HandoverOptions plain() {
     return new HandoverOptions(Optional.empty(), Duration.ofMinutes(1), false);

@@ -163,7 +163,7 @@ class MigrationReplicasIT {
     servers.sql(source, "postgres", create.formatted("pg_4_sync_5_6"));
     servers.sql(source, "postgres", create.formatted("ec2cluster_migration_audit"));
     assertThat(cluster.engine(source).maintenance().orElseThrow().slots())
-        .filteredOn(slot -> slot.loss().contains("--copy-again") && !slot.stopsHandover())
+        .filteredOn(slot -> slot.loss().contains("--copy-again"))
         .hasSize(1);
     cluster.stop(source, "fast");
     cluster.run(cluster.engine(ofSource).promote(TestCluster.promoted(ofSource, List.of())));

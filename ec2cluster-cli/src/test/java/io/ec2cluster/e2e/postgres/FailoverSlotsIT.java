@@ -1,7 +1,5 @@
 package io.ec2cluster.e2e.postgres;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import java.io.IOException;
@@ -39,10 +37,7 @@ class FailoverSlotsIT {
       nodes.sql(first, "SELECT pg_create_logical_replication_slot('own', 'pgoutput')");
       nodes.awaitSql(second, SLOTS + " AND NOT temporary", "both true");
 
-      assertThat(nodes.run(first, "handover").expect(3).output())
-          .contains("slot own")
-          .doesNotContain("slot both");
-      nodes.run(first, "handover", "--to", second.id(), "--leave-slots").expect(0);
+      nodes.run(first, "handover", "--to", second.id()).expect(0);
 
       nodes.awaitSql(first, SLOTS, "both true, own false");
     }

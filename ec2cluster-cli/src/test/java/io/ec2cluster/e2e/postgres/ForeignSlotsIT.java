@@ -32,7 +32,7 @@ class ForeignSlotsIT {
       "SELECT count(*) FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE data LIKE 'table public.orders:%'";
 
   @Test
-  void aRestartKeepsThemAndAHandoverLeavesThemOnlyIfToldTo() throws IOException {
+  void aRestartKeepsThemAndAHandoverNamesThem() throws IOException {
     try (PostgresNodes nodes =
         new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())))) {
       Files.createDirectory(nodes.folder().resolve("store"));
@@ -56,12 +56,12 @@ class ForeignSlotsIT {
       nodes.run(second, "config", "apply", next).expect(0);
 
       assertThat(nodes.sql(first, "SHOW track_activity_query_size")).isEqualTo("4kB");
-      assertThat(nodes.run(second, "handover").expect(3).output())
-          .contains("slot feed", "--leave-slots");
+      assertThat(nodes.run(first, "handover", "--dry-run").expect(0).output())
+          .contains("slot feed stays", "slot barman stays");
       assertThat(nodes.sql(first, UNREAD)).isEqualTo("100");
 
       nodes.awaitSuccess(second, "failover");
-      nodes.run(second, "handover", "--leave-slots").expect(0);
+      assertThat(nodes.run(second, "handover").expect(0).output()).contains(": barman, feed");
 
       assertThat(nodes.run(second, "status").output())
           .contains("nobody reads the replication slot barman")

@@ -61,7 +61,8 @@ public final class RequestedWork {
     RoleView view = RoleSteps.lease(context).view();
     Optional<String> self = Membership.self(context, engine, () -> view);
     if (self.isEmpty()) {
-      return Optional.of(asking(context, engine, NodeRestart.published(view), options));
+      return Optional.of(
+          asking(context, engine, NodeRestart.published(view), options, options.to()));
     }
     if (view.record().isEmpty()) {
       return Optional.empty();
@@ -78,18 +79,20 @@ public final class RequestedWork {
     if (!asks) {
       return Optional.empty();
     }
-    HandoverOptions aimed =
-        new HandoverOptions(
-            options.to().or(() -> self), options.deadline(), false, options.leaveSlots());
+    Optional<String> to = options.to().or(() -> self);
     return Optional.of(
         remote
-            ? RemoteHandoverPlan.toAgent(context, engine.id(), found, aimed)
-            : asking(context, engine, found, aimed));
+            ? RemoteHandoverPlan.toAgent(
+                context, engine.id(), found, new HandoverOptions(to, options.deadline(), false))
+            : asking(context, engine, found, options, to));
   }
 
   private static Plan asking(
-      OperationContext context, RoleEngine engine, RoleRecord record, HandoverOptions options) {
-    Optional<String> to = options.to();
+      OperationContext context,
+      RoleEngine engine,
+      RoleRecord record,
+      HandoverOptions options,
+      Optional<String> to) {
     if (!options.deadline().equals(HandoverOptions.plain().deadline())) {
       throw new UsageException(
           "--deadline: a request to the primary's agent has none; leave it out, or run this on "
@@ -126,7 +129,7 @@ public final class RequestedWork {
                                     WorkRequest.Kind.HANDOVER,
                                     PoolMembers.of(record.owner()),
                                     record.epoch(),
-                                    options,
+                                    to,
                                     step))))
         .build();
   }
@@ -168,11 +171,7 @@ public final class RequestedWork {
       case RESTART_PENDING -> new NodeRestart(context, engine).restart(true);
       case HANDOVER ->
           handover.apply(
-              new HandoverOptions(
-                  request.successor(),
-                  HandoverOptions.plain().deadline(),
-                  false,
-                  request.leaveSlots()));
+              new HandoverOptions(request.successor(), HandoverOptions.plain().deadline(), false));
     };
   }
 

@@ -13,7 +13,6 @@ import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.util.Nonces;
-import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
@@ -87,8 +86,7 @@ public final class Requests {
   public void askOwn(String engine, WorkRequest.Kind kind, long epoch, StepContext step)
       throws InterruptedException {
     String self = context.cloud().metadata().instanceId();
-    require(
-        ask(AgentClient.own(context, engine), kind, self, epoch, HandoverOptions.plain(), step));
+    require(ask(AgentClient.own(context, engine), kind, self, epoch, Optional.empty(), step));
   }
 
   /** Has a member's agent carry a request out, and returns the answer. */
@@ -97,11 +95,11 @@ public final class Requests {
       WorkRequest.Kind kind,
       Member member,
       long epoch,
-      HandoverOptions handover,
+      Optional<String> successor,
       StepContext step)
       throws InterruptedException {
     return ask(
-        AgentClient.of(context, engine, member), kind, member.instanceId(), epoch, handover, step);
+        AgentClient.of(context, engine, member), kind, member.instanceId(), epoch, successor, step);
   }
 
   private WorkRequest ask(
@@ -109,7 +107,7 @@ public final class Requests {
       WorkRequest.Kind kind,
       String member,
       long epoch,
-      HandoverOptions handover,
+      Optional<String> successor,
       StepContext step)
       throws InterruptedException {
     Optional<StoredRecord> seen = awaitFree(step);
@@ -119,8 +117,7 @@ public final class Requests {
             kind,
             member,
             epoch,
-            handover.to(),
-            handover.leaveSlots(),
+            successor,
             step.time().now().plus(WorkRequest.LIFE),
             false,
             Optional.empty(),

@@ -13,7 +13,6 @@ import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.util.QueryString;
-import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -389,7 +388,7 @@ public final class RollingRestart {
 
   private WorkRequest ask(WorkRequest.Kind kind, Member member, StepContext step)
       throws InterruptedException {
-    return requests.ask(engine, kind, member, epoch, HandoverOptions.plain(), step);
+    return requests.ask(engine, kind, member, epoch, Optional.empty(), step);
   }
 
   private void markDone(Member member, StepContext step) throws InterruptedException {

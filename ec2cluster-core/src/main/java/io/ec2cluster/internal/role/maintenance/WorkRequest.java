@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param member the instance id of the node that is to carry it out
  * @param epoch that of the role record; the request is refused in any other
  * @param successor the instance that a handover is to go to; empty for the most advanced
- * @param leaveSlots whether a handover may leave replication slots behind
  * @param expires until when it may be taken; the agent extends this while it works
  * @param outcome present once it is answered
  * @param message the answer's text
@@ -30,7 +29,6 @@ public record WorkRequest(
     String member,
     long epoch,
     Optional<String> successor,
-    boolean leaveSlots,
     Instant expires,
     boolean taken,
     Optional<Outcome> outcome,
@@ -67,22 +65,12 @@ public record WorkRequest(
   /** The same request with a new life, taken or not. */
   public WorkRequest renewed(boolean isTaken, Instant now) {
     return new WorkRequest(
-        id,
-        kind,
-        member,
-        epoch,
-        successor,
-        leaveSlots,
-        now.plus(LIFE),
-        isTaken,
-        Optional.empty(),
-        "");
+        id, kind, member, epoch, successor, now.plus(LIFE), isTaken, Optional.empty(), "");
   }
 
   /** The same request for something else. */
   public WorkRequest as(Kind other) {
-    return new WorkRequest(
-        id, other, member, epoch, successor, leaveSlots, expires, taken, outcome, message);
+    return new WorkRequest(id, other, member, epoch, successor, expires, taken, outcome, message);
   }
 
   /** The answer to a change that is done has text only if a step of it was not: the notes. */
@@ -102,7 +90,6 @@ public record WorkRequest(
         member,
         epoch,
         successor,
-        leaveSlots,
         expires,
         taken,
         Optional.of(result),
@@ -122,8 +109,6 @@ public record WorkRequest(
             Long.toString(epoch),
             "successor",
             successor.orElse(""),
-            "leave-slots",
-            Boolean.toString(leaveSlots),
             "expires",
             Long.toString(expires.toEpochMilli()),
             "taken",
@@ -147,7 +132,6 @@ public record WorkRequest(
                     fields.getOrDefault("member", ""),
                     QueryString.number(fields, "epoch"),
                     Optional.ofNullable(fields.get("successor")).filter(id -> !id.isEmpty()),
-                    Boolean.parseBoolean(fields.get("leave-slots")),
                     Instant.ofEpochMilli(QueryString.number(fields, "expires")),
                     Boolean.parseBoolean(fields.get("taken")),
                     Enums.getIfPresent(Outcome.class, fields.getOrDefault("outcome", ""))

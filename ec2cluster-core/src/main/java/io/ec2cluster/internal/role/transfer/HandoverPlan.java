@@ -3,7 +3,9 @@ package io.ec2cluster.internal.role.transfer;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
@@ -25,6 +27,7 @@ import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -176,8 +179,7 @@ public final class HandoverPlan {
     plan.step(wayBack.open());
     if (record.state() == RoleState.PUBLISHED) {
       if (node.probe().running() != Probe.Running.NO) {
-        node.maintenance()
-            .ifPresent(engine -> SlotGuard.check(context, engine, leaves || options.leaveSlots()));
+        node.maintenance().ifPresent(this::nameSlots);
         plan.steps(node.prepareHandover());
         addPreparation(plan, record, invitation);
       }
@@ -189,6 +191,17 @@ public final class HandoverPlan {
       plan.step(offer(invitation, last));
     }
     awaitTaken(plan, invitation::chosen, remote);
+  }
+
+  /** A server that answers no query is let go, because a handover is the remedy for that. */
+  private void nameSlots(Maintenance engine) {
+    try {
+      Interruptible.ask(engine::slots).forEach(slot -> context.progress().note(slot.loss()));
+    } catch (EnvironmentException unanswered) {
+      context
+          .progress()
+          .note("whether a replication slot stays behind is not known: " + unanswered.getMessage());
+    }
   }
 
   private void addPreparation(Plan.Builder plan, RoleRecord record, HandoverInvitation invitation) {

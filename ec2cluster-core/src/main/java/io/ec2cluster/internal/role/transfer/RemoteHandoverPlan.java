@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The plan of {@code handover} on a node that is not the primary. It makes the primary hand over.
@@ -78,10 +77,7 @@ public final class RemoteHandoverPlan {
     Duration timeout = timeout(context, options);
     RemoteCall call =
         new RemoteCall(
-            primary,
-            command,
-            passingOn(options, List.of("handover", "--to", self, "--candidate-waits")),
-            timeout);
+            primary, command, List.of("handover", "--to", self, "--candidate-waits"), timeout);
     plan.step(call.step("let the primary hand over")).finalizer("end the call", call::end);
     plan.add(promotion.get().plan());
   }
@@ -147,12 +143,7 @@ public final class RemoteHandoverPlan {
     OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
     List<String> words =
         command.arguments(
-            passingOn(
-                options,
-                options
-                    .to()
-                    .map(to -> List.of("handover", "--to", to))
-                    .orElse(List.of("handover"))));
+            options.to().map(to -> List.of("handover", "--to", to)).orElse(List.of("handover")));
     context.conclude(
         () ->
             options
@@ -170,12 +161,6 @@ public final class RemoteHandoverPlan {
     return Step.named("let the primary hand over")
         .description("On " + record.owner() + ": " + primary.shown(words))
         .action(step -> primary.require(primary.run(words, timeout(context, options)), words));
-  }
-
-  private static List<String> passingOn(HandoverOptions options, List<String> words) {
-    return options.leaveSlots()
-        ? Stream.concat(words.stream(), Stream.of("--leave-slots")).toList()
-        : words;
   }
 
   private static Duration timeout(OperationContext context, HandoverOptions options) {
