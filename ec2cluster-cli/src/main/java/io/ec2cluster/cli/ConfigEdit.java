@@ -108,9 +108,16 @@ final class ConfigEdit {
   private Optional<Report> round(Draft draft) {
     operator.edit(draft.file());
     if (!draft.isEdited()) {
-      return cancelled("the file is unchanged or empty, so nothing was changed");
+      return cancelled(
+          "the file is unchanged or empty, so nothing was changed. An editor in a window has to wait, as 'code --wait' does");
     }
+    return review(draft);
+  }
+
+  /** An editor's window may save again during the question. Then the question is asked anew. */
+  private Optional<Report> review(Draft draft) {
     draft.keepVersion();
+    String shown = draft.text();
     Report plan = apply(draft, call.options().dryRun() || asks);
     if (!plan.dryRun() || call.options().dryRun() || plan.outcome() != Outcome.DONE) {
       return unlessCorrected(plan);
@@ -124,7 +131,8 @@ final class ConfigEdit {
                     new UsageException(
                         "found no answer, expected yes or no, or the option --yes. Nothing was changed"));
     return switch (answer) {
-      case "yes" -> unlessCorrected(apply(draft, false));
+      case "yes" ->
+          draft.text().equals(shown) ? unlessCorrected(apply(draft, false)) : review(draft);
       case "edit" -> Optional.empty();
       default -> cancelled("nothing was changed");
     };

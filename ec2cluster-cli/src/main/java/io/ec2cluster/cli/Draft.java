@@ -65,11 +65,15 @@ final class Draft {
         Pattern.compile(
             Pattern.quote(line.strip())
                 .replaceFirst(" \\d+ ", Matcher.quoteReplacement(" \\E\\d+\\Q ")));
+    String text = text();
+    if (text.lines().noneMatch(anyVersion.asMatchPredicate())) {
+      new OwnedFiles(Optional.empty(), new Random()).write(file(), line + text);
+    }
+  }
+
+  String text() {
     try {
-      String text = TextFile.read(file(), LARGEST);
-      if (text.lines().noneMatch(anyVersion.asMatchPredicate())) {
-        new OwnedFiles(Optional.empty(), new Random()).write(file(), line + text);
-      }
+      return TextFile.read(file(), LARGEST);
     } catch (IOException unreadable) {
       throw new UsageException(
           file() + " cannot be read: " + TextFile.reason(unreadable), unreadable);

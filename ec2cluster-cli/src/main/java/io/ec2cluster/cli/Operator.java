@@ -3,6 +3,7 @@ package io.ec2cluster.cli;
 import com.google.common.base.Ascii;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Outcome;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.cli.internal.output.ResultPrinter;
 import java.io.BufferedReader;
@@ -57,8 +58,13 @@ final class Operator {
     String command = editor.orElse("\"$(command -v editor || command -v vi || echo nano)\"");
     int exitCode =
         shell(
-            "test -t 0 || exec </dev/null; test -t 1 || exec >&2; " + command + " \"$1\"",
+            "trap : INT; test -t 0 || exec </dev/null; test -t 1 || exec >&2; "
+                + command
+                + " \"$1\"",
             file.toString());
+    if (exitCode == Outcome.INTERRUPTED.exitCode()) {
+      throw new InterruptedOperationException("nothing was changed");
+    }
     if (exitCode != 0) {
       throw new EnvironmentException(
           "the editor%s has ended with exit code %d, so nothing was changed. VISUAL or EDITOR names another one"
@@ -99,11 +105,15 @@ final class Operator {
     }
   }
 
-  private static int shell(String script, String argument) {
+  private int shell(String script, String argument) {
+    Optional<IgnoredInterrupt> ignored =
+        atTerminal ? Optional.of(new IgnoredInterrupt()) : Optional.empty();
     try {
       return await(new ProcessBuilder("/bin/sh", "-c", script, "sh", argument).inheritIO().start());
     } catch (IOException failed) {
       throw new EnvironmentException("cannot start the editor: " + failed.getMessage(), failed);
+    } finally {
+      ignored.ifPresent(IgnoredInterrupt::end);
     }
   }
 

@@ -130,6 +130,19 @@ class ConfigEditIT {
     assertThat(current).content().contains("8MB, jit: off");
   }
 
+  @Test
+  void theEditorHasCtrlCAndWhatIsSavedLaterIsShownFirst() throws IOException {
+    ToolRun edit =
+        onTerminal("trap '' INT; echo ready; read key; sed -i s/8MB/9MB/").awaitOutput("ready");
+    type("\3\n");
+    edit.awaitOutput("Apply this change?");
+    Files.writeString(draft(), Files.readString(draft()).replace("9MB", "7MB"));
+    type("y\nn\n");
+
+    assertThat(edit.await().expect(0).errors()).contains("+ postgres.settings.work_mem: 7MB");
+    assertThat(current).doesNotExist();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

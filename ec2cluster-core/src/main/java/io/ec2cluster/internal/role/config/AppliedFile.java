@@ -18,6 +18,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,8 @@ final class AppliedFile {
           List.of("redis", "users"), "users: {}");
 
   private static final Pattern NO_CONTENT = Pattern.compile("(---|\\.\\.\\.)?\\s*(#.*)?");
+
+  private static final Pattern COMMENT = Pattern.compile("(?<!\\S)#.*");
 
   private final Path file;
   private final String text;
@@ -82,15 +85,22 @@ final class AppliedFile {
     long number = base.map(VersionLine::number).orElse(current.number());
     List<String> touched =
         config.changes(current.text(), text).stream().map(ConfigChange::key).toList();
-    if (number == current.number() || touched.isEmpty()) {
+    if (number == current.number()) {
       return;
     }
-    Optional<ConfigVersion> earlier = config.store().find(number);
-    List<String> lacking =
-        config.changes(earlier.map(ConfigVersion::text).orElse(text), current.text()).stream()
-            .filter(change -> touched.contains(change.key()))
-            .flatMap(change -> change.lines().stream())
-            .toList();
+    String earlier = config.store().find(number).map(ConfigVersion::text).orElse(text);
+    List<String> lacking = new ArrayList<>();
+    config.changes(earlier, current.text()).stream()
+        .filter(change -> touched.contains(change.key()))
+        .forEach(change -> lacking.addAll(change.lines()));
+    if (COMMENT
+        .matcher(VersionLine.removeFrom(current.text()))
+        .results()
+        .map(found -> found.group().strip())
+        .anyMatch(comment -> !earlier.contains(comment) && !text.contains(comment))) {
+      // Not its text, which may be a former secret.
+      lacking.add("+ a comment");
+    }
     if (!lacking.isEmpty()) {
       throw new RefusedException(
           """

@@ -60,6 +60,7 @@ class AppliedFileTest {
       strings = {
         "failover-after: 10s\nfailover-lag: 2MB",
         "failover-after: 10s",
+        FIRST + "# never raise this",
         FIRST + "backup: {keep: 35d}",
         "failover-after: 30s\nfailover-lag: 1MB"
       })
