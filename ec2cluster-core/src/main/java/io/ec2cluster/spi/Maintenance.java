@@ -104,9 +104,8 @@ public interface Maintenance {
    *
    * @param name one word
    * @param loss what a change of primary does to the reader, as a sentence that names the slot
-   * @param stopsHandover whether {@code handover} needs {@code --leave-slots}
    */
-  record Slot(String name, String loss, boolean stopsHandover) {}
+  record Slot(String name, String loss) {}
 
   /**
    * The slots that would stay behind if this node handed over. A primary that has one is restarted

@@ -29,7 +29,7 @@ public final class ForeignSlots {
    */
   private static final String QUESTION =
       """
-      SELECT true, string_agg(concat_ws(':', slot_name, slot_type, active::text,
+      SELECT true, string_agg(concat_ws(':', slot_name, slot_type,
           pg_size_pretty(greatest(pg_last_wal_replay_lsn() - restart_lsn, 0)),
           (current_setting('hot_standby_feedback')::bool
             AND coalesce(slot.xmin, catalog_xmin) IS NOT NULL)::text), ',' ORDER BY slot_name)
@@ -50,16 +50,14 @@ public final class ForeignSlots {
 
   private final Server server;
 
-  private record Row(
-      String name, boolean logical, boolean active, String keptWal, boolean holdsVacuum) {
+  private record Row(String name, boolean logical, String keptWal, boolean holdsVacuum) {
     static Row parse(String text) {
       List<String> fields = Splitter.on(':').splitToList(text);
       return new Row(
           fields.get(0),
           fields.get(1).equals("logical"),
-          Boolean.parseBoolean(fields.get(2)),
-          fields.get(3),
-          Boolean.parseBoolean(fields.get(4)));
+          fields.get(2),
+          Boolean.parseBoolean(fields.get(3)));
     }
   }
 
@@ -127,23 +125,17 @@ public final class ForeignSlots {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * A migration notices its loss, and copies again. A physical slot without a reader is often left
-   * over from another tool, and one for a table's first copy only accompanies its subscription's.
-   */
   private static Maintenance.Slot slot(Row row) {
     if (row.name().matches(SlotName.MIGRATION_PATTERN)) {
       return new Maintenance.Slot(
           row.name(),
           "a migration loses its slot %s: it then needs 'ec2cluster migrate start' with --copy-again, or after its switch has no way back"
-              .formatted(row.name()),
-          false);
+              .formatted(row.name()));
     }
     return new Maintenance.Slot(
         row.name(),
         "the %s replication slot %s stays on the old primary: its reader loses its place, and needs a new slot"
-            .formatted(row.logical() ? "logical" : "physical", row.name()),
-        row.logical() ? !row.name().matches("pg_[0-9]+_sync_.*") : row.active());
+            .formatted(row.logical() ? "logical" : "physical", row.name()));
   }
 
   /** A standby's feedback includes its slots (source, {@code XLogWalRcvSendHSFeedback}). */
