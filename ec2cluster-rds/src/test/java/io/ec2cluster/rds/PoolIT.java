@@ -118,7 +118,7 @@ class PoolIT {
   }
 
   @Test
-  void onlyMemberStaysWhileItsClassChangesAndThatIsReported() {
+  void masterServesWhileTheOnlyMemberChangesItsClass() {
     try (RdsFixture fixture =
         pooled(cluster(1).replace("{id: s1}", "{id: s1, instance-class: db.r6g.large}"), 1)) {
       List<List<String>> pools = new ArrayList<>();
@@ -127,9 +127,12 @@ class PoolIT {
       Report report = fixture.create("c");
 
       assertThat(report.outcome()).isEqualTo(Outcome.DONE);
-      assertThat(report.notes()).anyMatch(note -> note.startsWith("s1 stays in the reader pool"));
-      assertThat(pools).containsExactly(List.of("s1"));
-      assertThat(fixture.rds().calls("ModifyDBInstance").get(0).at()).isLessThan(MEMORY);
+      assertThat(report.notes())
+          .anyMatch(note -> note.startsWith("the master m1 is in the reader pool"));
+      assertThat(pools).containsExactly(List.of("m1:fallback"));
+      assertThat(fixture.rds().calls("ModifyDBInstance").get(0).at())
+          .isGreaterThanOrEqualTo(MEMORY);
+      assertThat(fixture.pool(NAME)).containsExactly("s1");
     }
   }
 
@@ -221,6 +224,7 @@ class PoolIT {
   @Test
   void deadMemberStaysWhileNobodyElseIsAvailable() {
     try (RdsFixture fixture = fixture(cluster(1), 0)) {
+      fixture.account().put(MASTER.in("rebooting"));
       fixture.account().put(StandInInstance.replica("s1", "m1", SMALL).in("storage-full"));
       fixture.zone().put(member("s1", 60, 10));
 
@@ -236,7 +240,8 @@ class PoolIT {
     try (RdsFixture fixture = pooled(cluster(2).replace("pool:", "keep-at-least: 0, pool:"), 2)) {
       fixture.create("c", 0);
 
-      assertThat(fixture.records(NAME)).isEmpty();
+      assertThat(fixture.records(NAME))
+          .containsExactly(member("m1", 60, 10).weighted("m1:fallback", 10));
       assertThat(fixture.account().instances()).containsOnlyKeys("m1");
     }
   }

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Polls a pool as readers do, every few seconds of the test's clock: somebody available has to be
- * in it whenever a replica that stays has been available for longer than a poll takes to notice.
+ * Polls a pool as readers do, every few seconds of the test's clock: the master or an available
+ * replica has to be in it whenever a replica that stays has been available for longer than a poll
+ * takes to notice.
  */
 final class PoolMonitor {
   private static final Duration EVERY = Duration.ofSeconds(5);
@@ -54,7 +55,9 @@ final class PoolMonitor {
             .mapToObj(i -> availableSince.get("s" + i))
             .anyMatch(since -> since != null && now.minus(since).compareTo(NOTICED) > 0);
     List<String> pool = fixture.pool(name);
-    if (couldRead && pool.stream().noneMatch(available::contains)) {
+    if (couldRead
+        && !pool.contains("m1:fallback")
+        && pool.stream().noneMatch(available::contains)) {
       unreadable.add(now + ": pool " + pool + ", available " + available);
     }
     if (now.compareTo(LONGEST) < 0) {

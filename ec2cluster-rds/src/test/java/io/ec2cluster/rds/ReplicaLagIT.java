@@ -174,15 +174,6 @@ class ReplicaLagIT {
     }
 
     @Test
-    void theOnlyReplicaThatIsKeptGetsTheReadersWhateverItsLag() {
-      assertThat(readersWith(HOURS, 0)).containsExactly("s2");
-
-      assertThat(fixture.create("c", 1).outcome()).isEqualTo(Outcome.DONE);
-
-      assertThat(readers()).containsExactly("s1");
-    }
-
-    @Test
     void statusIsDegradedByLag() {
       lag("s1", 0);
       lag("s2", 600);

@@ -59,7 +59,8 @@ final class TwoAtOnce implements AutoCloseable {
         IntStream.range(0, LISTED)
             .mapToObj("{id: s%d}"::formatted)
             .collect(Collectors.joining(", "));
-    return "{clusters: {c: {master: {instance-id: m1}, replicas: [%s]}}}".formatted(list);
+    return "{clusters: {c: {master: {instance-id: m1}, replicas: [%s], max-lag: 0s}}}"
+        .formatted(list);
   }
 
   private Map<String, String> environment() {

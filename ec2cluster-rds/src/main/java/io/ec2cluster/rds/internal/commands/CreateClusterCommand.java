@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.commands;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
@@ -12,11 +13,12 @@ import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.plan.ConnectionDrain;
 import io.ec2cluster.rds.internal.plan.FleetPlan;
-import io.ec2cluster.rds.internal.plan.FleetPlanner;
 import io.ec2cluster.rds.internal.plan.FleetSteps;
+import io.ec2cluster.rds.internal.plan.PlanSource;
 import io.ec2cluster.rds.internal.plan.PoolSteps;
 import io.ec2cluster.rds.internal.plan.ScalingRequest;
 import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
+import io.ec2cluster.rds.internal.readers.LagReader;
 import io.ec2cluster.rds.internal.readers.ReaderPool;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
@@ -66,20 +68,27 @@ public final class CreateClusterCommand {
     FleetReader reader = new FleetReader(api, cluster);
     Optional<ReaderPool> pool = ReaderPool.find(context, ownership);
     Fleet fleet = reader.read();
-    FleetPlan plan = FleetPlanner.plan(ownership, fleet, options.demand());
+    Optional<HaproxyReconciler> proxy = HaproxyReconciler.find(context, ownership, reader::read);
+    PlanSource source =
+        new PlanSource(
+            ownership,
+            options.demand(),
+            Suppliers.memoize(() -> new LagReader(context, cluster)),
+            pool,
+            proxy);
+    FleetPlan plan = source.plan(fleet);
     plan.notes().forEach(context.progress()::note);
     FleetWaiter waiter =
         new FleetWaiter(api, reader::read, context.random(), settings.waiting().poll(), deadline);
     Optional<PoolSteps> readers =
         pool.map(found -> PoolSteps.of(found, ownership, api, waiter, plan.kept(), fleet));
     readers.ifPresent(found -> found.notes().forEach(context.progress()::note));
-    Optional<HaproxyReconciler> proxy = HaproxyReconciler.find(context, ownership, reader::read);
     proxy.ifPresent(found -> found.notes(fleet).forEach(context.progress()::note));
     return new FleetSteps(
             ownership,
             api,
             waiter,
-            options.demand(),
+            source,
             readers,
             proxy,
             ConnectionDrain.find(context, cluster, waiter))

@@ -25,6 +25,11 @@ public record Fleet(Optional<DbInstance> master, Map<String, DbInstance> others)
         .or(() -> Optional.ofNullable(others.get(id)));
   }
 
+  /** The master, if readers can be sent to it now. */
+  public Optional<DbInstance> readableMaster() {
+    return master.filter(found -> found.isAvailable() && found.endpoint().isPresent());
+  }
+
   public boolean isAvailable(String id) {
     return find(id).map(DbInstance::isAvailable).orElse(false);
   }

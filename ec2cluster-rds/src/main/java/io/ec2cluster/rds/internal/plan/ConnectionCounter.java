@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.plan;
 
 import io.ec2cluster.rds.internal.api.DbInstance;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -22,6 +23,11 @@ public interface ConnectionCounter {
    *
    * @param clients how many are connected
    * @param at the beginning of the time to which the number applies
+   * @param idle for how long none of them has used its connection; zero if that is not known
    */
-  record Count(long clients, Instant at) {}
+  record Count(long clients, Instant at, Duration idle) {
+    Count(long clients, Instant at) {
+      this(clients, at, Duration.ZERO);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.plan;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
@@ -19,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Waits until nobody is connected to a replica before it is deleted.
+ * Waits until nobody is connected to a replica before it is deleted. Connection pools seldom close
+ * their connections, so idle ones hold it only until the deadline.
  *
  * @param settings how long to wait
  * @param bySql counts by SQL, if an account for that is configured
@@ -31,6 +33,11 @@ public record ConnectionDrain(
     Optional<ConnectionCounter> bySql,
     ConnectionCounter byCloudWatch,
     FleetWaiter waiter) {
+  /**
+   * A busy connection is idle between two statements too, so it must have been idle for a while.
+   */
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
   /** The wait for a cluster, if one is configured. */
   public static Optional<ConnectionDrain> find(
       OperationContext context, RdsClusterSettings cluster, FleetWaiter waiter) {
@@ -93,15 +100,27 @@ public record ConnectionDrain(
         step.note(message);
         return;
       }
+      if (deadline.isOver() && (settings.force() || count.filter(this::isIdle).isPresent())) {
+        step.note(
+            "%s. The wait is over, and the deletion closes %s"
+                .formatted(
+                    message,
+                    settings.force() ? "all connections (drain.force)" : "these idle connections"));
+        return;
+      }
       step.progress(deadline.words(message));
       pauseOrGiveUp(step, deadline, id, message);
     }
   }
 
+  private boolean isIdle(Count count) {
+    return count.idle().compareTo(Comparators.min(IDLE, settings.deadline().dividedBy(2))) > 0;
+  }
+
   private void pauseOrGiveUp(StepContext step, TimeLimit deadline, String id, String message) {
     if (deadline.isOver()) {
       throw new DeadlineException(
-          "%s were not enough (drain: deadline): %s. %s was not deleted, and no reader is led to it any more; the same command continues when it is run again"
+          "%s were not enough (drain: deadline): %s. %s was not deleted, and no reader is led to it any more; the same command continues when it is run again. To close the connections at the deadline, set drain.force: true"
               .formatted(TimeLimit.rounded(deadline.most()), message, id));
     }
     waiter.pauseWithin(step, deadline.left(), () -> message);

@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.plan;
 
+import com.google.common.collect.Lists;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -8,16 +9,18 @@ import io.ec2cluster.rds.internal.plan.FleetAction.ChangeClass;
 import io.ec2cluster.rds.internal.plan.FleetAction.Create;
 import io.ec2cluster.rds.internal.plan.FleetAction.Remove;
 import io.ec2cluster.rds.internal.plan.FleetAction.Remove.Reason;
+import io.ec2cluster.rds.internal.readers.ReplicaHealth;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what to do. The result depends only on the configuration, the fleet and the request. For
- * one use, by one thread.
+ * Decides what to do. The result depends only on the configuration, the fleet, its health and the
+ * request. For one use, by one thread.
  */
 public final class FleetPlanner {
   private final Ownership ownership;
@@ -46,16 +49,26 @@ public final class FleetPlanner {
    *
    * @throws io.ec2cluster.RefusedException if a safety rule forbids the request
    */
-  public static FleetPlan plan(Ownership ownership, Fleet fleet, ScalingRequest demand) {
-    return new FleetPlanner(ownership, fleet, demand).plan();
+  public static FleetPlan plan(
+      Ownership ownership, Fleet fleet, ReplicaHealth health, ScalingRequest demand) {
+    return new FleetPlanner(ownership, fleet, demand).plan(health);
   }
 
-  private FleetPlan plan() {
+  /** Whether the plan can depend on the lags: some replicas are wanted, and others are not. */
+  static boolean needsLags(Ownership ownership, Fleet fleet, ScalingRequest demand) {
+    FleetPlanner planner = new FleetPlanner(ownership, fleet, demand);
+    planner.planUnlisted();
+    planner.planAboveLimit();
+    return planner.wanted > 0 && !planner.removals.isEmpty();
+  }
+
+  private FleetPlan plan(ReplicaHealth health) {
     PlanRules.checkFloor(ownership, wanted);
     planMaster();
     planWanted();
     planUnlisted();
     planAboveLimit();
+    keepSubstitutes(health);
     new PlanRules(ownership, fleet).checkSource(creations, removals);
     return new FleetPlan(master, creations, kept, classChanges, removals, departing, notes);
   }
@@ -84,7 +97,7 @@ public final class FleetPlanner {
       if (found.get().isBeingDeleted()) {
         notes.add(replica.id() + " is being deleted: it is created again once it is gone");
         creations.add(new Create(replica));
-      } else {
+      } else if (!found.get().isInTrouble()) {
         classChange(found.get()).ifPresent(classChanges::add);
       }
     }
@@ -140,6 +153,33 @@ public final class FleetPlanner {
                     found.get().description()));
       }
     }
+  }
+
+  /**
+   * For each wanted replica that is not sound, a better one stays. The wanted one is not deleted in
+   * its place: two runs that see different lags could then delete both.
+   */
+  private void keepSubstitutes(ReplicaHealth health) {
+    Comparator<DbInstance> bestFirst = Comparator.comparing(health::grade);
+    List<DbInstance> worstFirst =
+        kept.stream()
+            .flatMap(id -> fleet.find(id).stream())
+            .filter(replica -> !replica.isBeingDeleted())
+            .sorted(bestFirst.reversed())
+            .toList();
+    for (DbInstance replica : worstFirst) {
+      Lists.reverse(removals).stream()
+          .flatMap(removal -> fleet.find(removal.instance()).stream())
+          .filter(other -> bestFirst.compare(other, replica) < 0)
+          .min(bestFirst.thenComparing(other -> !other.isAvailable()))
+          .ifPresent(better -> keep(better.id(), health.describe(replica)));
+    }
+  }
+
+  private void keep(String id, String reason) {
+    removals.removeIf(removal -> removal.instance().equals(id));
+    kept.add(id);
+    notes.add("%s is kept for the readers, because %s".formatted(id, reason));
   }
 
   private void remove(DbInstance replica, Reason reason) {

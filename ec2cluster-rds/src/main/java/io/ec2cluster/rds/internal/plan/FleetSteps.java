@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param ownership the cluster and what belongs to it
  * @param api RDS
  * @param waiter waits
- * @param demand the request
+ * @param source plans again, to notice what has changed
  * @param pool leads the readers, if there is a pool
  * @param proxy the HAProxy of the readers, if there is one
  * @param drain waits until they are gone, if that is configured
@@ -35,7 +35,7 @@ public record FleetSteps(
     Ownership ownership,
     RdsApi api,
     FleetWaiter waiter,
-    ScalingRequest demand,
+    PlanSource source,
     Optional<PoolSteps> pool,
     Optional<HaproxyReconciler> proxy,
     Optional<ConnectionDrain> drain) {
@@ -48,8 +48,7 @@ public record FleetSteps(
     addReplicas(plan, fleet, steps);
     proxy.ifPresent(there -> listReaders(there, plan, fleet, steps));
     plan.classChanges().forEach(change -> steps.steps(replicaClass(change)));
-    pool.ifPresent(readers -> steps.steps(readers.leaving(plan.removals())));
-    plan.removals().forEach(removal -> steps.steps(removal(removal, plan, fleet)));
+    steps.steps(removals(plan, fleet));
     List<String> going =
         Stream.concat(
                 plan.removals().stream().map(FleetAction::instance), plan.departing().stream())
@@ -57,23 +56,29 @@ public record FleetSteps(
     if (!going.isEmpty()) {
       steps.step(await("wait until removed replicas are gone", going, WaitConditions.gone()));
     }
-    if (!plan.isEmpty()) {
-      steps.step(verifyStep());
+    if (!plan.isEmpty() || !plan.kept().stream().allMatch(fleet::isAvailable)) {
+      steps.step(verifyStep(plan));
     }
     return steps.build();
   }
 
   /**
    * This shows whether somebody else has changed the fleet meanwhile, or whether the first poll was
-   * out of date.
+   * out of date. A replica in trouble fails the command only here, after the others have got their
+   * readers.
    */
-  private Step verifyStep() {
+  private Step verifyStep(FleetPlan plan) {
     return Step.named("look again")
         .description("Check whether the fleet is the one that was asked for")
         .action(
             step -> {
-              FleetPlan rest = FleetPlanner.plan(ownership, waiter.poll(), demand);
-              if (!rest.creations().isEmpty() || !rest.removals().isEmpty()) {
+              Fleet fleet = waiter.poll();
+              plan.kept().forEach(id -> fleet.find(id).ifPresent(waiter::checkHealth));
+              FleetPlan rest = source.plan(fleet);
+              if (!rest.creations().isEmpty()
+                  || !rest.removals().stream()
+                      .map(FleetAction::instance)
+                      .allMatch(plan.kept()::contains)) {
                 throw new DeadlineException(
                     "the fleet is another than was asked for, though every step was done (%s): somebody else changes it, or RDS's description was out of date. The same command continues when it is run again"
                         .formatted(
@@ -143,7 +148,8 @@ public record FleetSteps(
     if (!allThere) {
       steps.step(
           pool.map(readers -> awaitReaders(plan.kept(), readers))
-              .orElseGet(() -> await(REPLICAS, plan.kept(), WaitConditions.available())));
+              .orElseGet(
+                  () -> await(REPLICAS, plan.kept(), WaitConditions.availableOrInTrouble())));
     }
   }
 
@@ -152,26 +158,26 @@ public record FleetSteps(
       HaproxyReconciler proxy, FleetPlan plan, Fleet fleet, Plan.Builder steps) {
     Set<String> going =
         plan.removals().stream().map(FleetAction::instance).collect(Collectors.toSet());
-    boolean isNew = fleet.master().isEmpty() || !plan.creations().isEmpty();
-    if (isNew || !proxy.isCurrent(fleet, going)) {
-      List<String> coming = plan.kept().stream().filter(id -> !fleet.isAvailable(id)).toList();
+    boolean isNew = fleet.master().isEmpty();
+    List<String> coming = plan.kept().stream().filter(id -> !fleet.isAvailable(id)).toList();
+    if (isNew || !coming.isEmpty() || !proxy.isCurrent(fleet, going)) {
       steps.step(proxy.refresh(going, coming, waiter));
     }
   }
 
   private Step classChange(FleetAction.ChangeClass change) {
-    return new ClassChange(api, waiter, change.instance(), change.to(), demand.when())
+    return new ClassChange(api, waiter, change.instance(), change.to(), source.demand().when())
         .step(change.from());
   }
 
   /** A replica that changes in a maintenance window keeps its readers until then. */
   private List<FleetAction.ChangeClass> immediate(List<FleetAction.ChangeClass> changes) {
-    return demand.when() == ClassChangeTime.IMMEDIATELY ? changes : List.of();
+    return source.demand().when() == ClassChangeTime.IMMEDIATELY ? changes : List.of();
   }
 
   private List<Step> replicaClass(FleetAction.ChangeClass change) {
     Step step = classChange(change);
-    if (demand.when() != ClassChangeTime.IMMEDIATELY) {
+    if (source.demand().when() != ClassChangeTime.IMMEDIATELY) {
       return List.of(step);
     }
     String id = change.instance();
@@ -180,13 +186,25 @@ public record FleetSteps(
     return proxy.map(there -> there.whileUnlisted(id, steps, waiter)).orElse(steps);
   }
 
+  /** The earlier steps may have taken long, so the first of these checks the plan again. */
+  private List<Step> removals(FleetPlan plan, Fleet fleet) {
+    ReplicaRemoval deletion = new ReplicaRemoval(ownership, api, waiter, source, plan, pool);
+    List<Step> steps = new ArrayList<>();
+    pool.ifPresent(readers -> steps.addAll(readers.leaving(plan.removals())));
+    plan.removals().forEach(removal -> steps.addAll(removal(removal, deletion, fleet)));
+    if (!steps.isEmpty() && (pool.isPresent() || proxy.isPresent())) {
+      steps.set(0, deletion.unlessNeeded(steps.get(0)));
+    }
+    return steps;
+  }
+
   /** The steps for one replica. Readers are led away before it is deleted. */
-  private List<Step> removal(FleetAction.Remove removal, FleetPlan plan, Fleet fleet) {
+  private List<Step> removal(FleetAction.Remove removal, ReplicaRemoval deletion, Fleet fleet) {
     List<Step> steps = new ArrayList<>();
     proxy.ifPresent(there -> steps.add(there.without(removal.instance())));
     pool.ifPresent(readers -> steps.add(readers.awaitDnsExpiry(removal)));
     drain.ifPresent(wait -> fleet.find(removal.instance()).map(wait::step).ifPresent(steps::add));
-    steps.add(new ReplicaRemoval(ownership, api, waiter, demand, plan).delete(removal));
+    steps.add(deletion.delete(removal));
     return steps;
   }
 

@@ -63,7 +63,7 @@ public record PoolSteps(PoolView view, Fleet fleet, PoolReconciler reconciler, P
 
   /** Waits for the wanted replicas, and adds each when it is available and has caught up. */
   void awaitAndJoin(StepContext step) throws InterruptedException {
-    reconciler.awaitAndJoin(step, fleet, WaitConditions.available());
+    reconciler.awaitAndJoin(step, fleet, WaitConditions.availableOrInTrouble());
   }
 
   /** The steps before all removals. */
@@ -80,7 +80,7 @@ public record PoolSteps(PoolView view, Fleet fleet, PoolReconciler reconciler, P
 
   /** The step that adds a replica again, if an earlier run has left it out. */
   public List<Step> rejoinSteps(DbInstance replica) {
-    return reconciler.holds(view, replica) || !replica.isAvailable()
+    return (reconciler.holds(view, replica) && !view.hasFallback()) || !replica.isAvailable()
         ? List.of()
         : List.of(exit.rejoinStep(replica.id()));
   }

@@ -23,11 +23,17 @@ import java.util.stream.Collectors;
  * @param ownership the cluster and what belongs to it
  * @param api RDS
  * @param waiter pauses while RDS is not ready
- * @param demand the request
+ * @param source plans again
  * @param plan the plan; at least keep-at-least of the replicas that stay must be available
+ * @param pool leads the readers, if there is a pool
  */
 record ReplicaRemoval(
-    Ownership ownership, RdsApi api, FleetWaiter waiter, ScalingRequest demand, FleetPlan plan) {
+    Ownership ownership,
+    RdsApi api,
+    FleetWaiter waiter,
+    PlanSource source,
+    FleetPlan plan,
+    Optional<PoolSteps> pool) {
   Step delete(Remove removal) {
     String id = removal.instance();
     return Step.named("remove " + id)
@@ -35,8 +41,47 @@ record ReplicaRemoval(
         .action(step -> delete(step, id));
   }
 
+  /** Runs a step only if the readers can still do without the replicas that are to go. */
+  Step unlessNeeded(Step next) {
+    return next.withAction(
+        step -> {
+          checkNotNeeded(step, waiter.poll());
+          next.action().run(step);
+        });
+  }
+
+  /**
+   * A replica that stays may have broken since the plan was made. Its substitute gets readers
+   * again.
+   */
+  private void checkNotNeeded(StepContext step, Fleet fleet) throws InterruptedException {
+    if (fleet.master().isEmpty()) {
+      return;
+    }
+    FleetPlan now = source.plan(fleet);
+    List<String> needed =
+        plan.removals().stream().map(FleetAction::instance).filter(now.kept()::contains).toList();
+    if (needed.isEmpty()) {
+      return;
+    }
+    if (pool.isPresent()) {
+      pool.get().reconciler().reconcileFor(step, now.kept());
+    }
+    if (source.proxy().isPresent()) {
+      source.proxy().get().relist(step, needed);
+    }
+    checkHealth(fleet);
+    throw new DeadlineException(
+        "the replicas have changed since the plan was made: %s. The same command continues when it is run again"
+            .formatted(String.join("; ", now.notes())));
+  }
+
+  private void checkHealth(Fleet fleet) {
+    plan.kept().forEach(id -> fleet.find(id).ifPresent(waiter::checkHealth));
+  }
+
   /** Returns once RDS has begun. */
-  private void delete(StepContext step, String id) {
+  private void delete(StepContext step, String id) throws InterruptedException {
     while (true) {
       Fleet fleet = waiter.poll();
       Optional<DbInstance> replica = fleet.find(id);
@@ -44,7 +89,10 @@ record ReplicaRemoval(
         return;
       }
       Optional<String> obstacle = whyOwnerUnknown(replica.get(), fleet).or(() -> tooFewLeft(fleet));
-      if (obstacle.isEmpty()) {
+      checkNotNeeded(step, fleet);
+      if (obstacle.isPresent()) {
+        checkHealth(fleet);
+      } else {
         checkStillPlanned(id, fleet);
         if (api.delete(id) != RequestOutcome.NOT_NOW) {
           return;
@@ -63,9 +111,9 @@ record ReplicaRemoval(
     Set<String> planned =
         plan.removals().stream().map(FleetAction::instance).collect(Collectors.toSet());
     List<String> more =
-        FleetPlanner.plan(ownership, fleet, demand).removals().stream()
+        source.plan(fleet).removals().stream()
             .map(FleetAction::instance)
-            .filter(instance -> !planned.contains(instance))
+            .filter(instance -> !planned.contains(instance) && !plan.kept().contains(instance))
             .toList();
     if (!more.isEmpty()) {
       throw new DeadlineException(

@@ -32,14 +32,18 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
   /**
    * A role that may not read all statistics sees an empty backend_type in the rows of others
    * (PostgreSQL manual, "The Cumulative Statistics System"), and so would count nobody. The first
-   * column shows whether it may.
+   * column shows whether it may. The third is the time since any client was last in a statement or
+   * transaction, in milliseconds.
    */
   private static final String QUESTION =
       """
       SELECT pg_has_role(current_user, 'pg_read_all_stats', 'USAGE'),
-             (SELECT count(*) FROM pg_stat_activity
-               WHERE backend_type = 'client backend' AND usename IS DISTINCT FROM 'rdsadmin'
-                 AND NOT (usename = current_user AND application_name = '%s'))
+             count(*),
+             min(CASE WHEN state = 'idle' THEN extract(epoch FROM now() - state_change) * 1000
+                      ELSE 0 END)::bigint
+        FROM pg_stat_activity
+       WHERE backend_type = 'client backend' AND usename IS DISTINCT FROM 'rdsadmin'
+         AND NOT (usename = current_user AND application_name = '%s')
       """
           .formatted(APPLICATION);
 
@@ -66,7 +70,7 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
     Endpoint endpoint = instance.endpoint().orElseThrow();
     for (int attempt = 1; ; attempt++) {
       try {
-        return Optional.of(new Count(clients(endpoint, instance), time.now()));
+        return Optional.of(clients(endpoint, instance));
       } catch (SQLException failure) {
         if (attempt >= ATTEMPTS || isLasting(failure)) {
           throw unreachable(instance, endpoint, failure);
@@ -84,7 +88,7 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
             instance.endpoint().map(at -> " at " + at.host() + ":" + at.port()).orElse(""));
   }
 
-  private long clients(Endpoint endpoint, DbInstance instance) throws SQLException {
+  private Count clients(Endpoint endpoint, DbInstance instance) throws SQLException {
     try (Connection connection = connect(endpoint);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(QUESTION)) {
@@ -96,7 +100,7 @@ record SqlConnectionCounter(Account account, Time time) implements ConnectionCou
             "'%s' may not see who is connected to %s. Allow it on the master: GRANT pg_monitor TO %s; %s"
                 .formatted(account.user(), instance.id(), account.user(), otherWay(instance)));
       }
-      return row.getLong(2);
+      return new Count(row.getLong(2), time.now(), Duration.ofMillis(row.getLong(3)));
     }
   }
 

@@ -19,6 +19,16 @@ public final class WaitConditions {
     };
   }
 
+  /** The instance is usable, or waiting cannot make it so. */
+  static Goal availableOrInTrouble() {
+    return new Reached("available") {
+      @Override
+      boolean isReached(DbInstance instance) {
+        return instance.isAvailable() || instance.isInTrouble();
+      }
+    };
+  }
+
   /**
    * The instance has a class, and no change is pending. The state alone is not enough: right after
    * the request RDS still says {@code available}. For the maintenance window it is enough that the

@@ -73,11 +73,16 @@ public record HaproxyReconciler(
         .withAction(step -> putWhenCaughtUp(step, out, coming, waiter));
   }
 
+  /** Gives replicas that were being led out their readers back. */
+  public void relist(StepContext step, List<String> ids) throws InterruptedException {
+    put(step, led -> Sets.difference(led, Set.copyOf(ids)));
+  }
+
   /** Notes about replicas that are too far behind, or whose lag is not known. */
   public List<String> notes(Fleet fleet) {
     List<String> available = available(fleet, file.leftOut());
     ReplicaLags now = lags.read(fleet);
-    return now.notes(available, now.choose(available, file.servers(), List.of()), "HAProxy");
+    return now.notes(available, choose(available, fleet, List.of()), "HAProxy");
   }
 
   /** Leads new connections elsewhere. HAProxy's old processes keep the existing ones. */
@@ -195,10 +200,18 @@ public record HaproxyReconciler(
         .toList();
   }
 
+  private List<String> choose(List<String> available, Fleet fleet, List<String> ownWork) {
+    ReplicaLags now = lags.read(fleet);
+    Set<String> listed = file.servers();
+    boolean masterServes = listed.contains(ownership.settings().master().instanceId());
+    return now.choose(
+        now.preferredToMaster(available, listed, fleet, masterServes), listed, ownWork);
+  }
+
   private Optional<Proxy> proxy(Fleet fleet, UnaryOperator<Set<String>> led, List<String> ownWork) {
     Set<String> leftOut = both(led.apply(file.leftOut()), fleet.others().keySet());
     List<DbInstance> replicas =
-        lags.read(fleet).choose(available(fleet, leftOut), file.servers(), ownWork).stream()
+        choose(available(fleet, leftOut), fleet, ownWork).stream()
             .map(id -> fleet.find(id).orElseThrow())
             .toList();
     Map<DbInstance, Server> servers = new LinkedHashMap<>();

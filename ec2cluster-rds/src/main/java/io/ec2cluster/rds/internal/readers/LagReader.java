@@ -28,14 +28,14 @@ public final class LagReader {
   private @Nullable ReplicaLags last;
   private long readAt;
 
-  LagReader(OperationContext context, RdsClusterSettings cluster) {
+  public LagReader(OperationContext context, RdsClusterSettings cluster) {
     this.cloudWatch =
         AwsClientFactory.openCloudWatch(context, cluster.region()).retryingAtMost(RETRY_DEADLINE);
     this.limit = cluster.maxLag();
     this.time = context.time();
   }
 
-  ReplicaLags read(Fleet fleet) {
+  public ReplicaLags read(Fleet fleet) {
     if (limit.isZero() || fleet.others().isEmpty()) {
       return new ReplicaLags(limit, Map.of(), Optional.empty());
     }

@@ -43,9 +43,6 @@ public record PoolReconciler(
     List<String> joining = absent(view, fleet, candidates(view, fleet, leaving));
     List<String> lost = view.lost(fleet);
     List<String> behind = behind(view, fleet);
-    if (joining.isEmpty() && lost.isEmpty() && behind.isEmpty()) {
-      return Optional.empty();
-    }
     List<String> tokens = new ArrayList<>();
     if (!joining.isEmpty()) {
       tokens.add("add " + String.join(", ", joining) + ", available and not in it");
@@ -56,17 +53,42 @@ public record PoolReconciler(
     if (!behind.isEmpty()) {
       tokens.add("remove " + String.join(", ", behind) + ", too far behind");
     }
+    if (joining.isEmpty()
+        && lost.containsAll(view.ours(fleet))
+        && fallback().canJoin(view, fleet)) {
+      tokens.add("add the master, because no replica can serve");
+    }
+    if (view.hasFallback() && !candidates(view, fleet, leaving).isEmpty()) {
+      tokens.add("remove the master, because a replica can serve");
+    }
+    if (tokens.isEmpty()) {
+      return Optional.empty();
+    }
     return Optional.of(
         Step.named("repair the reader pool")
             .description("Bring %s in line: %s".formatted(pool, String.join("; ", tokens)))
-            .action(
-                step -> {
-                  Fleet now = waiter.poll();
-                  PoolView members = pool.view().checked();
-                  join(step, members, now, candidates(members, now, leaving));
-                  removeLost(step, now);
-                  removeBehind(step, now);
-                }));
+            .action(step -> reconcile(step, leaving)));
+  }
+
+  /** Brings the pool in line at once, for other replicas than the plan has kept. */
+  public void reconcileFor(StepContext step, List<String> wanted) throws InterruptedException {
+    new PoolReconciler(pool, ownership, api, waiter, wanted).reconcile(step, Set.of());
+  }
+
+  private void reconcile(StepContext step, Set<String> leaving) throws InterruptedException {
+    Fleet fleet = waiter.poll();
+    PoolView view = pool.view().checked();
+    List<String> candidates = candidates(view, fleet, leaving);
+    join(step, view, fleet, candidates);
+    if (candidates.isEmpty() && view.ours(fleet).isEmpty()) {
+      fallback().join(step, view, fleet);
+    }
+    removeLost(step, fleet);
+    removeBehind(step, fleet);
+  }
+
+  MasterFallback fallback() {
+    return new MasterFallback(pool);
   }
 
   /** Notes about replicas that are too far behind, or whose lag is not known. */
@@ -86,7 +108,16 @@ public record PoolReconciler(
 
   /** The replicas that belong in the pool. */
   private List<String> chosen(PoolView view, Fleet fleet) {
-    return pool.lags(fleet).choose(available(view, fleet), view.ours(fleet), List.of());
+    return choose(available(view, fleet), view, fleet, List.of());
+  }
+
+  private List<String> choose(List<String> ids, PoolView view, Fleet fleet, List<String> ownWork) {
+    ReplicaLags lags = pool.lags(fleet);
+    List<String> serving = view.ours(fleet);
+    return lags.choose(
+        lags.preferredToMaster(readable(ids, fleet), serving, fleet, view.hasFallback()),
+        serving,
+        ownWork);
   }
 
   /** The members that have to leave because of their lag. */
@@ -149,8 +180,11 @@ public record PoolReconciler(
       throws InterruptedException {
     PoolView view = pool.view().checked();
     List<String> all = Stream.concat(ids.stream(), available(view, fleet).stream()).toList();
-    List<String> chosen = pool.lags(fleet).choose(readable(all, fleet), view.ours(fleet), ids);
+    List<String> chosen = choose(all, view, fleet, ids);
     join(step, view, fleet, ids.stream().filter(chosen::contains).toList());
+    if (!view.lost(fleet).isEmpty()) {
+      removeLost(step, fleet);
+    }
     removeBehind(step, fleet);
     return readable(ids, fleet).stream().filter(id -> !chosen.contains(id)).toList();
   }
@@ -158,8 +192,7 @@ public record PoolReconciler(
   /** Adds the best of the wanted replicas, because the other members are about to leave. */
   void joinKept(StepContext step, Fleet fleet) throws InterruptedException {
     PoolView view = pool.view().checked();
-    List<String> best = pool.lags(fleet).choose(readable(kept, fleet), view.ours(fleet), List.of());
-    join(step, view, fleet, best);
+    join(step, view, fleet, choose(kept, view, fleet, List.of()));
   }
 
   private void join(StepContext step, PoolView view, Fleet fleet, List<String> ids)
@@ -168,10 +201,13 @@ public record PoolReconciler(
     for (String id : absent(view, fleet, ids)) {
       DbInstance replica = fleet.find(id).orElseThrow();
       Endpoint at = replica.endpoint().orElseThrow();
-      pool.join(replica, at);
+      pool.join(id, at);
       step.note(
           "%s is in the reader pool %s%s"
               .formatted(id, pool, lags.isDoubtful(id) ? ", although " + lags.describe(id) : ""));
+    }
+    if (view.hasFallback() && !ids.isEmpty()) {
+      fallback().leave(step, ids::contains);
     }
   }
 
@@ -204,7 +240,7 @@ public record PoolReconciler(
     if (lost.isEmpty()) {
       return;
     }
-    Departure.Kind kind = pool.leave(view, lost, id -> isReadable(id, fleet), kept.isEmpty());
+    Departure.Kind kind = fallback().replace(step, view, fleet, lost, id -> isReadable(id, fleet));
     String named = String.join(", ", lost);
     if (kind == Departure.Kind.LAST) {
       step.notDone(

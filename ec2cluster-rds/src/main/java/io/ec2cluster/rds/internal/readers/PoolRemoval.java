@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -33,10 +34,7 @@ public final class PoolRemoval {
   /** Until when resolvers may know a replica, counted from the start of the plan. */
   private final Map<String, Duration> remembered = new HashMap<>();
 
-  /**
-   * The exits of a plan. While one of the wanted replicas is available, the pool does not become
-   * empty.
-   */
+  /** The exits of a plan. The master takes the readers of the last replica that leaves. */
   public PoolRemoval(
       ReaderPool pool, PoolReconciler reconciler, Ownership ownership, FleetWaiter waiter) {
     this.pool = pool;
@@ -57,37 +55,49 @@ public final class PoolRemoval {
   private void leave(StepContext step, List<String> ids, String named) throws InterruptedException {
     while (true) {
       Fleet fleet = waiter.poll();
-      Departure.Kind kind = take(ids, kept::contains, kept.isEmpty(), fleet);
+      if (pool.view().ours(fleet).stream()
+          .noneMatch(id -> kept.contains(id) && ownership.isReadable(id, fleet))) {
+        reconciler.joinKept(step, fleet);
+      }
+      Departure.Kind kind =
+          kept.stream().anyMatch(id -> isAboutToServe(id, fleet))
+              ? Departure.Kind.LAST
+              : take(step, ids, kept::contains, fleet);
       if (kind == Departure.Kind.LEAVES) {
         step.note("%s is out of the reader pool %s".formatted(named, pool));
       }
       if (kind != Departure.Kind.LAST) {
         return;
       }
-      reconciler.joinKept(step, fleet);
-      if (kept.stream().noneMatch(id -> ownership.isReadable(id, fleet))) {
-        waiter.pauseFor(
-            step,
-            "%s stays in the reader pool %s, because no other replica is available"
-                .formatted(named, pool));
-      }
+      waiter.pauseFor(
+          step,
+          "%s stays in the reader pool %s until the instances that stay are available"
+              .formatted(named, pool));
     }
   }
 
+  private boolean isAboutToServe(String id, Fleet fleet) {
+    return fleet
+        .find(id)
+        .filter(found -> ownership.serves(found, fleet) && !found.isAvailable())
+        .isPresent();
+  }
+
   /**
-   * Takes out a replica that is about to be out of service. It stays if readers have no other one.
+   * Takes out a replica that is about to be out of service. It stays if nobody else can serve.
    *
    * @param why what happens to it, such as {@code its class changes}
    */
   public Step leavingFirst(String id, String why) {
     return Step.named("take %s out of the reader pool".formatted(id))
         .description(
-            "Take %s out of %s, unless no other available replica is in it".formatted(id, pool))
+            "Take %s out of %s, unless neither another replica nor the master can serve"
+                .formatted(id, pool))
         .action(
             step -> {
-              if (take(List.of(id), other -> true, false, waiter.poll()) == Departure.Kind.LAST) {
+              if (take(step, List.of(id), other -> true, waiter.poll()) == Departure.Kind.LAST) {
                 step.notDone(
-                    "%s stays in the reader pool %s while %s: no other available replica is in it, so its readers wait some minutes"
+                    "%s stays in the reader pool %s while %s: neither another replica nor the master is available, so its readers wait some minutes"
                         .formatted(id, pool, why));
               }
             });
@@ -103,27 +113,34 @@ public final class PoolRemoval {
             step -> {
               Fleet fleet = waiter.poll();
               reconciler.joinKept(step, fleet);
-              if (take(List.of(id), other -> true, true, fleet) == Departure.Kind.LEAVES) {
+              Departure.Kind kind = take(step, List.of(id), other -> true, fleet);
+              if (kind == Departure.Kind.LAST) {
+                kind = pool.leave(pool.view(), Set.of(id), other -> true, true);
+              }
+              if (kind == Departure.Kind.LEAVES) {
                 step.note("%s is out of the reader pool %s".formatted(id, pool));
               }
+              PoolView view = pool.view();
               boolean readable =
-                  pool.view().ours(fleet).stream()
-                      .anyMatch(other -> ownership.isReadable(other, fleet));
+                  view.ours(fleet).stream().anyMatch(other -> ownership.isReadable(other, fleet));
               if (!readable) {
                 step.note(
-                    "no available replica is in the reader pool %s: readers get no answer until create-cluster has made one"
-                        .formatted(pool));
+                    "no available replica is in the reader pool %s: readers %s until create-cluster has made one"
+                        .formatted(
+                            pool, view.hasFallback() ? "use the old master" : "get no answer"));
               }
             });
   }
 
   private Departure.Kind take(
-      List<String> ids, Predicate<String> others, boolean allowEmpty, Fleet fleet)
+      StepContext step, List<String> ids, Predicate<String> others, Fleet fleet)
       throws InterruptedException {
     PoolView view = pool.view().checked();
     Predicate<String> readable = other -> ownership.isReadable(other, fleet);
     Departure.Kind kind =
-        pool.leave(view, ImmutableSet.copyOf(ids), others.and(readable), allowEmpty);
+        reconciler
+            .fallback()
+            .replace(step, view, fleet, ImmutableSet.copyOf(ids), others.and(readable));
     if (kind != Departure.Kind.LAST) {
       // If a replica was already out, it is not known since when. It is treated as if it had left
       // now.

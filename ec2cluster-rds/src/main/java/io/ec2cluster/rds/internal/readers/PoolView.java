@@ -24,8 +24,20 @@ public record PoolView(Ownership ownership, DnsName name, List<RecordSet> member
   }
 
   /** The instance ids of the members that are ours. */
-  List<String> ours(Fleet fleet) {
+  public List<String> ours(Fleet fleet) {
     return ids().filter(id -> ownership.isReplica(id, fleet)).toList();
+  }
+
+  /**
+   * The set identifier of the master while it stands in for the replicas. It differs from the
+   * master's id, which a user's own record may have.
+   */
+  String fallbackId() {
+    return ownership.settings().master().instanceId() + ":fallback";
+  }
+
+  public boolean hasFallback() {
+    return ids().anyMatch(fallbackId()::equals);
   }
 
   /** Our members that no longer serve readers, as far as this poll of RDS shows. */
@@ -38,7 +50,7 @@ public record PoolView(Ownership ownership, DnsName name, List<RecordSet> member
   /** Notes about members that are left alone. */
   public List<String> notes(Fleet fleet) {
     return ids()
-        .filter(id -> !ownership.isReplica(id, fleet))
+        .filter(id -> !ownership.isReplica(id, fleet) && !id.equals(fallbackId()))
         .map(
             id ->
                 "the pool %s holds '%s', which is no replica of cluster '%s': it is left alone"

@@ -117,13 +117,19 @@ public final class ReaderPool {
 
   /** Whether a replica is in the pool with its present endpoint. */
   public boolean holds(PoolView view, DbInstance replica) {
-    return replica.endpoint().isPresent()
-        && records.isMember(view.members(), replica.id(), replica.endpoint().get().host());
+    return holds(view, replica.id(), replica);
   }
 
-  /** Adds a replica. */
-  public void join(DbInstance replica, Endpoint at) throws InterruptedException {
-    records.join(replica.id(), at.host());
+  boolean holds(PoolView view, String id, DbInstance instance) {
+    return instance
+        .endpoint()
+        .filter(at -> records.isMember(view.members(), id, at.host()))
+        .isPresent();
+  }
+
+  /** Adds a member. */
+  void join(String id, Endpoint at) throws InterruptedException {
+    records.join(id, at.host());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ec2cluster.rds.internal.readers;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
+import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Collection;
@@ -42,15 +43,13 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
    */
   List<String> choose(
       List<String> available, Collection<String> serving, Collection<String> ownWork) {
-    Predicate<String> fit =
-        id ->
-            limit.isZero()
-                || (newest.containsKey(id)
-                    ? !isBehind(id)
-                    : serving.contains(id)
-                        || (failure.isPresent() ? ownWork.contains(id) : newest.isEmpty()));
     List<Predicate<String>> bestFirst =
-        List.of(fit, serving::contains, id -> !isBehind(id), id -> !isStopped(id));
+        List.of(
+            id -> isFit(id, serving, ownWork),
+            id -> serving.contains(id) && !isStopped(id),
+            id -> !isBehind(id),
+            id -> !isStopped(id),
+            serving::contains);
     return bestFirst.stream()
         .map(rule -> available.stream().filter(rule).toList())
         .filter(chosen -> !chosen.isEmpty())
@@ -58,7 +57,27 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
         .orElse(available);
   }
 
-  private boolean isStopped(String id) {
+  /**
+   * Leaves out the replicas to which the master is preferred. No readers are moved to one that does
+   * not replicate, nor from the master to one that lags.
+   */
+  List<String> preferredToMaster(
+      List<String> available, Collection<String> serving, Fleet fleet, boolean masterServes) {
+    Predicate<String> worse =
+        id -> isBehind(id) && !serving.contains(id) && (masterServes || isStopped(id));
+    return fleet.readableMaster().isEmpty()
+        ? available
+        : available.stream().filter(worse.negate()).toList();
+  }
+
+  boolean isFit(String id, Collection<String> serving, Collection<String> ownWork) {
+    if (limit.isZero() || newest.containsKey(id)) {
+      return !isBehind(id);
+    }
+    return serving.contains(id) || (failure.isPresent() ? ownWork.contains(id) : newest.isEmpty());
+  }
+
+  boolean isStopped(String id) {
     Datapoint lag = newest.get(id);
     return lag != null && lag.value() < 0;
   }

@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * @param deadline how long a replica that is removed may keep connections
  * @param connections the account that counts them by SQL; without it, CloudWatch counts
+ * @param force whether the replica is deleted at the deadline, whoever is connected
  */
 public record DrainSettings(
     @Setting(
@@ -18,7 +19,11 @@ public record DrainSettings(
             defaultValue = "10m")
         Duration deadline,
     @Setting("account that counts the connections by SQL (PostgreSQL); else CloudWatch does")
-        Optional<Account> connections) {
+        Optional<Account> connections,
+    @Setting(
+            value = "delete the replica at the deadline, even if clients still use it",
+            defaultValue = "false")
+        boolean force) {
   private static final Duration MAX_DEADLINE = Duration.ofDays(7);
 
   /** Refuses a wait without an end. */

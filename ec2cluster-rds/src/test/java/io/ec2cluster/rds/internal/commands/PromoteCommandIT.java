@@ -135,10 +135,10 @@ class PromoteCommandIT {
       Report report = promote(fixture, "s1");
 
       assertThat(report.message()).startsWith("done");
-      assertThat(pools).containsExactly(List.of("s1", "s2"));
+      assertThat(pools).containsExactly(List.of("m1:fallback", "s2"));
       assertThat(fixture.pool(NAME)).doesNotContain("s1");
       assertThat(report.notes())
-          .anyMatch(note -> note.contains("s1 stays in the reader pool"))
+          .anyMatch(note -> note.contains("the master m1 is in the reader pool"))
           .anyMatch(note -> note.startsWith("no available replica is in the reader pool"));
     }
   }

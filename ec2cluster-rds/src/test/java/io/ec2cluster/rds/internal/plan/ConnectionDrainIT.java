@@ -88,6 +88,18 @@ class ConnectionDrainIT {
   }
 
   @Test
+  void forceDeletesAtTheDeadline() {
+    try (RdsFixture fixture = fixture("drain: {deadline: 5m, force: true}")) {
+      fixture.cloudWatch().always(CONNECTIONS, "s2", 7);
+
+      assertThat(fixture.create("c", 1).outcome()).isEqualTo(Outcome.DONE);
+
+      assertThat(fixture.rds().calls("DeleteDBInstance").get(0).at())
+          .isGreaterThanOrEqualTo(Duration.ofMinutes(5));
+    }
+  }
+
+  @Test
   void missingNumbersAreNoZero() {
     try (RdsFixture fixture = fixture("drain: {deadline: 5m}")) {
       Report report = fixture.create("c", 1);
@@ -113,7 +125,7 @@ class ConnectionDrainIT {
 
   @Test
   void callsThatFailForAWhileAreRepeated() {
-    try (RdsFixture fixture = fixture("drain: {}")) {
+    try (RdsFixture fixture = fixture("drain: {}, max-lag: 0s")) {
       fixture.cloudWatch().always(CONNECTIONS, "s2", 0);
       fixture
           .cloudWatch()
@@ -128,7 +140,7 @@ class ConnectionDrainIT {
     try (RdsFixture fixture = fixture("keep-at-least: 0")) {
       fixture.create("c", 1);
 
-      assertThat(fixture.cloudWatch().calls()).isEmpty();
+      assertThat(fixture.cloudWatch().calls().toString()).doesNotContain(CONNECTIONS);
       assertThat(fixture.rds().calls("DeleteDBInstance").get(0).at()).isZero();
     }
   }
@@ -182,7 +194,7 @@ class ConnectionDrainIT {
           .contains("s2 was not deleted")
           .doesNotContain(TestSecrets.MARK);
       assertThat(fixture.account().deleted()).isEmpty();
-      assertThat(fixture.cloudWatch().calls()).isEmpty();
+      assertThat(fixture.cloudWatch().calls().toString()).doesNotContain(CONNECTIONS);
     }
   }
 

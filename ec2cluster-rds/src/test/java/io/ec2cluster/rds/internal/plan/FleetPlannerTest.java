@@ -9,6 +9,7 @@ import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.plan.FleetAction.Create;
 import io.ec2cluster.rds.internal.plan.FleetAction.Remove;
+import io.ec2cluster.rds.internal.readers.ReplicaHealth;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
@@ -47,7 +48,7 @@ class FleetPlannerTest {
     Ownership ownership = new Ownership(CLUSTER, settings);
     FleetPlan plan;
     try {
-      plan = FleetPlanner.plan(ownership, fleet, demand);
+      plan = FleetPlanner.plan(ownership, fleet, ReplicaHealth.WITHOUT_LAGS, demand);
     } catch (RefusedException refused) {
       assertThat(refused.getMessage()).isNotBlank();
       return;
@@ -92,7 +93,7 @@ class FleetPlannerTest {
     Ownership ownership = new Ownership(CLUSTER, settings);
     FleetPlan plan;
     try {
-      plan = FleetPlanner.plan(ownership, fleet, demand);
+      plan = FleetPlanner.plan(ownership, fleet, ReplicaHealth.WITHOUT_LAGS, demand);
     } catch (RefusedException refused) {
       assertThat(refused.getMessage()).isNotBlank();
       return;
@@ -100,7 +101,8 @@ class FleetPlannerTest {
     Map<String, DbInstance> after = applied(plan, fleet, settings);
     Fleet settled = new Fleet(Optional.ofNullable(after.remove(MASTER)), after);
 
-    assertThat(FleetPlanner.plan(ownership, settled, demand).actions()).isEmpty();
+    assertThat(FleetPlanner.plan(ownership, settled, ReplicaHealth.WITHOUT_LAGS, demand).actions())
+        .isEmpty();
   }
 
   /** What RDS makes of the actions; those that are being deleted are gone by then. */

@@ -76,6 +76,33 @@ class SqlConnectionCounterIT {
   }
 
   @Test
+  void idleConnectionHoldsTheReplicaOnlyInsideATransaction(@TempDir Path folder)
+      throws IOException, SQLException {
+    Path secret = Files.writeString(folder.resolve("password"), server.password());
+    try (Connection reader = server.connect("app");
+        Statement statement = reader.createStatement();
+        RdsFixture fixture =
+            new RdsFixture(
+                "{clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}], keep-at-least: 0, drain: {deadline: 1ms, connections: {user: monitor, password: 'file:%s'}}}}}"
+                    .formatted(secret))) {
+      fixture
+          .account()
+          .put(StandInInstance.standalone("m1", "db.t3.micro").of("postgres"))
+          .put(
+              StandInInstance.replica("s1", "m1", "db.t3.micro")
+                  .of("postgres")
+                  .at("127.0.0.1", server.port()));
+
+      statement.execute("BEGIN");
+      assertThat(fixture.create("c", 0).outcome()).isEqualTo(Outcome.NOT_REACHED);
+      statement.execute("COMMIT");
+      assertThat(fixture.create("c", 0).notes())
+          .anyMatch(note -> note.contains("idle connections"));
+      assertThat(fixture.account().instances()).containsOnlyKeys("m1");
+    }
+  }
+
+  @Test
   void accountThatDoesNotSeeOthersIsRefusedInsteadOfCountingNobody() {
     assertThatThrownBy(() -> count("curious"))
         .isInstanceOf(EnvironmentException.class)
@@ -115,7 +142,7 @@ class SqlConnectionCounterIT {
     Connection reader = server.connect("app");
     try (RdsFixture fixture =
         new RdsFixture(
-            "{wait: {deadline: 3h}, clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}], drain: {deadline: 2h, connections: {user: monitor, password: 'file:%s'}}}}}"
+            "{wait: {deadline: 3h}, clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}], max-lag: 0s, drain: {deadline: 2h, connections: {user: monitor, password: 'file:%s'}}}}}"
                 .formatted(secret))) {
       fixture.account().put(StandInInstance.standalone("m1", "db.t3.micro").of("postgres"));
       for (String id : List.of("s1", "s2")) {
