@@ -70,6 +70,34 @@ public interface LoadBalancer {
   }
 
   /**
+   * Sends even those clients elsewhere that stick to this instance while it drains, and discards
+   * the results of its health checks. Depending on the load balancer's configuration, this may end
+   * open connections. Safe to repeat. Does nothing by default, for a load balancer where {@link
+   * #deregister} does all that.
+   *
+   * @param memberships the memberships that it was taken out of
+   */
+  default void disable(List<Membership> memberships) throws InterruptedException {}
+
+  /** A counter of the requests sent to this instance; always 0 if they cannot be seen. */
+  default long requests() throws InterruptedException {
+    return 0;
+  }
+
+  /** Whether the load balancer checks the health of this instance. True by default. */
+  default boolean checksHealth() throws InterruptedException {
+    return true;
+  }
+
+  /**
+   * Whether this instance has yet to pass a health check, even if it is reported as in service.
+   * False by default.
+   */
+  default boolean awaitsCheck() throws InterruptedException {
+    return false;
+  }
+
+  /**
    * Puts this instance in with exactly these memberships.
    *
    * @param memberships the earlier memberships, or {@link #usual}

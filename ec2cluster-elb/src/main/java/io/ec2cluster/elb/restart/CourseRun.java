@@ -1,5 +1,6 @@
 package io.ec2cluster.elb.restart;
 
+import com.google.common.collect.Sets;
 import io.ec2cluster.Time;
 import io.ec2cluster.elb.balancer.FleetSize;
 import io.ec2cluster.elb.balancer.LoadBalancer;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -50,6 +52,7 @@ public final class CourseRun {
   private boolean inStandby;
   private boolean standbyEnded;
   private boolean begun;
+  private boolean justRestarted;
   private boolean serviceInDoubt;
 
   /**
@@ -192,6 +195,7 @@ public final class CourseRun {
       serviceInDoubt = true;
       boolean back = callbacks.restart(step);
       serviceInDoubt = !back;
+      justRestarted = true;
       return new Answer.Done(back);
     } else if (move instanceof Move.Register in) {
       putBack(in.at(), step);
@@ -216,6 +220,9 @@ public final class CourseRun {
       // The instance is as it was, and was listed as out until now, so nobody counts on it.
       view = view.withInService(balancer(at).self());
     } else if (putIn) {
+      if (reading.isServing() && balancer(at).awaitsCheck()) {
+        view = withoutService(view, balancer(at).self());
+      }
       step.progress(
           returning.words("waiting for " + balancer(at).id() + " to say that it is in service"));
     } else {
@@ -228,6 +235,11 @@ public final class CourseRun {
       message.map(turn::words).ifPresent(step::progress);
     }
     return new Answer.HealthRead(view, began);
+  }
+
+  private static FleetView withoutService(FleetView view, String instance) {
+    Set<String> others = Sets.difference(view.inService(), Set.of(instance));
+    return new FleetView(view.registered(), others, view.terminated(), view.atLeast());
   }
 
   /** Whether the instance got no requests before either, because somebody had ordered that. */
@@ -294,6 +306,10 @@ public final class CourseRun {
   private void putBack(int at, StepContext step) throws InterruptedException {
     if (intent.equals(Intent.NOTHING)) {
       intent = intents.read();
+    }
+    if (justRestarted) {
+      draining.complete(posts.stream().map(Post::balancer).toList(), intent, step);
+      justRestarted = false;
     }
     endStandby(intent, step);
     LoadBalancer balancer = balancer(at);

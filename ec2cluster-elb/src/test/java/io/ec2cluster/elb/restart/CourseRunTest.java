@@ -11,6 +11,7 @@ import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.elb.balancer.FleetSize;
 import io.ec2cluster.elb.balancer.Membership;
 import io.ec2cluster.elb.balancer.Standby;
+import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.ledger.Ledger;
 import io.ec2cluster.elb.ledger.LedgerBook;
@@ -59,6 +60,7 @@ class CourseRunTest {
   private boolean wantsStandby;
   private boolean succeeds = true;
   private boolean flagged;
+  private Optional<Duration> drainTimeout = Optional.empty();
 
   private static FakeBalancer balancer(String name) {
     FakeBalancer balancer = new FakeBalancer(name);
@@ -109,6 +111,52 @@ class CourseRunTest {
     run(RestartCourse::restart);
 
     assertThat(restartedAt).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(22));
+  }
+
+  @Test
+  void instanceThatIsRegisteredDuringItsDrainIsNotRestarted() {
+    listAfterRemoval(Target.State.IN_SERVICE, Duration.ofHours(1));
+
+    assertThatThrownBy(() -> run(RestartCourse::restart)).hasMessageContaining("in service again");
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void targetThatStillDrainsIsNotRegisteredYet() throws InterruptedException {
+    drainTimeout = Optional.of(Duration.ofSeconds(30));
+    listAfterRemoval(Target.State.DRAINING, Duration.ofSeconds(100));
+
+    assertThat(run(RestartCourse::restart)).isEqualTo(Move.Outcome.BACK);
+
+    assertThat(restartedAt).isLessThan(Duration.ofSeconds(32));
+    assertThat(time.elapsed()).isBetween(Duration.ofSeconds(100), Duration.ofSeconds(106));
+  }
+
+  private void listAfterRemoval(Target.State state, Duration until) {
+    Membership own = Membership.of("i-1", 80);
+    first.alsoListed =
+        () ->
+            first.members.containsKey(own) || time.elapsed().compareTo(until) >= 0
+                ? List.of()
+                : List.of(new Target("i-1", own, state, ""));
+  }
+
+  @Test
+  void instanceInServiceWithoutACheckIsNotBack() throws InterruptedException {
+    first.awaitsCheck = true;
+
+    assertThat(run(RestartCourse::restart)).isEqualTo(Move.Outcome.NOT_BACK);
+  }
+
+  @Test
+  void instanceWithLongRequestsAndNoNewOnesIsDisabledOnlyAtTheEnd() throws InterruptedException {
+    List<Duration> disabledAt = new ArrayList<>();
+    first.connections = OptionalLong.of(1);
+    first.onDisable = () -> disabledAt.add(time.elapsed());
+
+    run(RestartCourse::restart);
+
+    assertThat(disabledAt).containsOnly(restartedAt);
   }
 
   @Test
@@ -397,7 +445,7 @@ class CourseRunTest {
             fleet,
             standby,
             wantsStandby,
-            new Draining(Optional.empty(), time),
+            new Draining(drainTimeout, time),
             time,
             new Random(7)),
         beginning,

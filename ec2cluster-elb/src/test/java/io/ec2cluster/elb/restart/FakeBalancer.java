@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A load balancer in memory, which says at once what is. */
 final class FakeBalancer implements LoadBalancer {
@@ -25,6 +27,12 @@ final class FakeBalancer implements LoadBalancer {
 
   /** How often something else puts the instance in again while it drains. */
   int comesBack;
+
+  /** Members that it reports besides the registered ones. */
+  Supplier<List<Target>> alsoListed = List::of;
+
+  boolean awaitsCheck;
+  Runnable onDisable = () -> {};
 
   private final String name;
 
@@ -49,7 +57,21 @@ final class FakeBalancer implements LoadBalancer {
   }
 
   @Override
+  public boolean awaitsCheck() {
+    return awaitsCheck;
+  }
+
+  @Override
+  public void disable(List<Membership> memberships) {
+    onDisable.run();
+  }
+
+  @Override
   public List<Target> targets() {
+    return Stream.concat(registered().stream(), alsoListed.get().stream()).toList();
+  }
+
+  private List<Target> registered() {
     return members.entrySet().stream()
         .map(
             member ->

@@ -59,7 +59,8 @@ final class BackendParser {
         table.small(row, "srv_admin_state"),
         table.small(row, "srv_uweight"),
         !table.text(row, "srv_fqdn").equals("-"),
-        table.small(row, "srv_agent_state"));
+        table.small(row, "srv_agent_state"),
+        table.small(row, "srv_check_state"));
   }
 
   static List<ServerStatistics> statistics(String backend, String question, String answer) {
@@ -89,6 +90,16 @@ final class BackendParser {
         .sum();
   }
 
+  /** The sessions that these servers and their trackers have had so far. */
+  static long totalSessions(List<String> paths, String question, String answer) {
+    ResponseTable table = ResponseTable.statistics(question, answer);
+    return Stream.concat(
+            table.rows().stream().filter(row -> paths.contains(path(table, row))),
+            trackers(paths, table).stream())
+        .mapToLong(row -> table.number(row, "stot"))
+        .sum();
+  }
+
   /** The servers that track these, as BACKEND/SERVER. */
   static Set<String> trackers(List<String> paths, String question, String answer) {
     ResponseTable table = ResponseTable.statistics(question, answer);
@@ -113,7 +124,7 @@ final class BackendParser {
     return found;
   }
 
-  private static String path(ResponseTable table, Map<String, String> row) {
+  static String path(ResponseTable table, Map<String, String> row) {
     return table.text(row, "pxname") + "/" + table.text(row, "svname");
   }
 

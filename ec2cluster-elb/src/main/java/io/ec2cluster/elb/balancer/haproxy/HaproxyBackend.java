@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
 
 /**
  * A backend of HAProxy, controlled by its runtime socket. A server is taken out with {@code drain}:
- * HAProxy continues its sessions and its checks. A server that was in {@code maint} already stays
- * so. Putting a server back restores its state and weight. Servers are configuration, so none is
- * added or removed.
+ * HAProxy continues its sessions and its checks. It is then disabled with {@code maint}, because
+ * {@code drain} still admits sticky clients (management guide, "set server"). Putting a server back
+ * restores its state and weight, and leaves it down until it has passed its checks. Servers are
+ * configuration, so none is added or removed.
  *
  * <p>A server's agent ({@code agent-check}) is not asked while the server is out, because its
  * answer "ready" would end {@code drain} and {@code maint} (configuration manual, "agent-check").
@@ -150,6 +151,49 @@ public final class HaproxyBackend implements LoadBalancer {
     return out;
   }
 
+  /** {@inheritDoc} Open sessions end only with {@code on-marked-down shutdown-sessions}. */
+  @Override
+  public void disable(List<Membership> memberships) throws InterruptedException {
+    for (BackendServer server : servers(memberships)) {
+      if (server.state().heedsAgent()) {
+        send("disable agent " + path(server));
+      }
+      setServer(server, "state maint");
+    }
+  }
+
+  @Override
+  public long requests() throws InterruptedException {
+    List<String> paths = fleet().own().stream().map(this::path).toList();
+    String question = "show stat -1 4 -1";
+    return BackendParser.totalSessions(paths, question, socket.ask(question));
+  }
+
+  @Override
+  public boolean checksHealth() throws InterruptedException {
+    for (BackendServer server : fleet().own()) {
+      if (findCheck(server).isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean awaitsCheck() throws InterruptedException {
+    for (BackendServer server : fleet().own()) {
+      if (server.state().ordered() == AdminState.READY
+          && findCheck(server).filter(check -> !check.passed()).isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<ServerCheck> findCheck(BackendServer server) throws InterruptedException {
+    return ServerCheck.find(socket, path(server), server.state());
+  }
+
   /**
    * {@inheritDoc} If somebody else had ordered {@code drain} or {@code maint}, the server returns
    * to that state and gets no requests.
@@ -202,16 +246,26 @@ public final class HaproxyBackend implements LoadBalancer {
 
   /**
    * {@inheritDoc} Counts sessions, and requests that wait for a server of this instance. Servers of
-   * other backends that track one are drained with it, so theirs count too.
+   * other backends that track one are drained with it, so theirs count too. Once these have ended,
+   * the connections from before a reload are counted.
    */
   @Override
   public OptionalLong connections() throws InterruptedException {
     List<BackendServer> servers = fleet().own();
+    long open = sessions(servers);
+    if (open == 0) {
+      for (BackendServer server : servers) {
+        open += new OldWorkers(socket).connectionsTo(server.state());
+      }
+    }
+    return OptionalLong.of(open);
+  }
+
+  private long sessions(List<BackendServer> servers) throws InterruptedException {
     String question = "show stat -1 4 -1";
-    return OptionalLong.of(
-        servers.stream().mapToLong(BackendServer::connections).sum()
-            + BackendParser.connectionsOfTrackers(
-                servers.stream().map(this::path).toList(), question, socket.ask(question)));
+    return servers.stream().mapToLong(BackendServer::connections).sum()
+        + BackendParser.connectionsOfTrackers(
+            servers.stream().map(this::path).toList(), question, socket.ask(question));
   }
 
   @Override
@@ -257,12 +311,32 @@ public final class HaproxyBackend implements LoadBalancer {
       setServer(server, "weight " + wanted.weight().getAsInt());
     }
     if (wanted.state() != server.state().ordered()) {
-      setServer(server, "state " + wanted.state().keyword());
+      restoreState(server, wanted.state());
     }
     requireState(server, wanted.state());
     // Last, because from then on the agent decides again.
     if (wanted.agent() && !server.state().heedsAgent()) {
       send("enable agent " + path(server));
+    }
+  }
+
+  /**
+   * HAProxy assumes that a server that leaves {@code maint} is up (server.c), so it is marked down
+   * on the way. The commands share one line, so that our death cannot part them. A server that
+   * still drains has not been restarted, and marking it down could end its sessions.
+   */
+  private void restoreState(BackendServer server, AdminState wanted) throws InterruptedException {
+    boolean drained =
+        server.state().ordered() == AdminState.MAINT
+            || (server.state().ordered() == AdminState.DRAIN && sessions(List.of(server)) == 0);
+    Optional<ServerCheck> check =
+        drained && wanted != AdminState.MAINT ? findCheck(server) : Optional.empty();
+    if (check.isPresent()) {
+      send(
+          "set server %1$s state drain; set server %2$s health down; set server %1$s state %3$s"
+              .formatted(path(server), check.get().path(), wanted.keyword()));
+    } else {
+      setServer(server, "state " + wanted.keyword());
     }
   }
 

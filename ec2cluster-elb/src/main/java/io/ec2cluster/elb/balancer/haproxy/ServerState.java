@@ -15,6 +15,7 @@ import io.ec2cluster.elb.balancer.Target.State;
  * @param domainName whether its address comes from DNS
  * @param agentCheck the mask of its agent check ({@code agent-check}), which can change its state
  *     too
+ * @param healthCheck the mask of its health check
  */
 record ServerState(
     String name,
@@ -24,7 +25,8 @@ record ServerState(
     int orders,
     int weight,
     boolean domainName,
-    int agentCheck) {
+    int agentCheck,
+    int healthCheck) {
   private static final int STOPPED = 0;
   private static final int STOPPING = 3;
   // Forced, inherited from a tracked server, or without an answer of DNS. Two bits are left out:
@@ -33,22 +35,27 @@ record ServerState(
   private static final int DRAIN = 0x08 | 0x10;
 
   // CHK_ST_INPROGRESS, CHK_ST_CONFIGURED, CHK_ST_ENABLED.
-  private static final int AGENT_ASKED = 0x01;
-  private static final int AGENT_CONFIGURED = 0x02;
-  private static final int AGENT_ENABLED = 0x04;
+  private static final int CHECK_RUNNING = 0x01;
+  private static final int CHECK_CONFIGURED = 0x02;
+  private static final int CHECK_ENABLED = 0x04;
+
+  /** Whether its health is checked, or will be once it leaves {@code maint}. */
+  boolean isChecked() {
+    return (healthCheck & CHECK_CONFIGURED) != 0 && (healthCheck & CHECK_ENABLED) != 0;
+  }
 
   boolean hasAgent() {
-    return (agentCheck & AGENT_CONFIGURED) != 0;
+    return (agentCheck & CHECK_CONFIGURED) != 0;
   }
 
   /** Whether an agent is asked regularly. Its answer replaces every order. */
   boolean heedsAgent() {
-    return hasAgent() && (agentCheck & AGENT_ENABLED) != 0;
+    return hasAgent() && (agentCheck & CHECK_ENABLED) != 0;
   }
 
   /** Whether the agent may still answer. */
   boolean awaitsAgent() {
-    return heedsAgent() || (agentCheck & AGENT_ASKED) != 0;
+    return heedsAgent() || (agentCheck & CHECK_RUNNING) != 0;
   }
 
   AdminState ordered() {

@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.InvalidPathException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,13 @@ record SocketLocation(String text) {
               .formatted(text, place.getHost()),
           none);
     }
+  }
+
+  /** The address of HAProxy's machine; empty for a path or a loopback address. */
+  Optional<InetAddress> findRemoteHost() {
+    return address() instanceof InetSocketAddress tcp && !tcp.getAddress().isLoopbackAddress()
+        ? Optional.of(tcp.getAddress())
+        : Optional.empty();
   }
 
   SocketChannel open() throws IOException {

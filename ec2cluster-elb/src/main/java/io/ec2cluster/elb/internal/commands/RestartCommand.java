@@ -152,6 +152,7 @@ public final class RestartCommand {
 
   private Plan plan() throws InterruptedException {
     List<Step> steps = new ArrayList<>();
+    List<String> risks = risks();
     Optional<String> warning =
         factory
             .replacementWarning()
@@ -166,10 +167,12 @@ public final class RestartCommand {
                 "Take this instance out of "
                     + names()
                     + standbyText()
-                    + warning.map(text -> ". " + text).orElse(""))
+                    + warning.map(text -> ". " + text).orElse("")
+                    + risks.stream().map(text -> ". " + text).collect(Collectors.joining()))
             .action(
                 step -> {
                   warning.ifPresent(step::note);
+                  risks.forEach(step::note);
                   runUntil(step, Move.Drain.class);
                 }));
     steps.add(
@@ -195,6 +198,25 @@ public final class RestartCommand {
         .steps(steps)
         .finalizer("leave nothing out", new RestartRollback(factory, posts, run, work)::run)
         .build();
+  }
+
+  /** Warnings about what only the user can change in the load balancers. */
+  private List<String> risks() throws InterruptedException {
+    List<String> risks = new ArrayList<>();
+    for (Post post : posts) {
+      LoadBalancer balancer = post.balancer();
+      if (work.comesBack() && !factory.health().isConfigured() && !balancer.checksHealth()) {
+        risks.add(
+            "Warning: %s does not check this instance, so a broken release would count as in service; add 'check' to its server, or set elb.health"
+                .formatted(balancer.id()));
+      }
+      if (balancer.drainDelay().isZero()) {
+        risks.add(
+            "Warning: %s gives running requests no time to finish; turn on its connection draining or deregistration delay"
+                .formatted(balancer.id()));
+      }
+    }
+    return risks;
   }
 
   /**

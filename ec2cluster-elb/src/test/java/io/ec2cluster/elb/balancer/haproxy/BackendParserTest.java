@@ -53,7 +53,7 @@ class BackendParserTest {
 
     assertThat(old).extracting(ServerState::name).containsExactly("a", "b");
     assertThat(old.get(0)).isEqualTo(recent.get(0));
-    assertThat(old.get(0)).isEqualTo(new ServerState("a", "10.0.0.1", 80, 2, 0, 10, false, 0));
+    assertThat(old.get(0)).isEqualTo(new ServerState("a", "10.0.0.1", 80, 2, 0, 10, false, 0, 6));
     assertThat(recent.get(1).isEmptySlot()).isTrue();
   }
 
@@ -148,7 +148,7 @@ class BackendParserTest {
   }
 
   private static State serves(int operation, int orders, int weight) {
-    return new ServerState("a", "10.0.0.1", 80, operation, orders, weight, false, 0).serves();
+    return new ServerState("a", "10.0.0.1", 80, operation, orders, weight, false, 0, 0).serves();
   }
 
   private static List<ServerState> states(String answer) {

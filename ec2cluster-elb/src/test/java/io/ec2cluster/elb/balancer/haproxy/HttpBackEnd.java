@@ -18,6 +18,7 @@ final class HttpBackEnd implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch letGo = new CountDownLatch(1);
+  private final CountDownLatch slowRequest = new CountDownLatch(1);
 
   private HttpBackEnd(String name, HttpServer server) {
     this.name = name;
@@ -37,6 +38,7 @@ final class HttpBackEnd implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     if (exchange.getRequestURI().getPath().equals("/slow")) {
+      slowRequest.countDown();
       awaitRelease();
     }
     byte[] body = name.getBytes(StandardCharsets.UTF_8);
@@ -52,6 +54,10 @@ final class HttpBackEnd implements AutoCloseable {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  void awaitSlowRequest() throws InterruptedException {
+    slowRequest.await();
   }
 
   void letGo() {
