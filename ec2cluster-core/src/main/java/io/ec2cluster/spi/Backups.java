@@ -135,7 +135,8 @@ public interface Backups {
      * Puts a copy of the table beside today's. {@link Backups#discard} deletes what a killed call
      * has left.
      *
-     * @return where the copy is and how it differs, for people
+     * @return what a person may want to do next; the step's notes say where the copy is and how it
+     *     differs
      */
     String restore(TableRequest request, StepContext step) throws InterruptedException;
   }

@@ -365,7 +365,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
       remove(scratch.data());
       Path data = server.data().path();
       new DiskGuard(List.of(data, data.resolve("pg_wal")), table::cancel).run(table::apply);
-      return table.result();
+      return table.advice();
     } finally {
       evenIfInterrupted(table::cancel);
       remove(folder);

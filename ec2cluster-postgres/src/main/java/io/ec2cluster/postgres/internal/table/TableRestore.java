@@ -38,7 +38,7 @@ public final class TableRestore {
   private final Server primary;
   private final TableRequest request;
   private final StepContext step;
-  private final List<String> result = new ArrayList<>();
+  private final List<String> advice = new ArrayList<>();
   private Optional<SavedTable> saved = Optional.empty();
 
   public TableRestore(Server primary, TableRequest request, StepContext step) {
@@ -124,13 +124,13 @@ public final class TableRestore {
     String copy = schema + "." + table.table().root().bareName();
     String removal = "DROP SCHEMA " + schema + " CASCADE";
 
-    report(
+    step.note(
         "%s as it was at %s is in %s, in the database %s"
             .formatted(table.table().name(), time(), copy, table.target().name()));
     try {
-      report(patiently(() -> compare(table, copy)));
+      step.note(patiently(() -> compare(table, copy)));
       if (request.merge()) {
-        report(patiently(() -> merge(table, copy)));
+        step.note(patiently(() -> merge(table, copy)));
       }
     } catch (StatementException | RefusedException refused) {
       throw new RefusedException(
@@ -143,30 +143,21 @@ public final class TableRestore {
                   removal));
     }
     if (request.merge()) {
-      table.dropped().ifPresent(dropped -> dropped.warnings().forEach(this::report));
+      table.dropped().ifPresent(dropped -> dropped.warnings().forEach(step::note));
       Optional<Table> merged = Table.find(table.target(), table.table().name());
       if (merged.isPresent()) {
-        table.dependents().notes(Dependents.of(table.target(), merged.get())).forEach(this::report);
+        table.dependents().notes(Dependents.of(table.target(), merged.get())).forEach(step::note);
       }
     } else {
-      result.add(
+      advice.add(
           "the table was not changed. To bring back what is missing, repeat this with --merge");
     }
-    result.add("when you no longer need the copy: " + removal);
+    advice.add("when you no longer need the copy: " + removal);
   }
 
-  /** What {@link #apply} has found and done, for people. */
-  public String result() {
-    return String.join("\n", result);
-  }
-
-  /**
-   * The report has each line too, so that it is in the JSON output and is not lost if a later step
-   * fails.
-   */
-  private void report(String line) {
-    step.note(line);
-    result.add(line);
+  /** What a person may want to do after {@link #apply}. */
+  public String advice() {
+    return String.join("\n", advice);
   }
 
   private String load(SavedTable table) throws InterruptedException {
@@ -195,7 +186,7 @@ public final class TableRestore {
     ColumnPairs columns = ColumnPairs.of(table.table(), today.get());
     Comparison comparison = Comparison.of(table.target(), columns);
     Comparison.Counts counts = comparison.count(table.target(), copy, table.movedRows());
-    columns.changes().forEach(this::report);
+    columns.changes().forEach(step::note);
     return comparison.hasKey()
         ? "%d rows: %d are missing today, and %d differ"
             .formatted(counts.rows(), counts.missing(), counts.differing())

@@ -456,6 +456,7 @@ class TableRestoreIT {
   }
 
   private String restore(String table, boolean merge) throws InterruptedException {
+    FakeOperationContext context = FakeOperationContext.builder().build();
     TableRestore restore =
         new TableRestore(
             server,
@@ -465,10 +466,10 @@ class TableRestoreIT {
                 table,
                 Optional.of(today()),
                 merge),
-            FakeOperationContext.builder().build().progress());
+            context.progress());
     restore.save(List.of(new Database(server, then())), file);
     restore.apply();
-    return restore.result();
+    return String.join("\n", context.notes());
   }
 
   private void assertRefused(String... reasons) throws InterruptedException {
