@@ -12,6 +12,7 @@ import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.postgres.internal.access.PostgresChangeEffects;
 import io.ec2cluster.postgres.internal.access.PostgresSharedKeys;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.migration.MigrationOperations;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.xbill.DNS.Record;
 
 /**
  * PostgreSQL 11 and newer: one primary, streaming or archive replicas. Stateless and safe for use
@@ -114,7 +116,12 @@ public final class PostgresEngine implements RoleEngine {
 
   private Plan pruneSlots(OperationContext context, SlotsPruneOptions options)
       throws InterruptedException {
-    return new SlotPruning(context, server(context), options.grace()).plan();
+    Server server = server(context);
+    // The agent runs this regularly, and there may have been no room at the server's start.
+    return Plan.builder()
+        .add(new SlotPruning(context, server, options.grace()).plan())
+        .steps(new WalReserve(server).keeping())
+        .build();
   }
 
   @Override

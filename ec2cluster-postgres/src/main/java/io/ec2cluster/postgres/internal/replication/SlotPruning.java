@@ -6,7 +6,6 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.replication.IdleSlots.Slot;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -77,9 +76,6 @@ public final class SlotPruning {
                 .description(gone.isEmpty() ? "None is to be dropped" : "Drop " + names(gone))
                 .check(step -> gone.isEmpty() ? Check.State.DONE : Check.State.NEEDED)
                 .action(step -> drop(gone, step)))
-        // The agent runs this plan regularly, and there may have been no room at the server's
-        // start.
-        .steps(new WalReserve(server).keeping())
         .build();
   }
 
