@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.xbill.DNS.Record;
 
 /**
  * PostgreSQL 11 and newer: one primary, streaming or archive replicas. Stateless and safe for use
