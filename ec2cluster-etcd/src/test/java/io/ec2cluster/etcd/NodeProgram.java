@@ -58,7 +58,12 @@ public final class NodeProgram {
                 change(cluster, "snapshot", new SnapshotCommand.Options(arguments[3]));
             case "restore" ->
                 change(
-                    cluster, "restore", new RestoreCommand.Options(arguments[3], Optional.empty()));
+                    cluster,
+                    "restore",
+                    new RestoreCommand.Options(
+                        arguments[3],
+                        Optional.empty(),
+                        List.of(arguments).contains("--accept-data-loss")));
             case "refound" ->
                 change(
                     cluster,

@@ -92,6 +92,33 @@ class RestoreIT {
     }
   }
 
+  @Test
+  void writesThatOnlyASurvivorHasAreKept() throws IOException, InterruptedException {
+    String old = directory.resolve("old.snapshot").toString();
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 2")) {
+      fixture.run("i-1", A);
+      fixture.run("i-2", B);
+      fixture.awaitMembers(Map.of("i-1", A, "i-2", B));
+      assertThat(fixture.ask("snapshot", "i-1", A, old).exitCode()).isZero();
+      fixture.api(A).put("key", "late");
+      lose(fixture, "i-2");
+
+      assertThat(fixture.ask("restore", "i-2", B, old).json()).contains(A, "has newer data");
+      NodeFixture.Output taken = fixture.ask("snapshot", "i-2", B, old + "2");
+      assertThat(taken.exitCode()).as(taken.json()).isZero();
+      fixture.kill("i-1");
+      String database = fixture.data("i-1").resolve("member/snap/db").toString();
+      assertThat(fixture.ask("restore", "i-1", A, old).json())
+          .contains("this node has newer data", "--snapshot " + database);
+      NodeFixture.Output restored = fixture.ask("restore", "i-1", A, database);
+      assertThat(restored.exitCode()).as(restored.json()).isZero();
+
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+      assertThat(fixture.api(A).get("key")).contains("late");
+    }
+  }
+
   private void damagedSnapshotsAreRefused(NodeFixture fixture, Path snapshot)
       throws IOException, InterruptedException {
     byte[] whole = Files.readAllBytes(snapshot);
@@ -171,10 +198,18 @@ class RestoreIT {
 
       NodeFixture.Output restored = fixture.ask("restore", "i-1", A, snapshot.toString());
       assertThat(restored.exitCode()).as(restored.json()).isZero();
+      assertThat(fixture.ask("restore", "i-1", A, snapshot.toString()).exitCode())
+          .as("repeated")
+          .isZero();
       fixture.run("i-1", A);
 
       fixture.awaitMembers(Map.of("i-1", A));
       assertThat(fixture.api(A).get("key")).contains("value");
+      // A watch from any revision of the lost cluster now ends with an error.
+      assertThat(fixture.api(A).metrics().get("etcd_debugging_mvcc_compact_revision"))
+          .isEqualTo(3e11);
+      assertThat(fixture.ask("snapshot", "i-1", A, snapshot + "2").json())
+          .contains("revision 300000000000");
     }
   }
 

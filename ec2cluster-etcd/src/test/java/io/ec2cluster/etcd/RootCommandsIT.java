@@ -55,7 +55,10 @@ class RootCommandsIT {
       fixture.api(A).put("key", "lost");
       fixture.terminate("i-1");
       Files.delete(home.resolve("state/etcd-maindb-i-1.lock"));
-      NodeFixture.Output restore = fixture.ask("restore", "i-1", A, snapshot.toString());
+      assertThat(fixture.ask("restore", "i-1", A, snapshot.toString()).json())
+          .contains("this node has newer data");
+      NodeFixture.Output restore =
+          fixture.ask("restore", "i-1", A, snapshot.toString(), "--accept-data-loss");
       assertThat(restore.exitCode()).as(restore.json()).isZero();
 
       try (Stream<Path> files = Files.walk(home)) {

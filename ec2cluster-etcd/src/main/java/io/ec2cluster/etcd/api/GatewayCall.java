@@ -63,6 +63,18 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
     return new GatewayCall(read.path(), read.body(), read.reads(), QUORUM_READ_TIMEOUT);
   }
 
+  /** A read of an unused key that the member answers alone (etcd, rpc.proto: RangeRequest). */
+  static GatewayCall localRead() {
+    return new GatewayCall(
+        "kv/range",
+        json(
+            json -> {
+              json.writeStringField("key", base64(UNUSED));
+              json.writeBooleanField("serializable", true);
+            }),
+        true);
+  }
+
   /** The body holds the password. */
   static GatewayCall authenticate(String user, String password) {
     return new GatewayCall(

@@ -48,7 +48,7 @@ public final class GatewaySnapshots {
   public void write(String clientUrl, Path file) throws InterruptedException {
     GatewayExchange exchange = new GatewayExchange(link, login, time, URI.create(clientUrl));
     // Logs in if etcd requires it, because a stream cannot be started again.
-    new EtcdGateway(exchange).confirm();
+    exchange.ask(GatewayCall.localRead());
     GatewayCall call = GatewayCall.snapshot();
     try (InputStream answer = exchange.stream(call)) {
       Executor later = CompletableFuture.delayedExecutor(LONGEST_MINUTES, TimeUnit.MINUTES);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,17 +72,42 @@ public record SnapshotTool(Path program, Commands commands) {
 
   /** Makes a data directory from a snapshot, for one member in a cluster of its own. */
   public void restore(Path snapshot, Path data, Member member) throws InterruptedException {
-    run(
-        List.of(
-            program.toString(),
-            "snapshot",
-            "restore",
-            snapshot.toString(),
-            "--data-dir=" + data,
-            "--name=" + member.name(),
-            "--initial-cluster=" + member.name() + "=" + member.peerUrl(),
-            "--initial-advertise-peer-urls=" + member.peerUrl(),
-            "--initial-cluster-token=" + member.token()));
+    run(restoring(snapshot, data, member));
+  }
+
+  /**
+   * Like {@link #restore}, but raises the revision and marks all earlier ones as compacted. That
+   * ends the watches of clients, which would otherwise miss writes (etcd documentation, "Disaster
+   * recovery").
+   *
+   * @param bump by how much the revision grows
+   * @return whether it was raised; older programs can only restore
+   */
+  public boolean restoreWithBump(Path snapshot, Path data, Member member, long bump)
+      throws InterruptedException {
+    boolean able =
+        run(List.of(program.toString(), "snapshot", "restore", "--help"))
+            .output()
+            .contains("--bump-revision");
+    List<String> arguments = new ArrayList<>(restoring(snapshot, data, member));
+    if (able) {
+      arguments.addAll(List.of("--bump-revision=" + bump, "--mark-compacted"));
+    }
+    run(arguments);
+    return able;
+  }
+
+  private List<String> restoring(Path snapshot, Path data, Member member) {
+    return List.of(
+        program.toString(),
+        "snapshot",
+        "restore",
+        snapshot.toString(),
+        "--data-dir=" + data,
+        "--name=" + member.name(),
+        "--initial-cluster=" + member.name() + "=" + member.peerUrl(),
+        "--initial-advertise-peer-urls=" + member.peerUrl(),
+        "--initial-cluster-token=" + member.token());
   }
 
   private CommandResult run(List<String> arguments) throws InterruptedException {

@@ -70,6 +70,15 @@ public final class EtcdInspections {
             factory::memberClients,
             "metadata and certificates",
             clients -> () -> quota(clients.api())));
+    if (settings.snapshots().isPresent()) {
+      all.add(
+          Inspection.of(
+              "scheduled snapshots",
+              "see 'ec2cluster etcd status'",
+              factory::memberClients,
+              "metadata and certificates",
+              clients -> () -> snapshots(clients.api())));
+    }
     all.add(port("client", settings.ports().client()));
     all.add(port("peer", settings.ports().peer()));
     all.add(port("metrics", settings.ports().metrics()));
@@ -165,6 +174,20 @@ public final class EtcdInspections {
     } catch (EtcdSilence silent) {
       return Finding.notChecked(String.valueOf(silent.getMessage()));
     }
+  }
+
+  private Finding snapshots(EtcdApi.Access access) throws InterruptedException {
+    EtcdProcess process = factory.process();
+    if (!process.runs()) {
+      return Finding.notChecked("etcd does not run here");
+    }
+    return new SnapshotHealth(access.at(process.clientUrl()))
+        .problem()
+        .map(
+            problem ->
+                Finding.problem(
+                    problem, "check etcd.snapshots.to and the log on the leader's node"))
+        .orElseGet(() -> Finding.ok("the leader reports no failure"));
   }
 
   private Inspection port(String key, int port) {

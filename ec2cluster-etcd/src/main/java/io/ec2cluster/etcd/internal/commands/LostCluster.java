@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.api.EtcdStatus;
 import io.ec2cluster.etcd.group.Group;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.AbandonmentNote;
@@ -15,7 +16,9 @@ import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.RunLock;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A cluster that a user gives up, and its record. The record is replaced only if it is still what
@@ -96,6 +99,24 @@ final class LostCluster {
    */
   void requireRefoundable() throws InterruptedException {
     refuse(AbandonRules.againstRefound(record, probe(), self.name(), context.time().now()));
+  }
+
+  /**
+   * The revisions of the members that still answer, by client URL. Metrics need neither quorum nor
+   * login.
+   */
+  Map<String, Long> survivorRevisions() throws InterruptedException {
+    Map<String, Long> revisions = new TreeMap<>();
+    List<String> urls = factory.allNodes(group).stream().map(GroupMember::clientUrl).toList();
+    for (Map.Entry<String, EtcdStatus> member : access.statuses(urls).entrySet()) {
+      if (record.isEmpty() || record.get().cluster().equals(member.getValue().clusterId())) {
+        Map<String, Double> metrics = access.at(member.getKey()).metrics();
+        revisions.put(
+            member.getKey(),
+            metrics.getOrDefault("etcd_debugging_mvcc_current_revision", 0.0).longValue());
+      }
+    }
+    return revisions;
   }
 
   private static void refuse(Optional<String> objection) {

@@ -48,7 +48,11 @@ public final class RestoreCommand {
   /** The options of {@code etcd restore}. */
   public record Options(
       @Setting("the snapshot: a file, or s3://BUCKET/KEY") String snapshot,
-      @Setting("the reason, kept in the cluster's record") Optional<String> why) {}
+      @Setting("the reason, kept in the cluster's record") Optional<String> why,
+      @Setting(
+              value = "restore even if a member has newer data than the snapshot",
+              defaultValue = "false")
+          boolean acceptDataLoss) {}
 
   private RestoreCommand(
       LostCluster lost,
@@ -96,10 +100,10 @@ public final class RestoreCommand {
                 context.time().now(),
                 options.why().orElse("from " + address)));
     lost.requireRestorable();
-    return command.steps();
+    return command.steps(options);
   }
 
-  private Plan steps() {
+  private Plan steps(Options options) {
     return Plan.builder()
         .step(
             Step.named("keep etcd from being started here")
@@ -114,7 +118,7 @@ public final class RestoreCommand {
                 .description(
                     "Make data of it: member %s alone, in a new cluster"
                         .formatted(lost.self().name()))
-                .action(step -> restore()))
+                .action(step -> restore(step, options)))
         .step(
             Step.named("name the new cluster")
                 .description(
@@ -134,7 +138,13 @@ public final class RestoreCommand {
     OwnedFiles.deleteTree(scratch);
     owner.createFolders(scratch.resolveSibling(""), random);
     owner.files(random).createDirectory(scratch);
-    Optional<SnapshotFacts> facts = place.fetch(address.name(), file());
+    MemberDatabase own = MemberDatabase.of(data);
+    Optional<SnapshotFacts> facts = Optional.empty();
+    if (address.toString().equals(own.file().toString())) {
+      own.copyAsSnapshot(file());
+    } else {
+      facts = place.fetch(address.name(), file());
+    }
     owner.files(random).give(file());
     SnapshotFile whole = SnapshotFile.check(address.toString(), file());
     if (facts.isPresent() && !facts.get().sha256().equals(whole.sha256())) {
@@ -144,9 +154,24 @@ public final class RestoreCommand {
     }
   }
 
-  private void restore() throws InterruptedException {
+  private void restore(StepContext step, Options options) throws InterruptedException {
+    long revision = tool.status(file()).number("revision");
+    if (!options.acceptDataLoss()) {
+      new NewerDataCheck(lost, data, tool, owner.files(random))
+          .check(revision, scratch.resolve("own"));
+    }
     GroupMember self = lost.self();
-    tool.restore(file(), restored(), new SnapshotTool.Member(self.name(), self.peerUrl(), token));
+    boolean bumped =
+        tool.restoreWithBump(
+            file(),
+            restored(),
+            new SnapshotTool.Member(self.name(), self.peerUrl(), token),
+            RevisionBump.of(revision, lost.next(token, note).generation()));
+    step.note(
+        bumped
+            ? "the revision jumps ahead: watches end with an error, so that clients read again"
+            : "%s cannot raise the revision, as etcdutl can from 3.5.10 on: restart clients that watch or cache, or they miss writes"
+                .formatted(tool.program()));
     Optional<DataDirectory.Identity> made = new EtcdDirectory(restored(), lost.time()).identity();
     DataDirectory.Identity expected =
         new DataDirectory.Identity(
@@ -168,8 +193,7 @@ public final class RestoreCommand {
   private void install(StepContext step) {
     data.replaceBy(restored());
     step.note(
-        "start 'etcd run' on this node now, then on the others: they move their old data aside and"
-            + " join. Revisions count on from the snapshot's: restart clients that watch or cache");
+        "start 'etcd run' on this node now, then on the others: they move their old data aside and join");
   }
 
   private Path file() {

@@ -2,9 +2,11 @@ package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
+import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
@@ -21,7 +23,9 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -67,7 +71,7 @@ public final class SnapshotCommand {
     SnapshotCommand command =
         new SnapshotCommand(
             factory, context.random(), taker, parts.place(address), address, clients);
-    String member = command.member();
+    String member = command.member(context);
     return Plan.builder()
         .step(
             Step.named("take a snapshot")
@@ -78,26 +82,41 @@ public final class SnapshotCommand {
         .build();
   }
 
-  /** The client URL of a member that a quorum has confirmed, if possible the leader's. */
-  private String member() throws InterruptedException {
+  /**
+   * The client URL of a member that a quorum has confirmed, if possible the leader's. Without a
+   * quorum, that of the member with the newest data.
+   */
+  private String member(OperationContext context) throws InterruptedException {
     List<String> urls = factory.view().members().stream().map(GroupMember::clientUrl).toList();
     ProbeResults sighting = new ClusterProbe(clients.api()).probe(urls);
+    Optional<EtcdId> own = factory.foundingStore().read().map(FoundingRecord::cluster);
     Optional<ClusterView> wanted =
-        factory
-            .foundingStore()
-            .read()
-            .map(record -> sighting.find(record.cluster()))
-            .orElseGet(() -> sighting.clusters().stream().findFirst());
-    return wanted
-        .map(ClusterView::endpoint)
-        .orElseThrow(
-            () ->
-                new EnvironmentException(
-                    sighting
-                        .refused()
-                        .orElse(
-                            "no quorum of the cluster answers at %s: a snapshot is taken of a member that a quorum confirms"
-                                .formatted(urls))));
+        own.map(sighting::find).orElseGet(() -> sighting.clusters().stream().findFirst());
+    if (wanted.isPresent()) {
+      return wanted.get().endpoint();
+    }
+    if (sighting.refused().isPresent()) {
+      throw new EnvironmentException(sighting.refused().get());
+    }
+    String survivor =
+        clients.api().statuses(sighting.withoutQuorum()).entrySet().stream()
+            .filter(
+                member ->
+                    own.equals(Optional.of(member.getValue().clusterId()))
+                        && !member.getValue().learner())
+            .max(Comparator.comparingLong(member -> member.getValue().appliedIndex()))
+            .map(Map.Entry::getKey)
+            .orElseThrow(
+                () ->
+                    new EnvironmentException(
+                        "no quorum of the cluster answers at %s, nor any single member"
+                            .formatted(urls)));
+    context
+        .progress()
+        .note(
+            "no quorum answers: %s has the newest data of the members that do, but others may have had more"
+                .formatted(survivor));
+    return survivor;
   }
 
   private void take(String member, StepContext step) throws InterruptedException {

@@ -1,7 +1,6 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import com.google.common.collect.Comparators;
-import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
@@ -47,7 +46,8 @@ record SnapshotSchedule(
         logTail = "";
       } catch (InterruptedOperationException interrupted) {
         throw new InterruptedException(interrupted.getMessage());
-      } catch (Ec2ClusterException failed) {
+      } catch (RuntimeException failed) {
+        publish(Optional.of(clientUrl + ": " + failed.getMessage()));
         pause = Comparators.min(RETRY_DELAY, settings.every());
         String message =
             "no snapshot was kept, trying again in %d s: %s"
@@ -67,6 +67,25 @@ record SnapshotSchedule(
     if (!leads()) {
       return Comparators.min(LEADER_CHECK_INTERVAL, settings.every());
     }
+    Duration pause = takeIfDue();
+    publish(Optional.empty());
+    return pause;
+  }
+
+  private void publish(Optional<String> failure) throws InterruptedException {
+    SnapshotHealth health = new SnapshotHealth(taker.clients().api().at(clientUrl));
+    try {
+      if (failure.isEmpty()) {
+        health.succeeded();
+      } else if (!Thread.currentThread().isInterrupted() && leads()) {
+        health.failed(failure.get());
+      }
+    } catch (EnvironmentException unwritten) {
+      LOG.debug("the next round publishes the state of the snapshots", unwritten);
+    }
+  }
+
+  private Duration takeIfDue() throws InterruptedException {
     List<String> names = place.names();
     series.claim(place, names, time.now());
     String cluster = series.prefix(names);

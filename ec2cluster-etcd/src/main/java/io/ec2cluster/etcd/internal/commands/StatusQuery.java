@@ -17,6 +17,7 @@ import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
+import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.records.RecordsReport;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
@@ -83,7 +84,8 @@ public final class StatusQuery {
 
   public static Query.Answer status(OperationContext context, NoSettings none)
       throws InterruptedException {
-    ClusterStatus report = of(context).status();
+    ClusterStatus report =
+        of(context).status(context.settings(EtcdSettings.class).snapshots().isPresent());
     return new Query.Answer(report, StatusText.of(report), report.state().exitCode());
   }
 
@@ -144,7 +146,7 @@ public final class StatusQuery {
     return view.leader().equals(member.id()) ? Row.State.LEADER : Row.State.VOTER;
   }
 
-  private ClusterStatus status() throws InterruptedException {
+  private ClusterStatus status(boolean takesSnapshots) throws InterruptedException {
     Alarms alarms = alarms();
     List<Row> rows = rows(alarms);
     List<String> findings = new ArrayList<>();
@@ -152,6 +154,9 @@ public final class StatusQuery {
     addMissingNodes(rows, findings);
     own().ifPresent(view -> findings.addAll(alarms.findings(view)));
     addFullDatabases(rows, findings);
+    if (takesSnapshots && own().isPresent()) {
+      new SnapshotHealth(access.at(own().get().endpoint())).problem().ifPresent(findings::add);
+    }
     Optional<RecordsReport> published = published();
     published.ifPresent(report -> findings.addAll(report.findings()));
     ClusterStatus.State state =

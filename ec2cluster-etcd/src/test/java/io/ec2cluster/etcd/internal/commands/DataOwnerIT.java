@@ -36,7 +36,7 @@ class DataOwnerIT {
       Map.of(
           "leave", new NoSettings(),
           "upgrade", new UpgradeCommand.Options(false, Duration.ofMinutes(1)),
-          "restore", new RestoreCommand.Options("/no/such.snapshot", Optional.empty()),
+          "restore", new RestoreCommand.Options("/no/such.snapshot", Optional.empty(), false),
           "refound", new RefoundCommand.Options(true, Optional.of("a test")));
 
   @Test

@@ -1,0 +1,35 @@
+package io.ec2cluster.etcd.internal.commands;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.etcd.api.EtcdApi;
+import java.util.Optional;
+
+/**
+ * Whether scheduled snapshots fail. The leader's node keeps the reason in etcd, because other
+ * machines may not see its folder or bucket. Nothing is written while snapshots succeed.
+ */
+record SnapshotHealth(EtcdApi member) {
+  private static final String KEY = "ec2cluster/snapshot-failure";
+
+  void failed(String reason) throws InterruptedException {
+    if (!member.get(KEY).equals(Optional.of(reason))) {
+      member.put(KEY, reason);
+    }
+  }
+
+  void succeeded() throws InterruptedException {
+    if (member.get(KEY).isPresent()) {
+      member.delete(KEY);
+    }
+  }
+
+  /** The problem as text; empty if there is none. */
+  Optional<String> problem() throws InterruptedException {
+    try {
+      return member.get(KEY).map(reason -> "scheduled snapshots fail on " + reason);
+    } catch (EnvironmentException unread) {
+      return Optional.of(
+          "it is not known whether scheduled snapshots succeed: " + unread.getMessage());
+    }
+  }
+}

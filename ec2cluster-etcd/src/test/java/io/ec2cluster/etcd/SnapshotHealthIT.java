@@ -1,0 +1,42 @@
+package io.ec2cluster.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scheduled snapshots that fail, with real etcd. */
+@Tag("ci")
+@Tag("full")
+@Timeout(300)
+class SnapshotHealthIT {
+  private static final String A = "127.75.0.41";
+
+  @Test
+  void statusAndDoctorShowFailingSnapshotsUntilOneSucceeds(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path obstacle = Files.createFile(directory.resolve("backup"));
+    try (NodeFixture fixture =
+        new NodeFixture(
+            directory, "size: 1\n  snapshots: {every: 2s, to: %s/etcd}".formatted(obstacle))) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+      fixture.await("one fails", () -> fixture.logText("i-1").contains("no snapshot was kept"));
+
+      assertThat(fixture.ask("status", "i-1", A).json())
+          .contains("degraded", "scheduled snapshots fail", obstacle.toString());
+      assertThat(fixture.ask("doctor", "i-1", A).json()).contains("scheduled snapshots fail");
+
+      Files.delete(obstacle);
+      fixture.await(
+          "two succeed", () -> fixture.logText("i-1").split("kept snapshot", -1).length > 2);
+      assertThat(fixture.ask("status", "i-1", A).exitCode()).isZero();
+    }
+  }
+}
