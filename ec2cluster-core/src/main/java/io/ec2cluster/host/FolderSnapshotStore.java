@@ -29,7 +29,7 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
     Path target = folder.resolve(name);
     Path partial = folder.resolve("." + name + ".partial");
     try {
-      Files.createDirectories(OwnedFiles.resolve(folder));
+      createFolder();
       if (Files.exists(target)) {
         throw taken(target);
       }
@@ -50,6 +50,19 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
     } finally {
       delete(partial);
     }
+  }
+
+  /** The target of a link is not created: snapshots for a lost volume would fill another disk. */
+  private void createFolder() throws IOException {
+    Path real = OwnedFiles.resolve(folder);
+    for (Path at = folder; at != null; at = at.getParent()) {
+      if (Files.isSymbolicLink(at) && Files.notExists(at)) {
+        throw new IOException(
+            "the link %s leads to %s, which does not exist: mount or create it"
+                .formatted(at, Files.readSymbolicLink(at)));
+      }
+    }
+    Files.createDirectories(real);
   }
 
   private static RefusedException taken(Path target) {
