@@ -165,6 +165,8 @@ final class StartPlan {
   private List<Step> steps(Set<String> databases, Set<String> toCopy, boolean all) {
     List<Step> steps = new ArrayList<>();
     if (!warnings.isEmpty()) {
+      // A step's notes are shown only after the copy.
+      warnings.forEach(sides.server().context().progress()::progress);
       steps.add(
           Step.named("name the owners' functions")
               .description(String.join(". ", warnings))
