@@ -265,6 +265,7 @@ final class DroppedTables {
               .map(need -> need.text("name"));
       sandbox.asSuperuser(
           UNFORCE.formatted(Database.array(Stream.concat(names().stream(), referenced).toList())));
+      sandbox.makePrivate("ec2cluster_work.forced");
       sandbox.runAs(BUILDER, statements);
       sandbox.asSuperuser(FORCE);
     }

@@ -75,6 +75,7 @@ record Merge(Database database, String copy, Sequences sequences, MovedRows move
     partitions.ifPresent(dropped -> dropped.create(sandbox));
 
     sandbox.asSuperuser(SWITCH_TRIGGERS.formatted(tree));
+    sandbox.makePrivate("ec2cluster_work.switched");
     insert(
         sandbox,
         columns,

@@ -43,7 +43,6 @@ final class Sandbox {
         END $$;
       CREATE FUNCTION ec2cluster_work.fail(why text, state text DEFAULT 'P0001') RETURNS boolean LANGUAGE plpgsql AS
         'BEGIN RAISE USING MESSAGE = why, ERRCODE = state; END';
-      GRANT USAGE ON SCHEMA ec2cluster_work TO PUBLIC;
       GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA ec2cluster_work TO PUBLIC;
       """;
 
@@ -77,6 +76,12 @@ final class Sandbox {
         ) involved (id, kind, place) ON id = r.oid ORDER BY rolsuper, kind, place, id LIMIT 1
       """;
 
+  private static final String REVOKE =
+      """
+      SELECT DISTINCT format('REVOKE ALL ON %%s FROM %%s', %s, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+        FROM aclexplode((%s)) WHERE grantee <> grantor \\gexec
+      """;
+
   private final StringBuilder script = new StringBuilder(BEGIN);
   private final String schema;
   private final String actor;
@@ -84,6 +89,8 @@ final class Sandbox {
   private Sandbox(String schema, String actor) {
     this.schema = schema;
     this.actor = actor;
+    makeSchemaPrivate("ec2cluster_work");
+    asSuperuser("GRANT USAGE ON SCHEMA ec2cluster_work TO PUBLIC;");
   }
 
   /**
@@ -146,16 +153,35 @@ final class Sandbox {
    * rows.
    */
   void view(String name, String query, String privileges, String role) {
-    asSuperuser(
-        "CREATE VIEW ec2cluster_work.%s AS %s; GRANT %s ON ec2cluster_work.%1$s TO %s;"
-            .formatted(name, query, privileges, role));
+    asSuperuser("CREATE VIEW ec2cluster_work.%s AS %s;".formatted(name, query));
+    grantOnly(privileges, name, role);
   }
 
   /** Makes a table for the actor's results. It is unlogged, so that no subscriber hears of it. */
   void table(String name, String columns) {
+    asSuperuser("CREATE UNLOGGED TABLE ec2cluster_work.%s (%s);".formatted(name, columns));
+    grantOnly("SELECT, INSERT", name, actor);
+  }
+
+  private void grantOnly(String privileges, String name, String role) {
+    makePrivate("ec2cluster_work." + name);
+    asSuperuser("GRANT %s ON ec2cluster_work.%s TO %s;".formatted(privileges, name, role));
+  }
+
+  /** Takes back what ALTER DEFAULT PRIVILEGES has granted on a new table or view. */
+  void makePrivate(String relation) {
     asSuperuser(
-        "CREATE UNLOGGED TABLE ec2cluster_work.%s (%s); GRANT SELECT, INSERT ON ec2cluster_work.%1$s TO %s;"
-            .formatted(name, columns, actor));
+        REVOKE.formatted(
+            literal("TABLE " + relation),
+            "SELECT relacl FROM pg_class WHERE oid = " + literal(relation) + "::regclass"));
+  }
+
+  /** The same for a new schema. */
+  void makeSchemaPrivate(String name) {
+    asSuperuser(
+        REVOKE.formatted(
+            literal("SCHEMA " + name),
+            "SELECT nspacl FROM pg_namespace WHERE nspname = " + literal(name)));
   }
 
   /** Runs it all, and returns what it has {@linkplain Database#print printed}. */

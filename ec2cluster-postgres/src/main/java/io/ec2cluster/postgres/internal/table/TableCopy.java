@@ -55,15 +55,6 @@ final class TableCopy {
         WHERE attrelid = %s::regclass AND attnum > 0 AND NOT %s;
       """;
 
-  /** ALTER DEFAULT PRIVILEGES may have given the copy to roles that cannot read the table. */
-  private static final String REVOKE =
-      """
-      SELECT DISTINCT format('REVOKE ALL ON %%s FROM %%s', object, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
-        FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
-          LATERAL (VALUES ('TABLE ' || c.oid::regclass, relacl), ('SCHEMA ' || nspname, nspacl)) granted (object, acl), aclexplode(acl)
-        WHERE c.oid = %s::regclass AND grantee <> relowner \\gexec
-      """;
-
   private final Table table;
   private final Path file;
   private final String encoding;
@@ -133,7 +124,8 @@ final class TableCopy {
     sandbox.asSuperuser(
         "CREATE SCHEMA %s; CREATE %s TABLE %s (%s);"
             .formatted(schema, followed ? "UNLOGGED" : "", copy, definitions(inert)));
-    sandbox.asSuperuser(REVOKE.formatted(literal(copy)));
+    sandbox.makeSchemaPrivate(schema);
+    sandbox.makePrivate(copy);
     sandbox.asSuperuser(REQUIRE_INERT.formatted(literal(copy), IS_INERT.formatted("atttypid")));
     sandbox.asSuperuser(statement(copy, "FROM " + literal(file.toString())));
     sandbox.asSuperuser(give(schema, copy, sandbox.actor()));

@@ -192,6 +192,8 @@ class TableRestoreIT {
           IF current_setting('application_name') LIKE 'ec2cluster restore' THEN
             BEGIN RESET ROLE; EXCEPTION WHEN insufficient_privilege THEN END;
             BEGIN RESET SESSION AUTHORIZATION; EXCEPTION WHEN insufficient_privilege THEN END;
+            ASSERT NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('ec2cluster_work')
+              AND pg_get_userbyid(relowner) = session_user AND has_table_privilege(oid, 'DELETE, TRIGGER')), 'may change the working tables';
             ASSERT NOT rolsuper FROM pg_roles WHERE rolname = current_user, 'called as the superuser';
           END IF; END $$;
         CREATE FUNCTION same(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN PERFORM public.watch(); RETURN n; END';
@@ -200,7 +202,7 @@ class TableRestoreIT {
         CREATE TABLE customers (id int PRIMARY KEY); CREATE INDEX ON customers ((id + same(1))); INSERT INTO customers VALUES (1);
         CREATE TABLE orders (n checked PRIMARY KEY REFERENCES customers CHECK (unqualified(n) > 0), g int GENERATED ALWAYS AS (n + same(1)) STORED);
         CREATE INDEX ON orders ((n + same(1))); INSERT INTO orders VALUES (1);
-        RESET ROLE; ALTER TABLE orders OWNER TO %s;
+        RESET ROLE; ALTER TABLE orders OWNER TO %s; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO app;
         """
             .formatted(owner));
     sql("RESET ROLE;" + mistake);
