@@ -83,11 +83,11 @@ final class AppliedFile {
    */
   void refuseOutdated(SharedConfig config, ConfigVersion current) {
     long number = base.map(VersionLine::number).orElse(current.number());
-    List<String> touched =
-        config.changes(current.text(), text).stream().map(ConfigChange::key).toList();
     if (number == current.number()) {
       return;
     }
+    List<String> touched =
+        config.changes(current.text(), text).stream().map(ConfigChange::key).toList();
     String earlier = config.store().find(number).map(ConfigVersion::text).orElse(text);
     List<String> lacking = new ArrayList<>();
     config.changes(earlier, current.text()).stream()

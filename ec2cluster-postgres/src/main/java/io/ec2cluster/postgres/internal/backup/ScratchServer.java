@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A server on a backup, with settings of its own: no client reaches it over the network, it runs no
@@ -336,12 +335,9 @@ final class ScratchServer implements AutoCloseable {
 
   /** A trial has the lowest priority, whatever ours is. */
   private Command yielding(Command command) {
-    Stream<String> shell =
-        Stream.of("/bin/sh", "-c", YIELDING, purpose == Purpose.TRIAL ? "39" : "0");
+    List<String> shell = List.of("/bin/sh", "-c", YIELDING, purpose == Purpose.TRIAL ? "39" : "0");
     return node.programs()
-        .as(Stream.concat(shell, command.arguments().stream()).toList())
-        .withoutInherited("PG")
-        .withEnvironment(command.environment())
+        .through(shell, command)
         .in(folder)
         .within(PostgresBackups.TRANSFER_TIMEOUT);
   }

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +116,7 @@ final class DatabaseRules {
         WHERE pg_get_userbyid(owner) <> ALL (%s)
           AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND deptype = 'e')
         """
-            .formatted(Site.array(superusers)),
+            .formatted(SqlQuoting.array(superusers)),
         "Drop them on the source, and create them here after the switch");
     List<String> lacking = new ArrayList<>();
     for (String locale :

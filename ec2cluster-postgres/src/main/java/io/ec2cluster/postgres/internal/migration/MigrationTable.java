@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -54,8 +55,8 @@ final class MigrationTable {
             Migration.PREFIX,
             TABLE,
             next.revision(),
-            Site.array(next.fields().keySet()),
-            Site.array(next.fields().values()),
+            SqlQuoting.array(next.fields().keySet()),
+            SqlQuoting.array(next.fields().values()),
             changed.revision() > 0 || hasSchema() ? "IF NOT EXISTS" : ""));
     return next;
   }

@@ -5,11 +5,8 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
-import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * One of the two servers of a migration. A statement that fails or gets no answer throws an {@link
@@ -115,12 +112,5 @@ interface Site {
   /** The identity of its data, which all members of a cluster share. */
   default String system() throws InterruptedException {
     return value(MAINTENANCE, "SELECT system_identifier FROM pg_control_system()");
-  }
-
-  /** Texts as an SQL array. */
-  static String array(Collection<String> texts) {
-    return texts.stream()
-        .map(SqlQuoting::literal)
-        .collect(Collectors.joining(", ", "ARRAY[", "]::text[]"));
   }
 }

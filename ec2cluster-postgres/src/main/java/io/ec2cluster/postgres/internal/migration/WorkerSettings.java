@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
 
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.stream.Collectors;
 
 /**
@@ -17,7 +18,7 @@ final class WorkerSettings {
   /** A condition on {@code setrole} and {@code setting} of pg_db_role_setting. */
   static final String OURS =
       "pg_get_userbyid(setrole) = current_user AND split_part(setting, '=', 1) = ANY (%s)"
-          .formatted(Site.array(NAMES));
+          .formatted(SqlQuoting.array(NAMES));
 
   /** Our session has the right values, but rows arrive in the database's encoding. */
   private static final String NEEDED =
@@ -28,7 +29,7 @@ final class WorkerSettings {
           WHERE setrole = 0 OR pg_get_userbyid(setrole) = current_user
         UNION SELECT lower(f.name) FROM pg_file_settings f)
       """
-          .formatted(Site.array(NAMES));
+          .formatted(SqlQuoting.array(NAMES));
 
   private WorkerSettings() {}
 

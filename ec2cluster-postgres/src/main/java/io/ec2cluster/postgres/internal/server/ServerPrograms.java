@@ -55,6 +55,16 @@ public final class ServerPrograms {
     };
   }
 
+  /**
+   * Starts a command through another program, such as nice. Only its arguments and environment
+   * carry over.
+   */
+  public Command through(List<String> starter, Command command) {
+    return as(Stream.concat(starter.stream(), command.arguments().stream()).toList())
+        .withoutInherited("PG")
+        .withEnvironment(command.environment());
+  }
+
   /** Any argument vector as the server's user. */
   public Command as(List<String> vector) {
     return Command.of(vector).as(Optional.of(layout.user())).in(Path.of("/"));

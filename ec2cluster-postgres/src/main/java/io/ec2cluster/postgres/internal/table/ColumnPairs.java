@@ -18,7 +18,7 @@ record ColumnPairs(Table then, Table today, List<Pair> pairs) {
   /** Within each group a value keeps its meaning, and Postgres converts it or fails. */
   private static final ImmutableList<ImmutableSet<String>> RELATED =
       ImmutableList.of(
-          ImmutableSet.of("smallint", "integer", "bigint"),
+          Column.INTEGERS,
           ImmutableSet.of("text", "character varying"),
           ImmutableSet.of("json", "jsonb"));
 

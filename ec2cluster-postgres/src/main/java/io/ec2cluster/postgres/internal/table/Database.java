@@ -6,7 +6,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
-import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
@@ -16,8 +15,6 @@ import io.ec2cluster.spi.Reply;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -104,12 +101,6 @@ record Database(Server server, String name) {
     return PRINT.formatted(query);
   }
 
-  static String array(Collection<String> texts) {
-    return texts.stream()
-        .map(SqlQuoting::literal)
-        .collect(Collectors.joining(", ", "ARRAY[", "]::text[]"));
-  }
-
   List<Row> rows(String query) throws InterruptedException {
     return run(print(query));
   }
@@ -159,17 +150,13 @@ record Database(Server server, String name) {
     Command dump =
         client("pg_dump", List.of("--encoding=UTF8", "--strict-names", "--section=" + section));
     // Java would spoil an argument that the locale of this process cannot encode.
-    List<String> arguments =
-        new ArrayList<>(List.of("xargs", "-0", "-x", "-s", "1000000", "-n", "" + tables.size()));
-    arguments.addAll(dump.arguments());
+    List<String> xargs = List.of("xargs", "-0", "-x", "-s", "1000000", "-n", "" + tables.size());
     return server
         .programs()
         .require(
             server
                 .programs()
-                .as(arguments)
-                .withoutInherited("PG")
-                .withEnvironment(dump.environment())
+                .through(xargs, dump)
                 .withInput(
                     tables.stream()
                         .map(table -> "--table=" + table + '\0')

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.table;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.postgres.internal.format.ErrorText;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.table.DumpScript.Statement;
 import io.ec2cluster.postgres.internal.table.Table.Relation;
 import java.util.ArrayList;
@@ -264,7 +265,8 @@ final class DroppedTables {
               .filter(need -> need.text("kind").equals("table"))
               .map(need -> need.text("name"));
       sandbox.asSuperuser(
-          UNFORCE.formatted(Database.array(Stream.concat(names().stream(), referenced).toList())));
+          UNFORCE.formatted(
+              SqlQuoting.array(Stream.concat(names().stream(), referenced).toList())));
       sandbox.makePrivate("ec2cluster_work.forced");
       sandbox.runAs(BUILDER, statements);
       sandbox.asSuperuser(FORCE);

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.table;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -113,7 +114,7 @@ final class Sandbox {
     return new Sandbox(
         versions.get(0).root().schema(),
         database
-            .texts(ACTOR.formatted(Database.array(owners), Table.CODE, Database.array(code)))
+            .texts(ACTOR.formatted(SqlQuoting.array(owners), Table.CODE, SqlQuoting.array(code)))
             .get(0));
   }
 
@@ -144,7 +145,8 @@ final class Sandbox {
 
   void runAs(String role, List<String> statements) {
     if (!statements.isEmpty()) {
-      asSuperuser(RUN.formatted(literal(schema), literal(role), Database.array(statements), role));
+      asSuperuser(
+          RUN.formatted(literal(schema), literal(role), SqlQuoting.array(statements), role));
     }
   }
 

@@ -5,7 +5,6 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The sequences of a restored table. None may hand out a number that has come back, and none goes
@@ -107,19 +106,15 @@ final class Sequences {
             .filter(
                 one ->
                     one.columns().stream()
-                        .anyMatch(each -> each.name().equals(column) && isInteger(each)));
+                        .anyMatch(each -> each.name().equals(column) && each.isInteger()));
     return found.isEmpty()
         ? 0
         : Sandbox.number(today, found.get(), "SELECT max(%s) FROM %s".formatted(column, table));
   }
 
-  private static boolean isInteger(Table.Column column) {
-    return Set.of("smallint", "integer", "bigint").contains(column.bareType());
-  }
-
   /** Whether {@link #advance} needs the column in {@code ec2cluster_work.added}. */
   boolean use(ColumnPairs.Pair column) {
-    return isInteger(column.today()) && !valuesOf(column).isEmpty();
+    return column.today().isInteger() && !valuesOf(column).isEmpty();
   }
 
   private List<Value> valuesOf(ColumnPairs.Pair column) {

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.table;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
+import com.google.common.collect.ImmutableSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -96,7 +97,13 @@ record Table(
       String bareType,
       String collation,
       boolean generated,
-      String virtual) {}
+      String virtual) {
+    static final ImmutableSet<String> INTEGERS = ImmutableSet.of("smallint", "integer", "bigint");
+
+    boolean isInteger() {
+      return INTEGERS.contains(bareType);
+    }
+  }
 
   static Optional<Table> find(Database database, String name) throws InterruptedException {
     List<Relation> tree =

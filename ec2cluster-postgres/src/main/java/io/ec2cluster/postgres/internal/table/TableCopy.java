@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.table;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import com.google.common.collect.Sets;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.table.Table.Column;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -169,7 +170,7 @@ final class TableCopy {
         database.texts(
             "SELECT type FROM unnest(%s) type WHERE %s"
                 .formatted(
-                    Database.array(table.columns().stream().map(Column::type).toList()),
+                    SqlQuoting.array(table.columns().stream().map(Column::type).toList()),
                     condition)));
   }
 
