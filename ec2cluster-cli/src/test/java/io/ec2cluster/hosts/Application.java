@@ -77,6 +77,9 @@ final class Application implements AutoCloseable {
     this.name = name;
     this.pause = pause;
     home.writeSecret(PASSWORD_FILE, password);
+    if (name.equals(cluster.primaryName())) {
+      cluster.vpc().awaitName(name);
+    }
     Await.until(() -> request(name, cluster.engine().preparation));
   }
 

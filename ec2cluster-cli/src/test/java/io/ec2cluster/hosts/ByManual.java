@@ -78,7 +78,8 @@ abstract class ByManual {
 
   @Test
   void theApplicationConnectsAsTheManualSays() {
-    cluster.awaitAll();
+    Host primary = cluster.awaitAll();
+    Await.until(() -> assertThat(vpc.lookUp(cluster.primaryName())).containsExactly(primary));
 
     assertThat(home.run("cd /root; " + connection.text())).containsPattern("(?m)^( app|OK)$");
     assertThat(cluster.primary().run(Manual.FAVOURED + "ec2cluster doctor"))

@@ -33,7 +33,9 @@ class CloudConfigIT {
       Host node = vpc.launch("node");
       setUp(node, engine);
       node.writeSecret("/root/password", "of-the-application");
-      node.run(engine.request("/root/password", "primary.maindb." + Vpc.ZONE, request(engine)));
+      String name = "primary.maindb." + Vpc.ZONE;
+      vpc.awaitName(name);
+      node.run(engine.request("/root/password", name, request(engine)));
       node.run("runuser -u %s -- test -w %s".formatted(engine.id, engine.dataFolder));
 
       String fromTheJar = node.run(SUMS);

@@ -58,6 +58,7 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
           nodes.forEach(node -> node.run("systemctl is-active ec2cluster-init.service"));
           primary().run("ec2cluster status && ec2cluster failover show");
         });
+    vpc.awaitName(primaryName());
     return primary();
   }
 

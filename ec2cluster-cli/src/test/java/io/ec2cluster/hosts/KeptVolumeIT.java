@@ -34,6 +34,7 @@ class KeptVolumeIT {
       Cluster old = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
       Host primary = old.primary();
       Host replica = old.nodesBut(primary).get(0);
+      vpc.awaitName(old.primaryName());
       replica.run(engine.request(PASSWORD, old.primaryName(), write));
       depart(vpc, stack, replica);
       primary.runAsOperator(

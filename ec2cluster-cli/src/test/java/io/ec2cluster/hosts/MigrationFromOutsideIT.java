@@ -30,7 +30,8 @@ class MigrationFromOutsideIT {
       Cluster cluster = new Cluster(vpc, ENGINE, Stack.NAME, stack.launch(ENGINE.dataFolder));
       Host home = vpc.launch("application");
       home.run("apt-get -qq update; apt-get -qq install postgresql");
-      changeName(home, "CREATE", plain.primaryName(), source.hostname());
+      changeZone(home, alias("CREATE", plain.primaryName(), source.hostname()));
+      vpc.awaitName(plain.primaryName());
       String pgbench =
           "PGDATABASE=app PGPASSWORD=%s pgbench -h %s -U app "
               .formatted(Stack.APPLICATION_PASSWORD, plain.primaryName());
@@ -48,8 +49,10 @@ class MigrationFromOutsideIT {
         assertThat(load.isAlive()).as("pgbench runs").isTrue();
 
         primary.run("ec2cluster migrate switch");
-        changeName(home, "DELETE", plain.primaryName(), source.hostname());
-        changeName(home, "CREATE", plain.primaryName(), cluster.primaryName());
+        changeZone(
+            home,
+            alias("DELETE", plain.primaryName(), source.hostname()),
+            alias("CREATE", plain.primaryName(), cluster.primaryName()));
 
         application.awaitWriteTo(primary);
         assertHasConfirmed(primary, load);
@@ -94,13 +97,16 @@ class MigrationFromOutsideIT {
   }
 
   /** The application's own name for its database. */
-  private static void changeName(Host desk, String action, String name, String target) {
+  private static String alias(String action, String name, String target) {
+    return "{Action=%s,ResourceRecordSet={Name=%s,Type=CNAME,TTL=5,ResourceRecords=[{Value=%s}]}}"
+        .formatted(action, name, target);
+  }
+
+  /** In one batch, or the resolver could remember that the name is missing. */
+  private static void changeZone(Host desk, String... changes) {
     desk.run(
-        """
-        aws route53 change-resource-record-sets --hosted-zone-id %s --change-batch \
-          'Changes=[{Action=%s,ResourceRecordSet={Name=%s,Type=CNAME,TTL=5,ResourceRecords=[{Value=%s}]}}]'
-        """
-            .formatted(Vpc.ZONE_ID, action, name, target));
+        "aws route53 change-resource-record-sets --hosted-zone-id %s --change-batch 'Changes=[%s]'"
+            .formatted(Vpc.ZONE_ID, String.join(",", changes)));
   }
 
   /** The switch has ended pgbench's sessions, and so pgbench. */

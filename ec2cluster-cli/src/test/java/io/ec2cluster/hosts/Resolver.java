@@ -15,7 +15,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** The hosts' DNS server. It answers with addresses, and caches nothing. */
+/** The hosts' DNS server. Its answers have a TTL of 0, because {@link LateZone} is the cache. */
 final class Resolver implements AutoCloseable {
   private final Function<String, List<String>> addresses;
   private final DatagramSocket socket;

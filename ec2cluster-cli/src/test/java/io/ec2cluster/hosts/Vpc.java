@@ -1,8 +1,10 @@
 package io.ec2cluster.hosts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.io.Closer;
+import io.ec2cluster.Time;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.testing.standin.ImdsStandIn;
 import io.ec2cluster.testing.standin.MotoAccount;
 import io.ec2cluster.testing.standin.MotoServer;
@@ -20,7 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -53,10 +60,17 @@ final class Vpc implements AutoCloseable {
   private final AwsGateway gateway =
       new AwsGateway(network, iam, moto.endpoint(), route53.endpoint());
   private final Ec2Client ec2 = client(Ec2Client.builder());
+  private final LateZone lateZone;
   private Path image = Debian.CHOSEN.image();
 
   /** Makes one without hosts; the name is that of its folder of logs. */
   Vpc(String name) {
+    this(name, LateZone.USUAL_DELAY);
+  }
+
+  /** The same, where a change of the zone takes so long to reach the resolver. */
+  Vpc(String name, Duration dnsDelay) {
+    this.lateZone = new LateZone(Time.system(), dnsDelay);
     this.logs = Path.of("target", "hosts", name);
     parts.register(network::close);
     parts.register(moto::close);
@@ -64,6 +78,11 @@ final class Vpc implements AutoCloseable {
     parts.register(iam::close);
     parts.register(gateway::close);
     parts.register(ec2::close);
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    parts.register(timer::shutdownNow);
+    Future<?> unused =
+        timer.scheduleWithFixedDelay(
+            () -> lateZone.update(zone.contents()), 0, 100, TimeUnit.MILLISECONDS);
     parts.register(new Resolver(network, this::addresses)::close);
   }
 
@@ -186,14 +205,26 @@ final class Vpc implements AutoCloseable {
     return zone.contents();
   }
 
-  /** The hosts that a name leads to, also by way of other names. */
+  /** Waits until a new name can be looked up. Who asks earlier hears "no" for 15 minutes. */
+  void awaitName(String name) {
+    Await.until(() -> assertThat(lateZone.has(name)).as("DNS has %s", name).isTrue());
+  }
+
+  /** The hosts that the resolver gives for a name now. */
+  List<Host> lookUp(String name) {
+    return follow(name, lateZone::lookUp);
+  }
+
+  /** The hosts that a name leads to in the zone itself, also by way of other names. */
   List<Host> resolve(String name) {
     List<RecordSet> records = zone.contents();
+    return follow(name, asked -> LateZone.pointers(records, asked));
+  }
+
+  private List<Host> follow(String name, Function<String, List<RecordSet>> records) {
     List<String> values = new ArrayList<>(List.of(name));
     for (int next = 0; next < values.size(); next++) {
-      String asked = values.get(next) + ".";
-      records.stream()
-          .filter(set -> set.name().absolute().equals(asked) && set.type() != RecordType.TXT)
+      records.apply(values.get(next)).stream()
           .flatMap(set -> set.values().stream())
           .map(value -> value.replaceFirst("\\.$", ""))
           .filter(value -> !values.contains(value))
@@ -205,7 +236,7 @@ final class Vpc implements AutoCloseable {
   }
 
   private List<String> addresses(String name) {
-    return resolve(name).stream().map(Host::address).toList();
+    return lookUp(name).stream().map(Host::address).toList();
   }
 
   @Override
