@@ -40,6 +40,11 @@ public final class ServerLog {
     return LogTail.lastWords(file, LogTail.text(file, collected.isPresent() ? 0 : begin).strip());
   }
 
+  /** The end of the file that the running server logs to. */
+  String latestText() {
+    return LogTail.text(collected().orElse(layout.logFile()), 0);
+  }
+
   private Path names() {
     return layout.dataDirectory().resolve("current_logfiles");
   }

@@ -1,0 +1,24 @@
+package io.ec2cluster.spi;
+
+import java.time.Duration;
+
+/**
+ * The applications' connections to this node's server, while that is a replica. After a change of
+ * primary, an outdated DNS answer leads writers there, and a pool keeps a connection until it
+ * breaks. Replication and backups are never disconnected, and neither is any client of a primary.
+ *
+ * <p>Each call is bounded, and throws an {@link io.ec2cluster.EnvironmentException} if the server
+ * cannot be asked. One thread uses an instance.
+ */
+public interface ClientSessions {
+  /** Disconnects the clients that are known to have tried a write, and returns how many. */
+  int disconnectWriters() throws InterruptedException;
+
+  /**
+   * Disconnects the clients that have been connected for longer than this, unless they are in a
+   * transaction.
+   *
+   * @return whether the server is a replica that had no such client left, in a transaction or not
+   */
+  boolean disconnectOlderThan(Duration age) throws InterruptedException;
+}

@@ -1,0 +1,78 @@
+package io.ec2cluster.postgres.internal.server;
+
+import io.ec2cluster.spi.ClientSessions;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The applications' sessions on a standby. Only its log says which of them have tried a write. */
+public final class ReplicaSessions implements ClientSessions {
+  /** The default of log_line_prefix, and Debian's, have the process id in brackets. */
+  private static final Pattern PROCESS = Pattern.compile("\\[(\\d{1,9})[\\]-]");
+
+  /**
+   * Backup programs also keep sessions outside of a transaction. No name leads to a Unix socket.
+   */
+  private static final String CLIENTS =
+      """
+      FROM pg_stat_activity WHERE pg_is_in_recovery() AND backend_type = 'client backend'
+        AND client_addr IS NOT NULL AND application_name !~* '^(ec2cluster$|pg_dump|pgbackrest|barman)'
+        AND query !~* 'pg_(backup_start|start_backup)'
+      """;
+
+  /**
+   * Without track_activities there is no state, but each transaction holds a lock on its own id.
+   */
+  private static final String IDLE =
+      """
+      state IN ('idle', 'idle in transaction (aborted)')
+        OR state = 'disabled' AND pid NOT IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid')
+      """;
+
+  private final Supplier<Server> server;
+
+  public ReplicaSessions(Supplier<Server> server) {
+    this.server = server;
+  }
+
+  @Override
+  public int disconnectWriters() throws InterruptedException {
+    String processes =
+        new ServerLog(server.get().layout())
+            .latestText()
+            .lines()
+            .filter(ReplicaSessions::isRefusedWrite)
+            .flatMap(line -> PROCESS.matcher(line).results().limit(1))
+            .map(match -> match.group(1))
+            .distinct()
+            .collect(Collectors.joining(", "));
+    return processes.isEmpty()
+        ? 0
+        : ask("SELECT pg_terminate_backend(pid) %s AND pid IN (%s);".formatted(CLIENTS, processes))
+            .size();
+  }
+
+  /** See {@code PreventCommandIfReadOnly} and {@code PreventCommandDuringRecovery} in utility.c. */
+  private static boolean isRefusedWrite(String line) {
+    return line.contains("ERROR: ")
+        && (line.endsWith(" in a read-only transaction") || line.endsWith(" during recovery"));
+  }
+
+  @Override
+  public boolean disconnectOlderThan(Duration age) throws InterruptedException {
+    return ask("""
+            SELECT CASE WHEN %s THEN pg_terminate_backend(pid) ELSE false END
+            %s AND backend_start < now() - make_interval(secs => %s)
+            UNION ALL SELECT false WHERE NOT pg_is_in_recovery();
+            """
+            .formatted(IDLE, CLIENTS, age.toSeconds()))
+        .isEmpty();
+  }
+
+  /** The agent's open session also works when the clients have taken every connection. */
+  private List<List<String>> ask(String sql) throws InterruptedException {
+    return server.get().sql().probeOrFail(sql);
+  }
+}
