@@ -8,8 +8,13 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** Remembers when this node left the replica pool: until its record's TTL is over, readers come. */
+/** Remembers when this node left the replica pool: readers come until DNS has forgotten it. */
 public final class PoolLeaveTime {
+  /**
+   * What Route 53 usually needs at most. A departing instance cannot wait for any length of time.
+   */
+  private static final Duration LONGEST_SPREAD = Duration.ofMinutes(1);
+
   private final OperationContext context;
   private final StateFile file;
 
@@ -35,14 +40,21 @@ public final class PoolLeaveTime {
   public Duration cached(Duration ttl) {
     return file.find()
         .flatMap(PoolLeaveTime::parsed)
-        .map(left -> rest(left, ttl))
+        .map(left -> rest(left, afterRemoval(ttl)))
         .orElse(Duration.ZERO);
   }
 
-  private Duration rest(Instant left, Duration ttl) {
-    Duration rest = ttl.minus(Duration.between(left, context.time().now()));
+  /** How long resolvers may give a record that is removed now. Only Route 53 has to spread that. */
+  public Duration afterRemoval(Duration ttl) {
+    return context.cloud().id().equals("aws")
+        ? ttl.plus(Comparators.min(context.settings().dns().settle(), LONGEST_SPREAD))
+        : ttl;
+  }
+
+  private Duration rest(Instant left, Duration whole) {
+    Duration rest = whole.minus(Duration.between(left, context.time().now()));
     // A clock that was set back must not lengthen the wait.
-    return rest.isNegative() ? Duration.ZERO : Comparators.min(rest, ttl);
+    return rest.isNegative() ? Duration.ZERO : Comparators.min(rest, whole);
   }
 
   private static Optional<Instant> parsed(String text) {
