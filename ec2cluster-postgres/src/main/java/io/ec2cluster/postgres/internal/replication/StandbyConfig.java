@@ -13,8 +13,11 @@ import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.PrimaryLocation;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,12 +121,35 @@ public final class StandbyConfig {
         .orElse(assignment.primary().address());
   }
 
-  /** The primary's name, if the back end says that it is safe to resolve. */
+  /**
+   * The primary's name, if the back end says that it is safe to resolve, and the resolver agrees.
+   */
   public Optional<String> safeName(Assignment assignment) {
     PrimaryLocation primary = assignment.primary();
-    return primary.published()
-        ? server.context().cloud().hostFor(assignment.names().primary(), primary.publishedAt())
-        : Optional.empty();
+    if (!primary.published()) {
+      return Optional.empty();
+    }
+    String name = assignment.names().primary().text();
+    return server
+        .context()
+        .cloud()
+        .hostFor(assignment.names().primary(), primary.publishedAt())
+        .filter(
+            host ->
+                !host.equals(name)
+                    || writtenHost().equals(Optional.of(name))
+                    || leadsTo(name, primary));
+  }
+
+  /** A resolver may still have the former primary, or remember that the name did not exist. */
+  private static boolean leadsTo(String name, PrimaryLocation primary) {
+    try {
+      return !Collections.disjoint(
+          List.of(InetAddress.getAllByName(name)),
+          List.of(InetAddress.getAllByName(primary.address())));
+    } catch (UnknownHostException unknown) {
+      return false;
+    }
   }
 
   /** The (first) host in the settings on disk. */
