@@ -380,6 +380,11 @@ public interface EngineNode {
     return List.of();
   }
 
+  /** How clients are sent away from a former primary. Empty by default: they stay connected. */
+  default Optional<ClientSessions> clientSessions() {
+    return Optional.empty();
+  }
+
   /** Stops the engine. The last step fails unless the engine is proven stopped. */
   List<Step> stop();
 

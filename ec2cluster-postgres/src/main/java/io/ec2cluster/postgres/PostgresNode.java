@@ -25,6 +25,7 @@ import io.ec2cluster.postgres.internal.replication.WriteCheck;
 import io.ec2cluster.postgres.internal.server.ClientCommand;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.LayoutFinder;
+import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
@@ -41,6 +42,7 @@ import io.ec2cluster.postgres.internal.steps.VerifySteps;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.ClientSessions;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Forwarding;
@@ -393,6 +395,11 @@ final class PostgresNode implements EngineNode {
   public boolean hasCrashed() {
     return server.get().processes().all().isEmpty()
         && Interruptible.ask(() -> !server.get().data().control().stoppedInOrder());
+  }
+
+  @Override
+  public Optional<ClientSessions> clientSessions() {
+    return Optional.of(new ReplicaSessions(server));
   }
 
   @Override

@@ -243,6 +243,10 @@ final class RoleAgent {
     lease.ifPresent(FailoverLoop::end);
   }
 
+  Samples samples() {
+    return samples;
+  }
+
   TaskScheduler tasks() {
     return tasks;
   }
