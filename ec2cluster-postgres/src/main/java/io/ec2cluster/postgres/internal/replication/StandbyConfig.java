@@ -13,11 +13,8 @@ import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.PrimaryLocation;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,35 +118,19 @@ public final class StandbyConfig {
         .orElse(assignment.primary().address());
   }
 
-  /**
-   * The primary's name, if the back end says that it is safe to resolve, and the resolver agrees.
-   */
+  /** The primary's name, if the back end says that it is safe to resolve. */
   public Optional<String> safeName(Assignment assignment) {
     PrimaryLocation primary = assignment.primary();
-    if (!primary.published()) {
-      return Optional.empty();
-    }
-    String name = assignment.names().primary().text();
-    return server
-        .context()
-        .cloud()
-        .hostFor(assignment.names().primary(), primary.publishedAt())
-        .filter(
-            host ->
-                !host.equals(name)
-                    || writtenHost().equals(Optional.of(name))
-                    || leadsTo(name, primary));
-  }
-
-  /** A resolver may still have the former primary, or remember that the name did not exist. */
-  private static boolean leadsTo(String name, PrimaryLocation primary) {
-    try {
-      return !Collections.disjoint(
-          List.of(InetAddress.getAllByName(name)),
-          List.of(InetAddress.getAllByName(primary.address())));
-    } catch (UnknownHostException unknown) {
-      return false;
-    }
+    return primary.published()
+        ? server
+            .context()
+            .cloud()
+            .hostFor(assignment.names().primary(), primary.publishedAt())
+            .filter(
+                host ->
+                    writtenHost().equals(Optional.of(host))
+                        || PrimaryName.isReady(host, assignment, server.context().settings().dns()))
+        : Optional.empty();
   }
 
   /** The (first) host in the settings on disk. */
