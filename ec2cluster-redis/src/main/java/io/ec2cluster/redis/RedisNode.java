@@ -15,6 +15,7 @@ import io.ec2cluster.redis.internal.server.LayoutFinder;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
 import io.ec2cluster.redis.internal.server.PersistenceFiles;
+import io.ec2cluster.redis.internal.server.ReplicaClients;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.steps.FollowPrimary;
@@ -30,6 +31,7 @@ import io.ec2cluster.redis.internal.steps.VerifySteps;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.ClientSessions;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
@@ -94,6 +96,11 @@ final class RedisNode implements EngineNode {
   @Override
   public Standing standingOf(Member member) {
     return new ReplicationStatusReader(server.get()).of(member);
+  }
+
+  @Override
+  public Optional<ClientSessions> clientSessions() {
+    return Optional.of(new ReplicaClients(server));
   }
 
   @Override
