@@ -58,6 +58,9 @@
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <!-- The version that Lettuce brings. -->
+    <netty.version>4.2.17.Final</netty.version>
+    <hikari.version>6.3.3</hikari.version>
     <redisson.version>3.52.0</redisson.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <jna.version>5.19.1</jna.version>

@@ -128,6 +128,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For the manual's recipe for Lettuce. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <version>${netty.version}</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For its recipes for JDBC. -->
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- The resolver of the test hosts. -->
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>

@@ -2,7 +2,7 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.documents.Document;
+import io.ec2cluster.e2e.clients.Client;
 import io.ec2cluster.hosts.Application.Row;
 import java.io.IOException;
 import java.util.List;
@@ -35,13 +35,7 @@ class PostgresManualIT extends ByManual {
   @Tag("full")
   void theManualsConnectionStringLeavesASilentPrimaryAndFindsTheNext()
       throws IOException, InterruptedException {
-    String url =
-        Document.read("connecting.md")
-            .text()
-            .lines()
-            .filter(line -> line.startsWith("postgresql://"))
-            .findFirst()
-            .orElseThrow();
+    String url = Client.PSYCOPG.recipe().split("\"", -1)[1].replace("sslmode=require&", "");
     String psql = "PGPASSWORD=$(cat /root/app.password) psql -XAt '%s' -c ".formatted(url);
     Host first = cluster.awaitAll();
     Process query = home.start(psql + "'SELECT pg_sleep(600)'");

@@ -3,7 +3,8 @@ package io.ec2cluster.e2e.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.jna.Function;
+import io.ec2cluster.e2e.clients.OwnNetwork;
+import io.ec2cluster.e2e.clients.Programs;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.Tool;
@@ -28,8 +29,6 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 @Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 class SentinelClientsIT {
-  private static final int CLONE_NEWNET = 0x40000000;
-
   /** Longer than the clients' own timeouts, and than TCP's longest pause between two tries. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 
@@ -79,10 +78,7 @@ class SentinelClientsIT {
   private void follow(SentinelCluster cluster) throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root may make namespaces");
     SentinelApplications applications = new SentinelApplications(processes, nodes.folder());
-    assertThat(Function.getFunction("c", "unshare").invokeInt(new Object[] {CLONE_NEWNET}))
-        .isZero();
-    shell(
-        "ip link set lo up && nft 'add table ip t; add chain ip t c { type filter hook input priority 0; }'");
+    OwnNetwork.enter();
     try {
       Node first = nodes.node(11);
       List<Node> replicas = List.of(nodes.node(12), nodes.node(13));
@@ -112,7 +108,7 @@ class SentinelClientsIT {
   private List<Node> loseMachine(
       SentinelCluster cluster, SentinelApplications applications, Node dead, List<Node> others)
       throws Exception {
-    silence(dead);
+    OwnNetwork.silence(dead.address());
     cluster.kill(dead);
     Eventually.holds(() -> assertThat(others).anyMatch(nodes::isPrimary));
     Node primary = others.stream().filter(nodes::isPrimary).findFirst().orElseThrow();
@@ -123,9 +119,9 @@ class SentinelClientsIT {
     awaitWrites("the takeover", primary, WATCHFUL);
     assertThat(WAITING_FOR_TCP).allMatch(key -> nodes.ask(primary, "GET", key).equals("not yet"));
     // With the default of 15 retries TCP gives up after a quarter of an hour (tcp(7)).
-    shell("echo 5 >/proc/sys/net/ipv4/tcp_retries2");
+    Programs.shell("echo 5 >/proc/sys/net/ipv4/tcp_retries2");
     awaitWrites("TCP's shorter patience", primary, WAITING_FOR_TCP);
-    shell("echo 15 >/proc/sys/net/ipv4/tcp_retries2");
+    Programs.shell("echo 15 >/proc/sys/net/ipv4/tcp_retries2");
     Eventually.holds(
         () -> assertThat(nodes.ask(primary, "GET", "replicas")).isEqualTo(replica.address()));
     return List.of(primary, replica);
@@ -146,7 +142,7 @@ class SentinelClientsIT {
     cluster.awaitReady(fourth, List.of(primary, replica, fifth));
     for (Node old : List.of(primary, replica)) {
       cluster.retire(old);
-      silence(old);
+      OwnNetwork.silence(old.address());
     }
     cluster.restartSentinels(List.of(fifth, fourth));
     cluster.awaitReady(fourth, List.of(fifth));
@@ -176,19 +172,5 @@ class SentinelClientsIT {
     for (String key : keys) {
       Eventually.holds(() -> assertThat(nodes.ask(primary, "SET", key, "not yet")).isEqualTo("OK"));
     }
-  }
-
-  /** Like a machine without power: no connection is closed or refused. */
-  private void silence(Node node) {
-    shell(
-        "nft 'add rule ip t c ip daddr %1$s drop; add rule ip t c ip saddr %1$s drop'"
-            .formatted(node.address()));
-  }
-
-  private void shell(String line) {
-    processes
-        .startShell(nodes.folder(), "PATH=$PATH:/usr/sbin && " + line, Map.of())
-        .await()
-        .expect(0);
   }
 }

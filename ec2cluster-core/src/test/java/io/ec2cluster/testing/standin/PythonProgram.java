@@ -28,9 +28,7 @@ public enum PythonProgram {
   CHECK_JSONSCHEMA("check-jsonschema", "check-jsonschema", "0.39.0"),
 
   /** Another tool for Postgres's replicas, which keeps its state in etcd. */
-  PATRONI("patroni", "patroni[etcd3,psycopg3]", "4.1.5"),
-  /** Redis's client for Python: a library, for {@link #python()}. */
-  REDIS_PY("redis-py", "redis", "8.2.1");
+  PATRONI("patroni", "patroni[etcd3,psycopg3]", "4.1.5");
 
   private static final long INSTALL_MINUTES = 10;
 
@@ -62,11 +60,6 @@ public enum PythonProgram {
     String message = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int exitCode = process.waitFor();
     return exitCode == 0 ? message : "exit code " + exitCode + ": " + message;
-  }
-
-  /** An interpreter that can import the package. */
-  public Path python() throws IOException, InterruptedException {
-    return installed().resolveSibling("python");
   }
 
   private Path installed() throws IOException, InterruptedException {

@@ -1,0 +1,36 @@
+// Keeps writing with go-redis. Client describes the markers and the output.
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+func main() {
+	// BEGIN DEFAULTS
+	client := redis.NewClient(&redis.Options{
+		Addr: "primary.maindb.example.com:6379", Username: "app", Password: os.Getenv("REDIS_PASSWORD"),
+	})
+	// END DEFAULTS
+
+	// Like a peak of load, this leaves idle connections in the pool.
+	for range 16 {
+		go client.BLPop(context.Background(), time.Second, "empty")
+	}
+	go work(client)
+	work(client)
+}
+
+func work(client *redis.Client) {
+	for ; ; time.Sleep(200 * time.Millisecond) {
+		if err := client.Incr(context.Background(), "go-redis").Err(); err != nil {
+			fmt.Printf("failed %q\n", err)
+		} else {
+			fmt.Println("ok")
+		}
+	}
+}
