@@ -2,21 +2,20 @@ package io.ec2cluster.etcd.internal.server;
 
 import com.google.common.base.Ascii;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServiceNotice;
+import io.ec2cluster.spi.TimeLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +65,18 @@ public final class EtcdProcess implements EtcdServer {
       searched = true;
       running = findNoted();
     }
-    return running.isPresent() && running.get().process().isAlive();
+    return running.isPresent() && isAlive(running.get().process());
+  }
+
+  /** The JDK counts a zombie as alive. It holds no port or file once its other threads are gone. */
+  private static boolean isAlive(ProcessHandle process) {
+    try {
+      String status = OwnedFiles.read(Path.of("/proc", Long.toString(process.pid()), "status"));
+      return process.isAlive()
+          && !(status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n"));
+    } catch (EnvironmentException unreadable) {
+      return process.isAlive();
+    }
   }
 
   /** The process id, if etcd runs. */
@@ -211,15 +221,11 @@ public final class EtcdProcess implements EtcdServer {
   }
 
   private static boolean hasEnded(ProcessHandle process) throws InterruptedException {
-    CompletableFuture<ProcessHandle> end = process.onExit();
-    try {
-      end.get(GRACE_SECONDS, TimeUnit.SECONDS);
-      return true;
-    } catch (TimeoutException late) {
-      return false;
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException("waiting for process " + process.pid(), impossible);
+    TimeLimit limit = TimeLimit.of(Time.system(), Duration.ofSeconds(GRACE_SECONDS), "");
+    while (isAlive(process) && !limit.isOver()) {
+      limit.time().sleep(Duration.ofMillis(20));
     }
+    return !isAlive(process);
   }
 
   /** A URL that only this machine reaches. */

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ec2cluster.etcd.Eventually;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -30,6 +32,33 @@ class EtcdProcessTest {
 
     assertThat(notedBy("root", note).runs()).isTrue();
     assertThat(notedBy("nobody", note).runs()).isFalse();
+  }
+
+  @Test
+  void aKilledEtcdThatNobodyCollectsHasEnded(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 60 & exec sleep 60").start();
+    try {
+      Eventually.holds(
+          "the shell is replaced",
+          Duration.ofSeconds(30),
+          () -> parent.info().command().orElse("").endsWith("sleep"));
+      ProcessHandle child = parent.children().findFirst().orElseThrow();
+      Path note =
+          Files.writeString(
+              folder.resolve("note"),
+              child.pid()
+                  + " "
+                  + child.info().startInstant().orElseThrow()
+                  + " http://127.0.0.1:1 own");
+
+      notedBy(Machine.current().user(), note).kill();
+
+      assertThat(child.isAlive()).as("a zombie").isTrue();
+      assertThat(notedBy(Machine.current().user(), note).runs()).isFalse();
+    } finally {
+      parent.destroyForcibly();
+    }
   }
 
   private static EtcdProcess notedBy(String user, Path note) {
