@@ -8,8 +8,12 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.etcd.internal.commands.ClusterStatus;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
 import io.ec2cluster.etcd.internal.commands.SnapshotCommand;
+import io.ec2cluster.etcd.internal.recovery.RecoverCommand;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.GroupSettings;
+import io.ec2cluster.spi.Member;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -64,6 +68,15 @@ record DefaultEtcd(Ec2Cluster cluster, boolean dry) implements Etcd {
   @Override
   public Report snapshot(String to) {
     return cluster.run(ENGINE, "snapshot", new SnapshotCommand.Options(to), dry);
+  }
+
+  @Override
+  public Report recover(boolean acceptDataLoss, List<String> poweredOff) {
+    return cluster.run(
+        ENGINE,
+        "recover",
+        new RecoverCommand.Options(acceptDataLoss, poweredOff, Duration.ofMinutes(30)),
+        dry);
   }
 
   @Override

@@ -37,6 +37,26 @@ public interface Etcd {
   Report snapshot(String to);
 
   /**
+   * Brings back a cluster that has lost its quorum, from the survivor with the newest data, and
+   * waits up to 30 minutes for the nodes to join. {@code etcd run} must work on them. It is refused
+   * while there is a quorum, or if a node neither answers nor is proven gone.
+   */
+  default Report recover() {
+    return recover(false, List.of());
+  }
+
+  /**
+   * Like {@link #recover()}, without some nodes.
+   *
+   * @param acceptDataLoss whether to go on without nodes that do not answer or cannot use their
+   *     data, as long as they cannot be a quorum
+   * @param poweredOff the names of nodes that you know to be switched off; their data is given up
+   */
+  default Report recover(boolean acceptDataLoss, List<String> poweredOff) {
+    throw new UnsupportedOperationException("recover");
+  }
+
+  /**
    * Asks every member.
    *
    * @throws io.ec2cluster.Ec2ClusterException if the group or the founding record cannot be read

@@ -13,6 +13,7 @@ import io.ec2cluster.etcd.internal.commands.RunCommand;
 import io.ec2cluster.etcd.internal.commands.SnapshotCommand;
 import io.ec2cluster.etcd.internal.commands.StatusQuery;
 import io.ec2cluster.etcd.internal.commands.UpgradeCommand;
+import io.ec2cluster.etcd.internal.recovery.RecoverCommand;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.Change;
@@ -80,6 +81,11 @@ public final class EtcdModule implements EngineModule {
             "take a snapshot and try it, into a file or S3",
             SnapshotCommand.Options.class,
             SnapshotCommand::plan),
+        new Change<>(
+            "recover",
+            "bring back a cluster that has lost its quorum, from the survivor with the newest data",
+            RecoverCommand.Options.class,
+            RecoverCommand::plan),
         new Change<>(
             "restore",
             "make the cluster anew on this node from a snapshot, where no quorum answers any more",

@@ -126,8 +126,7 @@ public final class NodeFixture implements AutoCloseable {
     supervisors.put(node, start("run", node, address, log(node)));
   }
 
-  private Process start(
-      String operation, String node, String address, Path output, String... tokens)
+  Process start(String operation, String node, String address, Path output, String... tokens)
       throws IOException {
     Path home = Files.createDirectories(directory.resolve(node));
     Path configuration = home.resolve("config.yaml");

@@ -70,6 +70,11 @@ public final class NodeProgram {
                     "refound",
                     new RefoundCommand.Options(
                         Boolean.parseBoolean(arguments[3]), Optional.of("a test")));
+            case "recover" ->
+                print(
+                    Etcd.of(cluster)
+                        .recover(false, List.of(arguments).subList(3, arguments.length)));
+            case "recover-dry" -> print(Etcd.of(cluster).dryRun().recover());
             case "doctor" -> doctor(cluster);
             default -> ask(cluster, arguments[0]);
           };
@@ -82,7 +87,10 @@ public final class NodeProgram {
   }
 
   private static <O extends Record> int change(Ec2Cluster cluster, String operation, O options) {
-    Report report = cluster.run("etcd", operation, options, false);
+    return print(cluster.run("etcd", operation, options, false));
+  }
+
+  private static int print(Report report) {
     System.out.print(JsonText.of(report));
     System.out.flush();
     return report.exitCode();

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -106,6 +107,10 @@ public final class RealEtcd implements AutoCloseable {
           api(host).confirm();
           return true;
         });
+  }
+
+  ProcessHandle process(String host) {
+    return Objects.requireNonNull(processes.get(host)).toHandle();
   }
 
   public void kill(String host) {

@@ -121,7 +121,7 @@ class ShownCommandsIT {
         .commands()
         .forEach(block -> shown.takeBlock("docs/extending.md", block));
     // EtcdTemplateIT runs the block of this line as a whole.
-    shown.take(ETCD, "ec2cluster etcd restore --snapshot kept.snapshot");
+    shown.take(ETCD, "ec2cluster etcd restore --snapshot /mnt/main/member/snap/db");
     // ReplacedInstancesIT runs this one on a host outside the cluster.
     shown.take("docs/aws.md", "ec2cluster --config maindb.yaml config get");
     // RestoreTableIT runs these with a time of its own.
@@ -456,6 +456,8 @@ class ShownCommandsIT {
       assertNoProblems(one.type(ETCD, "sudo ec2cluster doctor etcd"));
       ToolRun run = one.serve(UNITS + "etcd.service", "/usr/bin/ec2cluster etcd run", "etcd runs");
       assertHealthy(one.type(ETCD, "ec2cluster etcd status"));
+      assertThat(Terminal.ended(one.begin(ETCD, "ec2cluster etcd recover"), 3).errors())
+          .contains("nothing to recover");
       assertThat(one.type(ETCD, "ec2cluster etcd upgrade").errors()).contains("nothing to do");
       assertThat(one.type(ETCD, "ec2cluster etcd upgrade --all").errors())
           .contains("i-1 is upgraded");

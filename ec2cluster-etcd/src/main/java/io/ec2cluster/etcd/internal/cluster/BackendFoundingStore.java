@@ -26,8 +26,8 @@ public final class BackendFoundingStore implements FoundingStore {
   }
 
   /**
-   * A record never returns to an earlier content. So if it reads the same, it is the one that was
-   * seen.
+   * A record returns to an earlier content only when a recovery is called off, which has changed
+   * nothing. So if it reads the same, it is as good as the one that was seen.
    */
   @Override
   public boolean replace(FoundingRecord seen, FoundingRecord next) throws InterruptedException {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param earlier the clusters of earlier foundings, which never formed or which a user gave up;
  *     their data is moved aside
  * @param note who gave up the previous cluster, if a user did
+ * @param recovery the recovery that is under way; earlier releases ignore it
  */
 public record FoundingRecord(
     int generation,
@@ -33,7 +34,8 @@ public record FoundingRecord(
     Map<String, String> founders,
     List<String> started,
     List<EtcdId> earlier,
-    Optional<AbandonmentNote> note) {
+    Optional<AbandonmentNote> note,
+    Optional<Recovery> recovery) {
   /** More founders do not make a cluster safer. The other nodes of the group join later. */
   public static final int MOST_FOUNDERS = 7;
 
@@ -65,7 +67,15 @@ public record FoundingRecord(
   /** The record of a cluster that is older than its record. */
   public static FoundingRecord adopted(EtcdId cluster) {
     return new FoundingRecord(
-        0, "", State.FORMED, cluster, Map.of(), List.of(), List.of(), Optional.empty());
+        0,
+        "",
+        State.FORMED,
+        cluster,
+        Map.of(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** The founding that replaces this one because it did not form. */
@@ -116,19 +126,34 @@ public record FoundingRecord(
     Map<String, String> chosen = urls.buildOrThrow();
     EtcdId cluster = FoundedIds.cluster(chosen.values(), token);
     return new FoundingRecord(
-        generation, token, State.FORMING, cluster, chosen, List.of(), earlier, note);
+        generation,
+        token,
+        State.FORMING,
+        cluster,
+        chosen,
+        List.of(),
+        earlier,
+        note,
+        Optional.empty());
   }
 
   /** A copy that lists a founder which is about to start. */
   public FoundingRecord withStarted(String founder) {
     List<String> all = Stream.concat(started.stream(), Stream.of(founder)).toList();
-    return new FoundingRecord(generation, token, state, cluster, founders, all, earlier, note);
+    return new FoundingRecord(
+        generation, token, state, cluster, founders, all, earlier, note, recovery);
   }
 
   /** A copy that is formed. */
   public FoundingRecord formed() {
     return new FoundingRecord(
-        generation, token, State.FORMED, cluster, founders, started, earlier, note);
+        generation, token, State.FORMED, cluster, founders, started, earlier, note, recovery);
+  }
+
+  /** A copy in which a recovery begins, goes on or is called off. */
+  public FoundingRecord withRecovery(Optional<Recovery> next) {
+    return new FoundingRecord(
+        generation, token, state, cluster, founders, started, earlier, note, next);
   }
 
   /** Whether a node has started as a founder. */

@@ -40,6 +40,9 @@ public final class FoundingRecordJson {
       if (record.note().isPresent()) {
         write(json, record.note().get());
       }
+      if (record.recovery().isPresent()) {
+        write(json, record.recovery().get());
+      }
       json.writeEndObject();
     } catch (IOException impossible) {
       throw new IllegalStateException("writing a string failed", impossible);
@@ -54,6 +57,26 @@ public final class FoundingRecordJson {
     json.writeStringField("at", note.at().toString());
     json.writeStringField("why", note.why());
     json.writeEndObject();
+  }
+
+  private static void write(JsonGenerator json, Recovery recovery) throws IOException {
+    json.writeObjectFieldStart("recovery");
+    json.writeStringField("token", recovery.token());
+    json.writeStringField("phase", Ascii.toLowerCase(recovery.phase().name()));
+    json.writeStringField("source", recovery.source());
+    json.writeNumberField("heartbeat", recovery.heartbeat());
+    json.writeEndObject();
+  }
+
+  private static Optional<Recovery> recovery(JsonObject json) {
+    return json.find("phase")
+        .map(
+            phase ->
+                new Recovery(
+                    json.text("token"),
+                    Recovery.Phase.valueOf(Ascii.toUpperCase(phase)),
+                    json.text("source"),
+                    json.number("heartbeat")));
   }
 
   private static Optional<AbandonmentNote> note(JsonObject json) {
@@ -93,7 +116,8 @@ public final class FoundingRecordJson {
           json.object("founders").texts(),
           json.texts("started"),
           json.texts("earlier").stream().map(EtcdId::ofHex).toList(),
-          note(json));
+          note(json),
+          recovery(json.object("recovery")));
     } catch (IOException | IllegalArgumentException | DateTimeException damaged) {
       throw new EnvironmentException(
           "the cluster's record %s cannot be read: %s. It was written by hand or by a newer ec2cluster; no cluster is created or joined until it can be read"

@@ -4,6 +4,8 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.etcd.internal.server.DamagedDataException;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
+import io.ec2cluster.etcd.internal.storage.MemberDatabase;
+import io.ec2cluster.etcd.internal.storage.RevisionBump;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Path;
@@ -20,7 +22,9 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
   void check(long revision, Path copy) throws InterruptedException {
     long own = ownRevision(copy);
     Optional<Map.Entry<String, Long>> other =
-        lost.survivorRevisions().entrySet().stream().max(Map.Entry.comparingByValue());
+        lost.survivorRevisions().entrySet().stream()
+            .filter(member -> !isUnwritten(member.getValue()))
+            .max(Map.Entry.comparingByValue());
     if (other.isPresent() && other.get().getValue() > Math.max(own, revision)) {
       throw refusal(
           other.get().getKey(),
@@ -35,7 +39,7 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
 
   /** Zero if the node has no data that a restore would give up. */
   private long ownRevision(Path copy) throws InterruptedException {
-    MemberDatabase database = MemberDatabase.of(data);
+    MemberDatabase database = MemberDatabase.of(data.path());
     if (database.isMissing() || isGivenUp()) {
       return 0;
     }
@@ -43,12 +47,7 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
     files.give(copy);
     try {
       long revision = tool.status(copy).number("revision");
-      // Data that was restored and never written to is no reason against repeating the restore.
-      return lost.record()
-              .filter(found -> RevisionBump.first(found.generation()) == revision)
-              .isPresent()
-          ? 0
-          : revision;
+      return isUnwritten(revision) ? 0 : revision;
     } catch (EnvironmentException damaged) {
       throw new RefusedException(
           "it is not known whether this node has newer data than the snapshot: %s. If %s is damaged, add --accept-data-loss. Nothing was changed"
@@ -56,6 +55,13 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
     } finally {
       OwnedFiles.deleteTree(copy);
     }
+  }
+
+  /** Data that was restored and never written to is no reason against repeating the restore. */
+  private boolean isUnwritten(long revision) {
+    return lost.record()
+        .filter(found -> RevisionBump.first(found.generation()) == revision)
+        .isPresent();
   }
 
   private boolean isGivenUp() {
@@ -71,7 +77,7 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
 
   private RefusedException refusal(String holder, long newer, long revision, String remedy) {
     return new RefusedException(
-        "%s has newer data than the snapshot: revision %d, against %d. To keep it, %s '--snapshot %s'. To give it up, add --accept-data-loss. Nothing was changed"
-            .formatted(holder, newer, revision, remedy, MemberDatabase.of(data).file()));
+        "%s has newer data than the snapshot: revision %d, against %d. To keep it, run 'ec2cluster etcd recover' while 'etcd run' works on the nodes, or %s '--snapshot %s'. To give it up, add --accept-data-loss. Nothing was changed"
+            .formatted(holder, newer, revision, remedy, MemberDatabase.of(data.path()).file()));
   }
 }

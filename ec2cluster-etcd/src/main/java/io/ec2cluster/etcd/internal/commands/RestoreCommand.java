@@ -3,15 +3,14 @@ package io.ec2cluster.etcd.internal.commands;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.AbandonmentNote;
-import io.ec2cluster.etcd.internal.cluster.FoundedIds;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
-import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
+import io.ec2cluster.etcd.internal.storage.MemberDatabase;
+import io.ec2cluster.etcd.internal.storage.Restoration;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.snapshot.SnapshotFile;
@@ -38,7 +37,7 @@ public final class RestoreCommand {
   private final EtcdDirectory data;
   private final ServiceUser owner;
   private final RandomGenerator random;
-  private final SnapshotTool tool;
+  private final Restoration restoration;
   private final SnapshotPlace place;
   private final SnapshotAddress address;
   private final Path scratch;
@@ -47,7 +46,9 @@ public final class RestoreCommand {
 
   /** The options of {@code etcd restore}. */
   public record Options(
-      @Setting("the snapshot: a file, or s3://BUCKET/KEY") String snapshot,
+      @Setting(
+              "the snapshot: a file, s3://BUCKET/KEY, or member/snap/db in a stopped member's data")
+          String snapshot,
       @Setting("the reason, kept in the cluster's record") Optional<String> why,
       @Setting(
               value = "restore even if a member has newer data than the snapshot",
@@ -60,6 +61,7 @@ public final class RestoreCommand {
       ServiceUser owner,
       RandomGenerator random,
       SnapshotTool tool,
+      Path etcd,
       SnapshotPlace place,
       SnapshotAddress address,
       String token,
@@ -68,12 +70,12 @@ public final class RestoreCommand {
     this.data = data;
     this.owner = owner;
     this.random = random;
-    this.tool = tool;
     this.place = place;
     this.address = address;
     // Made on the disk of the data. So a problem with the disk or the user's rights shows before
     // anything is given up.
     this.scratch = data.stagingFolder().toAbsolutePath();
+    this.restoration = new Restoration(tool, etcd, owner.files(random), scratch);
     this.token = token;
     this.note = note;
   }
@@ -91,6 +93,7 @@ public final class RestoreCommand {
             owner,
             context.random(),
             new SnapshotTool(parts.usableTool().program(), owner.running(context.commands())),
+            factory.programForData(),
             parts.place(address),
             address,
             factory.newToken(),
@@ -112,7 +115,7 @@ public final class RestoreCommand {
         .step(
             Step.named("fetch the snapshot")
                 .description("Copy %s and check that it is whole".formatted(address))
-                .action(step -> fetch()))
+                .action(step -> fetch(step, options)))
         .step(
             Step.named("restore it")
                 .description(
@@ -134,14 +137,14 @@ public final class RestoreCommand {
         .build();
   }
 
-  private void fetch() {
+  private void fetch(StepContext step, Options options) throws InterruptedException {
     OwnedFiles.deleteTree(scratch);
     owner.createFolders(scratch.resolveSibling(""), random);
     owner.files(random).createDirectory(scratch);
-    MemberDatabase own = MemberDatabase.of(data);
+    Optional<MemberDatabase> member = MemberDatabase.find(Path.of(address.toString()));
     Optional<SnapshotFacts> facts = Optional.empty();
-    if (address.toString().equals(own.file().toString())) {
-      own.copyAsSnapshot(file());
+    if (member.isPresent()) {
+      copy(member.get(), step, options);
     } else {
       facts = place.fetch(address.name(), file());
     }
@@ -154,33 +157,29 @@ public final class RestoreCommand {
     }
   }
 
+  private void copy(MemberDatabase member, StepContext step, Options options)
+      throws InterruptedException {
+    try {
+      restoration.snapshotOf(member, file());
+    } catch (EnvironmentException failed) {
+      if (!options.acceptDataLoss()) {
+        throw new RefusedException(
+            failed.getMessage()
+                + ". To restore the database without its log, add --accept-data-loss. Nothing was changed");
+      }
+      step.note("writes that are only in the log are given up: " + failed.getMessage());
+      OwnedFiles.deleteTree(file());
+      member.copyAsSnapshot(file());
+    }
+  }
+
   private void restore(StepContext step, Options options) throws InterruptedException {
-    long revision = tool.status(file()).number("revision");
     if (!options.acceptDataLoss()) {
-      new NewerDataCheck(lost, data, tool, owner.files(random))
-          .check(revision, scratch.resolve("own"));
+      new NewerDataCheck(lost, data, restoration.tool(), owner.files(random))
+          .check(restoration.tool().status(file()).number("revision"), scratch.resolve("own"));
     }
-    GroupMember self = lost.self();
-    boolean bumped =
-        tool.restoreWithBump(
-            file(),
-            restored(),
-            new SnapshotTool.Member(self.name(), self.peerUrl(), token),
-            RevisionBump.of(revision, lost.next(token, note).generation()));
-    step.note(
-        bumped
-            ? "the revision jumps ahead: watches end with an error, so that clients read again"
-            : "%s cannot raise the revision, as etcdutl can from 3.5.10 on: restart clients that watch or cache, or they miss writes"
-                .formatted(tool.program()));
-    Optional<DataDirectory.Identity> made = new EtcdDirectory(restored(), lost.time()).identity();
-    DataDirectory.Identity expected =
-        new DataDirectory.Identity(
-            FoundedIds.member(self.peerUrl(), token), lost.next(token, note).cluster());
-    if (!made.equals(Optional.of(expected))) {
-      throw new EnvironmentException(
-          "%s made data of %s, expected %s: this tool is of another kind than etcd's of 3.4 to 3.6. Nothing was changed"
-              .formatted(tool.program(), made, expected));
-    }
+    restoration.restore(file(), lost.self(), lost.next(token, note), lost.time());
+    step.note("the revision jumps ahead: watches end with an error, so that clients read again");
   }
 
   private void record(StepContext step) throws InterruptedException {
@@ -191,16 +190,12 @@ public final class RestoreCommand {
   }
 
   private void install(StepContext step) {
-    data.replaceBy(restored());
+    data.replaceBy(Restoration.dataIn(scratch));
     step.note(
         "start 'etcd run' on this node now, then on the others: they move their old data aside and join");
   }
 
   private Path file() {
     return scratch.resolve("snapshot");
-  }
-
-  private Path restored() {
-    return scratch.resolve("data");
   }
 }

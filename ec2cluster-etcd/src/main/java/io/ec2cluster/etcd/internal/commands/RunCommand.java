@@ -15,6 +15,7 @@ import io.ec2cluster.etcd.internal.node.NodeLifecycle;
 import io.ec2cluster.etcd.internal.node.RaftRelay;
 import io.ec2cluster.etcd.internal.node.RunningRules;
 import io.ec2cluster.etcd.internal.node.StartRules;
+import io.ec2cluster.etcd.internal.recovery.RecoveryAgent;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdServer;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
@@ -54,6 +55,7 @@ public final class RunCommand {
   private final ServiceNotice notice;
   private final Optional<GradualUpgrade> upgrade;
   private final RaftRelay relay;
+  private final RecoveryAgent recovery;
   private boolean ready;
 
   private RunCommand(
@@ -63,12 +65,14 @@ public final class RunCommand {
       Optional<VersionGate> programs,
       ServiceNotice notice) {
     EtcdSettings settings = factory.settings();
+    this.recovery = new RecoveryAgent(context, factory, node);
     NodeAgent agent =
         new NodeAgent(
             node,
             new StartRules(settings.foundingWait(), settings.formingDeadline()),
             new RunningRules(settings.formingDeadline(), LARGEST_LAG),
-            settings.grace());
+            settings.grace(),
+            recovery);
     this.context = context;
     this.server = node.server();
     this.notice = notice;
@@ -135,7 +139,8 @@ public final class RunCommand {
           .progress("taking over the etcd that an earlier run has left at " + server.clientUrl());
     }
     boolean leaveRequested = false;
-    try (relay) {
+    try (relay;
+        recovery) {
       while (true) {
         pause(round());
       }

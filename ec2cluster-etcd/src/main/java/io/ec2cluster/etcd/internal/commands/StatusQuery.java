@@ -236,6 +236,10 @@ public final class StatusQuery {
       findings.add("the cluster is still being created");
     } else if (own().isEmpty() && sighting.refused().isEmpty()) {
       findings.add("no quorum of cluster %s answers".formatted(record.get().cluster()));
+      findings.add(
+          record.get().recovery().isPresent()
+              ? "a recovery is under way: 'ec2cluster etcd recover' continues it and waits for its end"
+              : "if the missing members do not come back, run 'ec2cluster etcd recover'");
     }
     if (own().isEmpty()) {
       sighting.refused().ifPresent(findings::add);

@@ -44,6 +44,7 @@ public final class NodeAgent {
   private final LearnerWatch learners;
   private final JoinPause joinPause;
   private final DeduplicatingLog reporter;
+  private final Hold hold;
   private Pace pace = Pace.SOON;
   private boolean serves;
 
@@ -57,7 +58,20 @@ public final class NodeAgent {
     IDLE
   }
 
+  /** Work on this node's data, during which the agent must leave etcd alone. */
+  @FunctionalInterface
+  public interface Hold {
+    /** Does the next part of the work, and returns whether the agent skips this round. */
+    boolean holds(FoundingRecord record) throws InterruptedException;
+  }
+
   public NodeAgent(Node node, StartRules startRules, RunningRules watchRules, Duration grace) {
+    this(node, startRules, watchRules, grace, record -> false);
+  }
+
+  public NodeAgent(
+      Node node, StartRules startRules, RunningRules watchRules, Duration grace, Hold hold) {
+    this.hold = hold;
     this.node = node;
     this.startRules = startRules;
     this.watchRules = watchRules;
@@ -85,7 +99,11 @@ public final class NodeAgent {
     Duration age = unchanged.observe(record);
     pace = Pace.SOON;
     serves = false;
-    if (node.server().runs()) {
+    if (record.isPresent() && hold.holds(record.get())) {
+      node.records().accept(Optional.empty());
+      backoff.onStopped();
+      joinPause.reset();
+    } else if (node.server().runs()) {
       watch(group, record, age);
     } else {
       node.records().accept(Optional.empty());

@@ -6,6 +6,7 @@ import com.google.common.net.InetAddresses;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.group.Group;
 import io.ec2cluster.etcd.group.GroupDirectory;
@@ -19,6 +20,7 @@ import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
 import io.ec2cluster.etcd.internal.server.EtcdCommand;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
+import io.ec2cluster.etcd.internal.server.EtcdLaunch;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdServer;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
@@ -144,6 +146,19 @@ public final class NodeFactory {
             files()));
   }
 
+  /** The program that this node would start with existing data. */
+  public Path programForData() throws InterruptedException {
+    Optional<VersionGate> gate = versionGate();
+    return gate.isPresent()
+        ? gate.get().choose(EtcdLaunch.withData(group().self(), false))
+        : settings.binary();
+  }
+
+  /** The back end's records, among which the founding record is. */
+  public RecordStore recordStore() {
+    return regions.coordination().records();
+  }
+
   /** This node, with nobody listening to what happens. */
   public Node node(EtcdServer server) {
     return new Node(
@@ -194,7 +209,14 @@ public final class NodeFactory {
 
   /** The group, for a caller that need not be in it. */
   public GroupView view() throws InterruptedException {
-    return settings.group().members().isEmpty() ? group(false).read() : listed();
+    return groupForReading().read();
+  }
+
+  /** The same, for a caller that reads it repeatedly. It must not ask for its own node. */
+  public Group groupForReading() {
+    return settings.group().members().isEmpty()
+        ? group(false)
+        : new StaticGroup(listed().members().get(0), listed());
   }
 
   /**

@@ -8,17 +8,17 @@ import java.util.Optional;
  * Measures for how long a value has not changed, by this node's own monotonic clock. The clocks of
  * others prove nothing. For use by one thread.
  */
-final class StabilityTimer<T> {
+public final class StabilityTimer<T> {
   private final Time time;
   private Optional<Optional<T>> last = Optional.empty();
   private long since;
 
-  StabilityTimer(Time time) {
+  public StabilityTimer(Time time) {
     this.time = time;
   }
 
   /** Records the present value. Returns for how long it has not changed. */
-  Duration observe(Optional<T> value) {
+  public Duration observe(Optional<T> value) {
     if (!last.equals(Optional.of(value))) {
       last = Optional.of(value);
       since = time.nanos();

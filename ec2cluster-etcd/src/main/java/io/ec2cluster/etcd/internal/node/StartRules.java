@@ -187,7 +187,7 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
             "cluster %s is formed, and %s".formatted(record.cluster(), refused.get()));
       }
       return new StartAction.Wait(
-          "cluster %s is formed and no quorum of it answers (%s): no new cluster is created. Start the nodes that hold its data. If the data is lost, run 'etcd restore --snapshot FILE|s3://BUCKET/KEY' on one node. If there is no snapshot either, 'etcd refound --accept-data-loss' starts an empty cluster"
+          "cluster %s is formed and no quorum of it answers (%s): no new cluster is created. Start the nodes that hold its data. If too few are left, run 'ec2cluster etcd recover'. If the data is lost, run 'etcd restore --snapshot FILE|s3://BUCKET/KEY' on one node. If there is no snapshot either, 'etcd refound --accept-data-loss' starts an empty cluster"
               .formatted(
                   record.cluster(),
                   situation.sighting().withoutQuorum().isEmpty()

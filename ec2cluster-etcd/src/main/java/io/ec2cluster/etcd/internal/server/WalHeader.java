@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.server;
 
 import io.ec2cluster.etcd.api.EtcdId;
-import java.io.EOFException;
+import io.ec2cluster.etcd.internal.util.Protobuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,9 +19,6 @@ final class WalHeader {
   private static final long LENGTH_MASK = 0x00ff_ffff_ffff_ffffL;
   private static final int PADDED = 0x80;
   private static final int PADDING_MASK = 0x07;
-  private static final int TAG_SHIFT = 3;
-  private static final int WIRE_MASK = 7;
-  private static final int BYTES = 2;
 
   private final ByteBuffer bytes;
 
@@ -57,54 +54,22 @@ final class WalHeader {
     if (length <= 0 || length > LARGEST_RECORD) {
       throw new IOException("a record of " + length + " bytes");
     }
-    ByteBuffer record = bytes.slice(bytes.position(), (int) length);
+    byte[] record = new byte[(int) length];
+    bytes.get(bytes.position(), record);
     int padding = (top & PADDED) != 0 ? top & PADDING_MASK : 0;
     bytes.position(bytes.position() + (int) length + padding);
-    return metadata(record);
+    return metadata(Protobuf.parse(record));
   }
 
-  /** Reads a record: its type (1), its checksum (2), its content (3). */
-  private static Optional<DataDirectory.Identity> metadata(ByteBuffer record) throws IOException {
-    long type = 0;
-    Optional<ByteBuffer> content = Optional.empty();
-    while (record.hasRemaining()) {
-      long tag = varint(record);
-      if ((tag & WIRE_MASK) == BYTES) {
-        int length = (int) varint(record);
-        content = Optional.of(record.slice(record.position(), length));
-        record.position(record.position() + length);
-      } else {
-        long value = varint(record);
-        type = tag >> TAG_SHIFT == 1 ? value : type;
-      }
+  /**
+   * A record has a type (1) and content (3): here the ids of the member (1) and the cluster (2).
+   */
+  private static Optional<DataDirectory.Identity> metadata(Protobuf record) throws IOException {
+    if (record.number(1) != METADATA || !record.fields().contains(3)) {
+      return Optional.empty();
     }
-    return type == METADATA && content.isPresent()
-        ? Optional.of(ids(content.get()))
-        : Optional.empty();
-  }
-
-  /** Reads the ids of the member (1) and the cluster (2). */
-  private static DataDirectory.Identity ids(ByteBuffer content) throws IOException {
-    long member = 0;
-    long cluster = 0;
-    while (content.hasRemaining()) {
-      long field = varint(content) >> TAG_SHIFT;
-      long value = varint(content);
-      member = field == 1 ? value : member;
-      cluster = field == 2 ? value : cluster;
-    }
-    return new DataDirectory.Identity(new EtcdId(member), new EtcdId(cluster));
-  }
-
-  private static long varint(ByteBuffer from) throws IOException {
-    long value = 0;
-    for (int shift = 0; shift < Long.SIZE; shift += 7) {
-      byte next = from.get();
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return value;
-      }
-    }
-    throw new EOFException("a number without an end");
+    Protobuf ids = Protobuf.parse(record.bytes(3));
+    return Optional.of(
+        new DataDirectory.Identity(new EtcdId(ids.number(1)), new EtcdId(ids.number(2))));
   }
 }

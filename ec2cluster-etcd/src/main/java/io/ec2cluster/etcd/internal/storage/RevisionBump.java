@@ -1,10 +1,10 @@
-package io.ec2cluster.etcd.internal.commands;
+package io.ec2cluster.etcd.internal.storage;
 
 /**
  * How far a restore raises the revision, so that it is above all that clients have seen. Each
  * generation has a range of its own, because the same snapshot may be restored twice.
  */
-final class RevisionBump {
+public final class RevisionBump {
   private static final long RANGE = 100_000_000_000L;
 
   /** For a snapshot that is beyond the range already, as when the cluster's record is new. */
@@ -12,7 +12,7 @@ final class RevisionBump {
 
   private RevisionBump() {}
 
-  static long first(int generation) {
+  public static long first(int generation) {
     return generation * RANGE;
   }
 

@@ -1,0 +1,90 @@
+package io.ec2cluster.etcd.internal.recovery;
+
+import com.google.common.collect.Maps;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.etcd.api.ClusterMember;
+import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
+import io.ec2cluster.etcd.internal.cluster.ProbeResults;
+import io.ec2cluster.etcd.internal.node.Node;
+import io.ec2cluster.etcd.internal.server.DataDirectory;
+import io.ec2cluster.etcd.internal.storage.LogPosition;
+import io.ec2cluster.etcd.internal.storage.MemberDatabase;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Finds out what this node reports to a recovery. */
+record NodeInventory(Node node, MemberDatabase database) {
+  /** A report against the recovery, if this node sees a quorum or cannot rule one out. */
+  Optional<NodeReport> findQuorum(EtcdId cluster) throws InterruptedException {
+    Set<String> urls = new TreeSet<>(node.data().notedMembers());
+    Set<String> ofGroup = new TreeSet<>(Set.of(node.server().clientUrl()));
+    node.group().read().running().forEach(member -> ofGroup.add(member.clientUrl()));
+    urls.addAll(ofGroup);
+    ProbeResults seen = new ClusterProbe(node.access()).probe(urls);
+    // The address of a former member may be a stranger's by now.
+    ProbeResults inGroup =
+        new ProbeResults(
+            seen.clusters(),
+            seen.withoutQuorum(),
+            Maps.filterKeys(seen.refusals(), ofGroup::contains));
+    return seen.find(cluster)
+        .map(view -> "the cluster answers with a quorum at " + view.endpoint())
+        .or(inGroup::refused)
+        .map(why -> NodeReport.of(NodeReport.State.QUORUM, why));
+  }
+
+  NodeReport describeData(EtcdId cluster) throws InterruptedException {
+    Optional<DataDirectory.Identity> identity;
+    LogPosition end;
+    List<ClusterMember> members;
+    try {
+      identity = node.data().identity();
+      if (identity.isEmpty() && !database.isMissing()) {
+        return NodeReport.of(NodeReport.State.FAILED, database.file() + " has no log");
+      }
+      if (identity.isEmpty() || !identity.get().clusterId().equals(cluster)) {
+        return NodeReport.of(NodeReport.State.EMPTY, "");
+      }
+      end = database.logEnd();
+      members = database.members();
+    } catch (EnvironmentException unreadable) {
+      return NodeReport.of(NodeReport.State.FAILED, String.valueOf(unreadable.getMessage()));
+    }
+    if (end.equals(LogPosition.NONE)) {
+      return NodeReport.of(NodeReport.State.EMPTY, "");
+    }
+    int voters = (int) members.stream().filter(member -> !member.learner()).count();
+    return new NodeReport(
+        NodeReport.State.SURVIVOR,
+        end,
+        identity.get().memberId().hex(),
+        voters,
+        remaining(members),
+        "");
+  }
+
+  private Map<String, String> remaining(List<ClusterMember> members) throws InterruptedException {
+    Set<EtcdId> gone = new HashSet<>(node.group().gone(members));
+    List<String> urls =
+        members.stream()
+            .filter(member -> gone.contains(member.id()))
+            .flatMap(member -> member.clientUrls().stream())
+            .toList();
+    node.access().statuses(urls).values().forEach(status -> gone.remove(status.memberId()));
+    GroupView group = node.group().read();
+    return members.stream()
+        .filter(member -> !gone.contains(member.id()))
+        .collect(
+            Collectors.toMap(
+                member -> member.id().hex(),
+                member -> group.find(member).map(GroupMember::name).orElse(member.label())));
+  }
+}

@@ -1,0 +1,107 @@
+package io.ec2cluster.etcd.internal.storage;
+
+import io.ec2cluster.etcd.internal.util.Protobuf;
+import io.ec2cluster.host.OwnedFiles;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The entries of a log that its database lacks. They include those that the member does not know to
+ * be committed: the leader acknowledges a write before it tells its followers so.
+ *
+ * @param applied the last entry in the database
+ * @param last the last entry in the log
+ */
+record LogTail(WriteAheadLog log, long applied, long last) {
+  /** The log of restored data has one entry, in the first term. */
+  private static final long RESTORED = 1;
+
+  // Fields of InternalRaftRequest (etcd, raft_internal.proto).
+  private static final int V2_REQUEST = 2;
+  private static final int COMPACTION = 7;
+  private static final int FIRST_ABOUT_MEMBERS = 1300;
+
+  /**
+   * Commits a tail in the log of data that was just restored. A compaction follows that drops
+   * nothing, so that the database has a compacted revision that can be raised.
+   *
+   * @return the last index of that log
+   */
+  static long append(Optional<LogTail> tail, WriteAheadLog restored, OwnedFiles files)
+      throws IOException {
+    Path file = restored.files().get(0);
+    Path longer = file.resolveSibling("longer");
+    long end = RESTORED + tail.map(found -> found.last - found.applied).orElse(0L) + 1;
+    try (OutputStream out =
+        new BufferedOutputStream(Channels.newOutputStream(OwnedFiles.create(longer)))) {
+      WalCodec codec = new WalCodec();
+      WalCodec.Visitor writer = (type, content) -> codec.write(out, type, content);
+      restored.read(writer);
+      if (tail.isPresent()) {
+        tail.get().copyTo(writer);
+      }
+      byte[] toFirstRevision = new Protobuf().put(1, 1).toBytes();
+      writer.accept(
+          WalCodec.ENTRY,
+          entry(end, new Protobuf().put(1, 1).put(COMPACTION, toFirstRevision).toBytes()));
+      writer.accept(
+          WalCodec.STATE,
+          new Protobuf()
+              .put(WriteAheadLog.STATE_TERM, RESTORED)
+              .put(WriteAheadLog.STATE_COMMIT, end)
+              .toBytes());
+    }
+    files.give(longer);
+    OwnedFiles.delete(file);
+    OwnedFiles.rename(longer, file);
+    return end;
+  }
+
+  /** Entries that were replaced are copied too, and replaced in the copy in the same way. */
+  private void copyTo(WalCodec.Visitor writer) throws IOException {
+    AtomicLong reached = new AtomicLong(applied);
+    log.read(
+        (type, content) -> {
+          if (type != WalCodec.ENTRY) {
+            return;
+          }
+          Protobuf entry = Protobuf.parse(content);
+          long index = entry.number(WriteAheadLog.ENTRY_INDEX);
+          requireReached(reached.getAndSet(Math.max(applied, index)), index - 1);
+          if (index > applied) {
+            writer.accept(type, entry(RESTORED + index - applied, request(entry)));
+          }
+        });
+    requireReached(reached.get(), last);
+  }
+
+  private void requireReached(long reached, long needed) throws IOException {
+    if (reached < needed) {
+      throw new IOException(
+          "%s lacks the entries %d to %d".formatted(log.folder(), reached + 1, needed));
+    }
+  }
+
+  /** Empty for an entry about the old members, which the restored data does not know. */
+  private static byte[] request(Protobuf entry) throws IOException {
+    byte[] request = entry.bytes(WriteAheadLog.ENTRY_REQUEST);
+    boolean aboutMembers =
+        entry.number(WriteAheadLog.ENTRY_TYPE) != 0
+            || Protobuf.parse(request).fields().stream()
+                .anyMatch(field -> field == V2_REQUEST || field >= FIRST_ABOUT_MEMBERS);
+    return aboutMembers ? new byte[0] : request;
+  }
+
+  private static byte[] entry(long index, byte[] request) {
+    return new Protobuf()
+        .put(WriteAheadLog.ENTRY_TERM, RESTORED)
+        .put(WriteAheadLog.ENTRY_INDEX, index)
+        .put(WriteAheadLog.ENTRY_REQUEST, request)
+        .toBytes();
+  }
+}
