@@ -1,5 +1,7 @@
 package io.ec2cluster;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -283,6 +285,9 @@ public final class Ec2Cluster implements AutoCloseable {
    */
   public Report run(String engine, String operation, Record options, boolean dryRun) {
     Operation<?> found = find(engine, operation);
+    if (dryRun && found instanceof Service<?> service && service.dryRun().isPresent()) {
+      found = service.dryRun().get();
+    }
     if (!(found instanceof Change<?> change)) {
       throw notA("change", engine, operation);
     }

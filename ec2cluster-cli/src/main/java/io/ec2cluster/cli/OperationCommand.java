@@ -1,5 +1,7 @@
 package io.ec2cluster.cli;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.UsageException;
@@ -15,6 +17,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;
+import io.ec2cluster.spi.Service;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -106,7 +109,8 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
       CommandCall call, Node node, CommandSubject subject, Operation<?> meant, Record options) {
     String engine = subject.engine().orElseThrow();
     boolean dryRun = call.options().dryRun();
-    if (meant instanceof Change<?>) {
+    if (meant instanceof Change<?>
+        || (dryRun && meant instanceof Service<?> service && service.preview().isPresent())) {
       return call.printer().report(node.run(engine, meant.id(), options, dryRun));
     }
     if (meant instanceof Query<?>) {

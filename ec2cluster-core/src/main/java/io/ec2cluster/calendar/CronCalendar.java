@@ -4,16 +4,21 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.ec2cluster.calendar.CronField.Unit;
 import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.Month;
 import java.time.MonthDay;
+import java.time.ZoneId;
 import java.time.format.TextStyle;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A schedule in cron's five fields: minute, hour, day of the month, month, day of the week
@@ -106,6 +111,29 @@ public final class CronCalendar {
         date.getMonth().getDisplayName(TextStyle.SHORT, Locale.ENGLISH),
         hour,
         minute);
+  }
+
+  /**
+   * The latest start that is not after a time. As in cron(8), a start that daylight saving skips is
+   * made up for, and one that it repeats counts once.
+   */
+  public Instant lastStart(Instant time, ZoneId zone) {
+    for (LocalDate date = LocalDate.ofInstant(time, zone); ; date = date.minusDays(1)) {
+      Optional<Instant> start =
+          starts(date, zone).filter(at -> !at.isAfter(time)).max(Comparator.naturalOrder());
+      if (start.isPresent()) {
+        return start.get();
+      }
+    }
+  }
+
+  private Stream<Instant> starts(LocalDate date, ZoneId zone) {
+    if (!hasDay(MonthDay.from(date), date.getDayOfWeek())) {
+      return Stream.empty();
+    }
+    return hour.values().stream()
+        .flatMap(
+            h -> minute.values().stream().map(m -> date.atTime(h, m).atZone(zone).toInstant()));
   }
 
   /** The five fields. */

@@ -1,5 +1,7 @@
 package io.ec2cluster.role;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
@@ -10,8 +12,10 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.util.ConditionalWrite;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -64,17 +68,35 @@ public final class ReplicaPool {
         ChangeBatch.commented("ec2cluster: " + instanceId + " joins the pool")
             .create(member)
             .build();
-    settle(first, members -> entry(members, instanceId, member));
+    settle(first, members -> entry(members, Map.of(instanceId, target), Set.of()));
   }
 
   /**
-   * The name may hold an earlier record of this replica, or this very change if its answer was
-   * lost, so the present state decides.
+   * Adds members and takes others out, in one atomic change. Fails like {@link #join}.
+   *
+   * @param seen the pool as it was read; an outdated reading only costs a conflict
+   * @param targets the members that are to be in the pool, with their targets; at least one
+   * @param leaving the members that are to be out of it
+   */
+  public void replace(List<RecordSet> seen, Map<String, String> targets, Set<String> leaving)
+      throws InterruptedException {
+    Optional<ChangeBatch> first = entry(seen, targets, leaving);
+    if (first.isPresent()) {
+      settle(first.get(), members -> entry(members, targets, leaving));
+    }
+  }
+
+  /**
+   * The name may hold an earlier record of a replica, or this very change if its answer was lost,
+   * so the present state decides.
    */
   private Optional<ChangeBatch> entry(
-      List<RecordSet> members, String instanceId, RecordSet member) {
-    if (isMember(members, member)) {
-      return Optional.empty();
+      List<RecordSet> members, Map<String, String> targets, Set<String> leaving) {
+    Map<String, String> joining = new TreeMap<>(targets);
+    joining.entrySet().removeIf(one -> isMember(members, one.getKey(), one.getValue()));
+    if (joining.isEmpty()) {
+      return new Departing(leaving, set -> Departure.isOneOf(set, targets.keySet()), false)
+          .apply(members);
     }
     if (members.stream().anyMatch(set -> set.weighted().isEmpty())) {
       throw new RefusedException(
@@ -82,19 +104,27 @@ public final class ReplicaPool {
                   + "record sets, or none. Remove it, or choose another dns.replica-name")
               .formatted(name, members));
     }
-    Optional<RecordSet> mine = of(members, instanceId);
+    List<RecordSet> old =
+        members.stream()
+            .filter(
+                set -> Departure.isOneOf(set, leaving) || Departure.isOneOf(set, joining.keySet()))
+            .toList();
+    // Route 53 refuses weighted sets of one name with different TTLs, so a new member uses the TTL
+    // of the others.
     Duration shared =
         members.stream()
-            .filter(set -> !Optional.of(set).equals(mine))
+            .filter(set -> !old.contains(set))
             .map(RecordSet::ttl)
             .findFirst()
             .orElse(ttl);
     ChangeBatch.Builder batch =
-        ChangeBatch.commented("ec2cluster: " + instanceId + " takes its place in the pool");
-    mine.ifPresent(batch::delete);
-    // Route 53 refuses weighted sets of one name with different TTLs, so a new member uses the TTL
-    // of the others.
-    return Optional.of(batch.create(withTtl(member, shared)).build());
+        ChangeBatch.commented(
+            "ec2cluster: " + joining.keySet().iterator().next() + " takes its place in the pool");
+    old.forEach(batch::delete);
+    joining.forEach(
+        (id, target) ->
+            batch.create(RecordSet.pointing(name, shared, target).weighted(id, weight)));
+    return Optional.of(batch.build());
   }
 
   /** Whether the pool holds this replica with this target, whatever the TTL. */

@@ -3,6 +3,8 @@ package io.ec2cluster.calendar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -92,5 +94,19 @@ class CronCalendarTest {
     assertThatThrownBy(() -> CronCalendar.find(fields))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0 8 * * 1-5, 2024-01-07T12:00:00Z, 2024-01-05T07:00:00Z",
+    "0 8 * * *, 2024-01-07T07:00:00Z, 2024-01-07T07:00:00Z",
+    "0 8 29 2 *, 2027-01-01T00:00:00Z, 2024-02-29T07:00:00Z",
+    "30 2 * * *, 2024-03-31T12:00:00Z, 2024-03-31T01:30:00Z",
+    "30 2 * * *, 2024-10-27T01:45:00Z, 2024-10-27T00:30:00Z"
+  })
+  void lastStartIsFoundAcrossWeekendsYearsAndDaylightSaving(
+      String fields, Instant now, Instant start) {
+    assertThat(CronCalendar.find(fields).orElseThrow().lastStart(now, ZoneId.of("Europe/Berlin")))
+        .isEqualTo(start);
   }
 }

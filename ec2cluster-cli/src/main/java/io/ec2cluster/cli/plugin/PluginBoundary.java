@@ -105,7 +105,7 @@ final class PluginBoundary {
     return around((Service<?>) operation);
   }
 
-  private <O extends Record> Operation<O> around(Change<O> change) {
+  private <O extends Record> Change<O> around(Change<O> change) {
     return new Change<>(
         change.id(),
         change.summary(),
@@ -132,7 +132,8 @@ final class PluginBoundary {
                 () -> {
                   service.body().run(context, options);
                   return service;
-                }));
+                }),
+        service.dryRun().map(change -> around(change).planner()));
   }
 
   private Plan around(Plan plan) {
