@@ -102,6 +102,20 @@ class DemoIT {
 
   @Test
   @Tag("ci")
+  void demoOfRdsDrawsASimulatedDay() throws Exception {
+    Process demo = demo("demo", "rds");
+    List<String> lines = linesOf(demo);
+
+    assertThat(demo.waitFor()).as(String.join("\n", lines)).isZero();
+    assertThat(lines)
+        .anyMatch(line -> line.contains("are simulated"))
+        .anyMatch(line -> line.matches("03:00 +=+ +#{2} .*"))
+        .anyMatch(line -> line.matches("15:00 +=+ +#{8} .*"))
+        .contains("minutes above 90% CPU: 0");
+  }
+
+  @Test
+  @Tag("ci")
   @Tag("full")
   void demoOfEtcdReplacesAKilledMemberAndIsStoppedLater() throws Exception {
     Process demo = demo("demo", "etcd", "--keep", "--directory", folder.toString());

@@ -1,5 +1,7 @@
 package io.ec2cluster.rds;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
@@ -8,15 +10,21 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.commands.CreateClusterCommand;
 import io.ec2cluster.rds.internal.commands.FleetStatus;
+import io.ec2cluster.rds.internal.commands.FleetStatus.Instance;
+import io.ec2cluster.rds.internal.commands.RunCommand;
 import io.ec2cluster.rds.internal.commands.StatusCommand;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
+import io.ec2cluster.rds.internal.settings.AutoscaleSettings;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
+import io.ec2cluster.rds.internal.settings.PoolSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
+import io.ec2cluster.rds.internal.settings.ScheduleEntry;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,10 +65,28 @@ record DefaultRds(Ec2Cluster cluster, String name, boolean dry) implements Rds {
         code.replicas.stream().map(id -> ReplicaSettings.of(id, code.replicaClass)).toList(),
         code.keepAtLeast,
         RdsClusterSettings.USUAL_MAX_LAG,
+        code.pool.map(PoolSettings::of),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
-        List.of());
+        code.schedule.entrySet().stream()
+            .map(
+                entry ->
+                    new ScheduleEntry(
+                        entry.getKey(),
+                        Optional.of(entry.getValue()),
+                        Optional.empty(),
+                        Optional.empty()))
+            .toList(),
+        code.cpu
+            .or(() -> code.connections)
+            .map(
+                any ->
+                    new AutoscaleSettings(
+                        code.cpu.map(percent -> percent + "%"),
+                        code.connections,
+                        AutoscaleSettings.USUAL_SHRINK_AFTER)),
+        RdsClusterSettings.USUAL_LEAD_TIME,
+        Optional.empty());
   }
 
   @Override
@@ -77,6 +103,34 @@ record DefaultRds(Ec2Cluster cluster, String name, boolean dry) implements Rds {
             NoSettings.class,
             (context, none) -> plan(context, replicas));
     return cluster.run(ENGINE, change, new NoSettings(), dry);
+  }
+
+  @Override
+  public void run() {
+    if (dry) {
+      throw new UsageException("run: found a dry run, which shows one pass: call runOnce()");
+    }
+    cluster.serve(ENGINE, "run", RunCommand.Options.of(name, false));
+  }
+
+  @Override
+  public Report runOnce() {
+    RunCommand.Options options = RunCommand.Options.of(name, true);
+    if (dry) {
+      return cluster.run(ENGINE, "run", options, true);
+    }
+    Change.Planner<NoSettings> pass =
+        (context, none) ->
+            Plan.builder()
+                .step(
+                    Step.named("make one pass")
+                        .action(step -> RunCommand.once(context, options, step::note)))
+                .build();
+    return cluster.run(
+        ENGINE,
+        new Change<>("run", "make one pass", NoSettings.class, pass),
+        new NoSettings(),
+        false);
   }
 
   /** The command takes an upper limit, and would quietly make fewer than are asked for. */

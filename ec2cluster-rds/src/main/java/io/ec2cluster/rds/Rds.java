@@ -3,7 +3,9 @@ package io.ec2cluster.rds;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -32,6 +34,26 @@ public interface Rds {
 
   /** Creates or deletes replicas until the first ones of the list exist, and no other of it. */
   Report scaleTo(int replicas);
+
+  /**
+   * Keeps the fleet right, as {@code rds run} does, with a pass each minute. Decisions and failures
+   * go to the progress listener.
+   *
+   * @throws io.ec2cluster.InterruptedOperationException when the thread is interrupted, which is
+   *     the way to end it
+   * @throws io.ec2cluster.UsageException for a dry run, which has only {@link #runOnce}
+   */
+  default void run() {
+    throw new UnsupportedOperationException("run");
+  }
+
+  /**
+   * Makes one pass of {@link #run}. It begins changes without waiting for them; the report's notes
+   * say which, and why.
+   */
+  default Report runOnce() {
+    throw new UnsupportedOperationException("runOnce");
+  }
 
   /**
    * The master, then the listed replicas that exist, then its other replicas.
@@ -67,6 +89,11 @@ public interface Rds {
     Optional<String> replicaClass = Optional.empty();
     Optional<Integer> keepAtLeast = Optional.empty();
 
+    Optional<String> pool = Optional.empty();
+    Optional<Integer> cpu = Optional.empty();
+    Optional<Integer> connections = Optional.empty();
+    final Map<String, Integer> schedule = new LinkedHashMap<>();
+
     Settings() {}
 
     /** The identifier of the instance that the replicas follow; required. */
@@ -90,6 +117,36 @@ public interface Rds {
     /** How few replicas may be left; by default 1. */
     public Settings keepAtLeast(int count) {
       keepAtLeast = Optional.of(count);
+      return this;
+    }
+
+    /**
+     * The DNS name that leads readers to the replicas, in the configured hosted zone; none by
+     * default.
+     */
+    public Settings pool(String name) {
+      pool = Optional.of(name);
+      return this;
+    }
+
+    /** The replicas' average CPU use that {@link Rds#run} aims at, from 10 to 95. */
+    public Settings autoscaleCpu(int percent) {
+      cpu = Optional.of(percent);
+      return this;
+    }
+
+    /** The average number of connections to a replica that {@link Rds#run} aims at. */
+    public Settings autoscaleConnections(int each) {
+      connections = Optional.of(each);
+      return this;
+    }
+
+    /**
+     * Adds a time, as cron's five fields, from which {@link Rds#run} keeps at least so many
+     * replicas.
+     */
+    public Settings schedule(String calendar, int replicas) {
+      schedule.put(calendar, replicas);
       return this;
     }
   }

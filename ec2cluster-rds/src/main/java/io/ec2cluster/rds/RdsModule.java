@@ -1,20 +1,25 @@
 package io.ec2cluster.rds;
 
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.rds.internal.commands.CreateClusterCommand;
 import io.ec2cluster.rds.internal.commands.HaproxyCommand;
 import io.ec2cluster.rds.internal.commands.ModifyInstanceCommand;
 import io.ec2cluster.rds.internal.commands.PromoteCommand;
 import io.ec2cluster.rds.internal.commands.RdsInspections;
+import io.ec2cluster.rds.internal.commands.RunCommand;
 import io.ec2cluster.rds.internal.commands.ScheduleCommand;
 import io.ec2cluster.rds.internal.commands.StatusCommand;
+import io.ec2cluster.rds.internal.demo.RdsDemo;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
+import io.ec2cluster.spi.Service;
 import java.util.List;
+import java.util.Optional;
 
 /** RDS: a master and as many read replicas as are asked for. */
 public final class RdsModule implements EngineModule {
@@ -74,6 +79,17 @@ public final class RdsModule implements EngineModule {
             "status",
             "show the instances of a cluster, or of all",
             StatusCommand.Options.class,
-            StatusCommand::answer));
+            StatusCommand::answer),
+        new Service<>(
+            "run",
+            "keep readers on sound replicas, and size the fleet by load and schedule",
+            RunCommand.Options.class,
+            (context, options) -> RunCommand.run(context, options, System.getenv()),
+            Optional.of(RunCommand::preview)),
+        new Service<>(
+            "demo",
+            "replicas follow the load of a day, on a simulated RDS",
+            NoSettings.class,
+            RdsDemo::run));
   }
 }

@@ -1,5 +1,7 @@
 package io.ec2cluster.rds;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ec2cluster.Report;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
@@ -12,6 +14,9 @@ import io.ec2cluster.spi.Query;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.Route53StandIn;
 import io.ec2cluster.testing.standin.Route53Zone;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -127,5 +132,17 @@ public final class RdsFixture implements AutoCloseable {
     route53.close();
     cloudWatch.close();
     rds.close();
+  }
+
+  /** Checks the pool r.example.com and a HAProxy file. Without replicas, the master must serve. */
+  void assertReaders(Path file, String... replicas) throws IOException {
+    assertThat(pool("r.example.com"))
+        .isEqualTo(replicas.length == 0 ? List.of("m1:fallback") : List.of(replicas));
+    assertThat(
+            Files.readAllLines(file).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("server s"))
+                .map(line -> line.split(" ", -1)[1]))
+        .containsExactly(replicas);
   }
 }

@@ -43,6 +43,12 @@ class RdsModuleContractTest extends EngineModuleContract {
         entry(of("pool: {name: a.example.com, ttl: 500ms}"), "clusters.c.pool.ttl"),
         entry(of("pool: {name: a.example.com, weight: 256}"), "clusters.c.pool.weight"),
         entry(of("pool: {name: 'a b'}"), "clusters.c.pool.name"),
+        entry(of("autoscale: {cpu: 0.6}"), "clusters.c.autoscale.cpu"),
+        entry(of("autoscale: {cpu: 100%}"), "clusters.c.autoscale.cpu"),
+        entry(of("autoscale: {}"), "clusters.c.autoscale.cpu"),
+        entry(of("autoscale: {connections: 0}"), "clusters.c.autoscale.connections"),
+        entry(of("autoscale: {cpu: 60%}"), "clusters.c.replicas"),
+        entry(of("time-zone: Berlin"), "clusters.c.time-zone"),
         entry(of("pool: {}"), "clusters.c.pool.name"),
         entry(of("drain: {deadline: 0s}"), "clusters.c.drain.deadline"),
         entry(

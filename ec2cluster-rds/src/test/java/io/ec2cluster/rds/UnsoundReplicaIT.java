@@ -6,7 +6,6 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.rds.standin.StandInInstance;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -124,15 +123,7 @@ class UnsoundReplicaIT {
     fixture.cloudWatch().always("ReplicaLag", id, seconds);
   }
 
-  /** Without replicas, the master must serve. */
   private void assertReaders(String... replicas) throws IOException {
-    assertThat(fixture.pool("r.example.com"))
-        .isEqualTo(replicas.length == 0 ? List.of("m1:fallback") : List.of(replicas));
-    assertThat(
-            Files.readAllLines(file).stream()
-                .map(String::strip)
-                .filter(line -> line.startsWith("server s"))
-                .map(line -> line.split(" ", -1)[1]))
-        .containsExactly(replicas);
+    fixture.assertReaders(file, replicas);
   }
 }

@@ -1,11 +1,13 @@
 package io.ec2cluster.rds.internal.api;
 
+import com.google.common.collect.Streams;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ public final class CloudWatchApi {
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
   /** Older values say nothing about the present. */
-  private static final Duration MAX_DATAPOINT_AGE = Duration.ofMinutes(15);
+  public static final Duration MAX_DATAPOINT_AGE = Duration.ofMinutes(15);
 
   private static final String NAMESPACE = "AWS/RDS";
   private static final String DIMENSION = "DBInstanceIdentifier";
@@ -55,6 +57,8 @@ public final class CloudWatchApi {
   public enum Metric {
     /** Network connections of clients, without those of RDS itself. */
     CONNECTIONS("DatabaseConnections"),
+    /** In percent. */
+    CPU("CPUUtilization"),
     /** How many seconds a replica is behind its source; -1 if it does not follow. */
     LAG("ReplicaLag");
 
@@ -79,25 +83,35 @@ public final class CloudWatchApi {
 
   /** The newest value of each instance that has one from the last 15 minutes. */
   public Map<String, Datapoint> newest(Metric metric, List<String> instances) {
+    Map<String, Datapoint> newest = new HashMap<>();
+    history(metric, instances, MAX_DATAPOINT_AGE)
+        .forEach((id, points) -> newest.put(id, points.get(0)));
+    return newest;
+  }
+
+  /** The recent values of each instance that has any, the newest first. */
+  public Map<String, List<Datapoint>> history(
+      Metric metric, List<String> instances, Duration window) {
     if (instances.isEmpty()) {
       return Map.of();
     }
     Instant now = time.now();
     GetMetricDataRequest request =
         GetMetricDataRequest.builder()
-            .startTime(now.minus(MAX_DATAPOINT_AGE))
+            .startTime(now.minus(window))
             .endTime(now)
             .scanBy(ScanBy.TIMESTAMP_DESCENDING)
             .metricDataQueries(queries(metric, instances))
             .build();
-    Map<String, Datapoint> newest = new HashMap<>();
+    Map<String, List<Datapoint>> found = new HashMap<>();
     @Nullable String token = null;
     do {
       GetMetricDataResponse page = page(metric, request.toBuilder().nextToken(token).build());
-      page.metricDataResults().forEach(result -> add(result, instances, newest));
+      page.metricDataResults().forEach(result -> add(result, instances, found));
       token = page.nextToken();
     } while (token != null && !token.isEmpty());
-    return newest;
+    found.values().forEach(points -> points.sort(Comparator.comparing(Datapoint::at).reversed()));
+    return found;
   }
 
   private GetMetricDataResponse page(Metric metric, GetMetricDataRequest request) {
@@ -137,20 +151,15 @@ public final class CloudWatchApi {
     return "m" + index;
   }
 
-  /** The values come with the newest first. Of all pages, the newest value counts. */
   private static void add(
-      MetricDataResult result, List<String> instances, Map<String, Datapoint> newest) {
-    if (result.timestamps().isEmpty() || result.values().isEmpty()) {
-      return;
+      MetricDataResult result, List<String> instances, Map<String, List<Datapoint>> found) {
+    for (int i = 0; i < instances.size(); i++) {
+      String instance = instances.get(i);
+      if (queryId(i).equals(result.id())) {
+        Streams.zip(result.timestamps().stream(), result.values().stream(), Datapoint::new)
+            .forEach(
+                point -> found.computeIfAbsent(instance, none -> new ArrayList<>()).add(point));
+      }
     }
-    Datapoint point = new Datapoint(result.timestamps().get(0), result.values().get(0));
-    instances.stream()
-        .filter(instance -> queryId(instances.indexOf(instance)).equals(result.id()))
-        .forEach(
-            instance ->
-                newest.merge(
-                    instance,
-                    point,
-                    (first, second) -> second.at().isAfter(first.at()) ? second : first));
   }
 }

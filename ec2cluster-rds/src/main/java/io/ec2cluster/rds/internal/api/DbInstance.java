@@ -96,6 +96,17 @@ public record DbInstance(
     return TROUBLE.contains(state) || state.startsWith("incompatible-");
   }
 
+  /** Whether it can never follow its source again (User Guide, "Monitoring read replication"). */
+  public boolean isBeyondRepair() {
+    return state.equals("failed")
+        || ended.filter(why -> why.startsWith("replication terminated")).isPresent();
+  }
+
+  /** Whether RDS would delete it, and no other instance would lose its source. */
+  public boolean isRemovable() {
+    return !deletionProtected && replicas.isEmpty();
+  }
+
   public boolean isBeingDeleted() {
     return GOING.contains(state);
   }

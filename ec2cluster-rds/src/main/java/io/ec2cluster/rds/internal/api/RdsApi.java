@@ -22,7 +22,6 @@ import software.amazon.awssdk.services.rds.model.Event;
 import software.amazon.awssdk.services.rds.model.Filter;
 import software.amazon.awssdk.services.rds.model.RdsException;
 import software.amazon.awssdk.services.rds.model.SourceType;
-import software.amazon.awssdk.services.rds.model.Tag;
 
 /**
  * The calls of RDS. A temporary failure is repeated, up to {@code aws.retry-deadline}. Only RDS's
@@ -41,6 +40,11 @@ public final class RdsApi {
   RdsApi(Supplier<RdsClient> client, AwsRetry retry) {
     this.client = client;
     this.retry = retry;
+  }
+
+  /** The same with a shorter limit for repeating a request. */
+  public RdsApi retryingAtMost(Duration limit) {
+    return new RdsApi(client, retry.atMost(limit));
   }
 
   /**
@@ -162,7 +166,7 @@ public final class RdsApi {
     return answer;
   }
 
-  /** Creates a replica in these security groups. */
+  /** Creates a replica in these security groups, unless it names its own. */
   public RequestOutcome create(
       ReplicaSettings replica, String source, List<String> groups, Map<String, String> marks) {
     return change(
@@ -172,7 +176,11 @@ public final class RdsApi {
             client
                 .get()
                 .createDBInstanceReadReplica(
-                    RdsRequests.create(replica, source, groups, allTags(replica.tags(), marks))));
+                    RdsRequests.create(
+                        replica,
+                        source,
+                        replica.securityGroups().isEmpty() ? groups : replica.securityGroups(),
+                        allTags(replica.tags(), marks))));
   }
 
   /** Gives an instance another class. */
@@ -213,13 +221,18 @@ public final class RdsApi {
 
   /** Sets a tag on an instance, and replaces one of the same name. */
   public void tag(DbInstance instance, String name, String value) {
-    Tag tag = Tag.builder().key(name).value(value).build();
+    tag(instance, Map.of(name, value));
+  }
+
+  /** Sets several tags in one request. */
+  public void tag(DbInstance instance, Map<String, String> tags) {
     retry.run(
         AwsCall.changing("tag " + instance.id(), "rds:AddTagsToResource"),
         earlier ->
             client
                 .get()
-                .addTagsToResource(request -> request.resourceName(instance.arn()).tags(tag)));
+                .addTagsToResource(
+                    request -> request.resourceName(instance.arn()).tags(RdsRequests.tags(tags))));
   }
 
   /** Removes a tag of an instance. */

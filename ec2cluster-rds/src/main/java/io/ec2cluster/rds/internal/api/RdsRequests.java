@@ -59,7 +59,7 @@ final class RdsRequests {
     return request.build();
   }
 
-  private static List<Tag> tags(Map<String, String> tags) {
+  static List<Tag> tags(Map<String, String> tags) {
     return new TreeMap<>(tags)
         .entrySet().stream()
             .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())

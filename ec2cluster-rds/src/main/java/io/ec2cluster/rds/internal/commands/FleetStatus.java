@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.commands;
 
+import io.ec2cluster.rds.internal.run.Decision;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,9 +23,14 @@ public record FleetStatus(List<Cluster> clusters) {
    *     instances that follow the master
    * @param notes what could not be found out, which replicas lag, and which members of the pool are
    *     not ours
+   * @param scaling what {@code run} would decide now, for a cluster with autoscale or a schedule
    */
   public record Cluster(
-      String name, Optional<String> pool, List<Instance> instances, List<String> notes) {
+      String name,
+      Optional<String> pool,
+      List<Instance> instances,
+      List<String> notes,
+      Optional<Scaling> scaling) {
     public Cluster {
       instances = List.copyOf(instances);
       notes = List.copyOf(notes);
@@ -75,6 +81,24 @@ public record FleetStatus(List<Cluster> clusters) {
       boolean lagging,
       Optional<Membership> inPool,
       Optional<String> replicationEnded) {}
+
+  /**
+   * A decision of {@code run}.
+   *
+   * @param replicas how many replicas should serve
+   * @param reason why that many
+   * @param next the changes of the next pass
+   * @param notes what is wrong, and what is being waited for
+   */
+  public record Scaling(int replicas, String reason, List<String> next, List<String> notes) {
+    static Scaling of(Decision decision) {
+      return new Scaling(
+          decision.replicas(),
+          decision.reason(),
+          decision.changes().stream().map(Decision.Change::text).toList(),
+          decision.remarks());
+    }
+  }
 
   /** Whether a replica is in the reader pool. */
   public enum Membership {

@@ -1,5 +1,7 @@
 package io.ec2cluster.rds.internal.commands;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
@@ -75,6 +77,11 @@ public record ScheduleCommand(List<String> program, List<String> clustersFile) {
   }
 
   private List<Entry> entries(String cluster, RdsClusterSettings settings) {
+    if (settings.needsRun() && !settings.schedule().isEmpty()) {
+      throw new UsageException(
+          "cluster '%s': found autoscale, time-zone or replica-class, which a crontab cannot follow. Use 'ec2cluster rds run' instead"
+              .formatted(cluster));
+    }
     List<Entry> entries = new ArrayList<>();
     for (ScheduleEntry entry : settings.schedule()) {
       entries.add(

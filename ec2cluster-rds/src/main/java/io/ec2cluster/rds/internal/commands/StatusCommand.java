@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.commands;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
@@ -16,6 +17,9 @@ import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.readers.ReplicaLags;
+import io.ec2cluster.rds.internal.run.AwsFleet;
+import io.ec2cluster.rds.internal.run.Decision;
+import io.ec2cluster.rds.internal.run.FleetAccess;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
@@ -26,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,10 +58,13 @@ public final class StatusCommand {
     this.now = now;
   }
 
-  public static Query.Answer answer(OperationContext context, Options options) {
+  public static Query.Answer answer(OperationContext context, Options options)
+      throws InterruptedException {
     ConfiguredClusters configured =
         ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
     Map<String, RdsClusterSettings> asked = configured.oneOrAll(options.cluster());
+    Map<String, FleetStatus.Scaling> decisions =
+        options.classic() ? Map.of() : decisions(context, asked);
     List<Cluster> clusters = new ArrayList<>();
     Map<Optional<String>, RdsApi> regions = new HashMap<>();
     Map<Optional<String>, CloudWatchApi> lags = new HashMap<>();
@@ -79,14 +87,34 @@ public final class StatusCommand {
                           settings.region(),
                           region -> AwsClientFactory.openCloudWatch(context, region)));
           clusters.add(
-              new StatusCommand(ownership, fleet, readers, context.time().now()).cluster());
+              new StatusCommand(ownership, fleet, readers, context.time().now())
+                  .cluster(Optional.ofNullable(decisions.get(name))));
         });
     FleetStatus report = new FleetStatus(clusters);
     String text = options.classic() ? StatusText.classic(report) : StatusText.table(report);
     return new Query.Answer(report, text, report.isDegraded() ? DEGRADED : 0);
   }
 
-  private Cluster cluster() {
+  /** The status is worth having without them, and names what cannot be read. */
+  private static Map<String, FleetStatus.Scaling> decisions(
+      OperationContext context, Map<String, RdsClusterSettings> asked) throws InterruptedException {
+    Map<String, RdsClusterSettings> sized = new LinkedHashMap<>(asked);
+    sized
+        .values()
+        .removeIf(settings -> settings.autoscale().isEmpty() && settings.schedule().isEmpty());
+    Map<String, FleetStatus.Scaling> decisions = new HashMap<>();
+    try {
+      for (Map.Entry<String, FleetAccess> cluster : AwsFleet.open(context, sized).entrySet()) {
+        decisions.put(
+            cluster.getKey(), FleetStatus.Scaling.of(Decision.of(cluster.getValue().read())));
+      }
+    } catch (EnvironmentException unknown) {
+      context.progress().note("what 'rds run' would do is not known: " + unknown.getMessage());
+    }
+    return decisions;
+  }
+
+  private Cluster cluster(Optional<FleetStatus.Scaling> scaling) {
     List<Instance> instances = new ArrayList<>();
     String masterId = ownership.settings().master().instanceId();
     instances.add(instance(masterId, Kind.MASTER, Owner.LISTED));
@@ -101,7 +129,8 @@ public final class StatusCommand {
         ownership.cluster(),
         ownership.settings().pool().map(pool -> pool.name().text()),
         instances,
-        readers.missing());
+        readers.missing(),
+        scaling);
   }
 
   private Owner owner(DbInstance other) {

@@ -42,7 +42,19 @@ final class StatusText {
             .collect(Collectors.joining())
         + cluster.notes().stream()
             .map(note -> "  note: " + note + "\n")
-            .collect(Collectors.joining());
+            .collect(Collectors.joining())
+        + cluster.scaling().map(found -> scaling(found, cluster.notes())).orElse("");
+  }
+
+  private static String scaling(FleetStatus.Scaling scaling, List<String> shown) {
+    StringBuilder text =
+        new StringBuilder(
+            "  'rds run' wants %d: %s\n".formatted(scaling.replicas(), scaling.reason()));
+    scaling.next().forEach(change -> text.append("    next: ").append(change).append('\n'));
+    scaling.notes().stream()
+        .filter(note -> !shown.contains(note))
+        .forEach(note -> text.append("    note: ").append(note).append('\n'));
+    return text.toString();
   }
 
   private static List<String> row(Instance instance) {

@@ -51,7 +51,7 @@ public record Ownership(String cluster, RdsClusterSettings settings) {
   }
 
   /** Whether an instance follows the master, even if this poll did not find the master. */
-  private boolean follows(DbInstance instance, Fleet fleet) {
+  public boolean follows(DbInstance instance, Fleet fleet) {
     return fleet
         .master()
         .map(instance::follows)

@@ -1,6 +1,5 @@
 package io.ec2cluster.rds.internal.plan;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
@@ -33,11 +32,6 @@ public record ConnectionDrain(
     Optional<ConnectionCounter> bySql,
     ConnectionCounter byCloudWatch,
     FleetWaiter waiter) {
-  /**
-   * A busy connection is idle between two statements too, so it must have been idle for a while.
-   */
-  private static final Duration IDLE = Duration.ofSeconds(10);
-
   /** The wait for a cluster, if one is configured. */
   public static Optional<ConnectionDrain> find(
       OperationContext context, RdsClusterSettings cluster, FleetWaiter waiter) {
@@ -95,12 +89,13 @@ public record ConnectionDrain(
       ConnectionCounter counter = counter(replica.get());
       Optional<Count> count = counter.count(replica.get());
       String message = description(replica.get(), counter, count, begun, step.time().now());
-      // A number from before this wait says nothing about clients that came until it began.
-      if (count.isPresent() && count.get().clients() == 0 && !count.get().at().isBefore(begun)) {
+
+      if (count.isPresent() && count.get().isZeroSince(begun)) {
         step.note(message);
         return;
       }
-      if (deadline.isOver() && (settings.force() || count.filter(this::isIdle).isPresent())) {
+      if (deadline.isOver()
+          && (settings.force() || count.filter(found -> found.isIdle(settings)).isPresent())) {
         step.note(
             "%s. The wait is over, and the deletion closes %s"
                 .formatted(
@@ -111,10 +106,6 @@ public record ConnectionDrain(
       step.progress(deadline.words(message));
       pauseOrGiveUp(step, deadline, id, message);
     }
-  }
-
-  private boolean isIdle(Count count) {
-    return count.idle().compareTo(Comparators.min(IDLE, settings.deadline().dividedBy(2))) > 0;
   }
 
   private void pauseOrGiveUp(StepContext step, TimeLimit deadline, String id, String message) {
@@ -151,7 +142,7 @@ public record ConnectionDrain(
    *
    * @param cloudWatch reads the numbers
    */
-  private record CloudWatchConnections(CloudWatchApi cloudWatch) implements ConnectionCounter {
+  public record CloudWatchConnections(CloudWatchApi cloudWatch) implements ConnectionCounter {
     @Override
     public Optional<Count> count(DbInstance instance) {
       return Optional.ofNullable(

@@ -27,6 +27,7 @@ public final class FleetPlanner {
   private final RdsClusterSettings settings;
   private final Fleet fleet;
   private final ScalingRequest demand;
+  private final List<ReplicaSettings> order;
   private final int wanted;
   private final List<FleetAction> master = new ArrayList<>();
   private final List<Create> creations = new ArrayList<>();
@@ -36,12 +37,14 @@ public final class FleetPlanner {
   private final List<String> departing = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
-  private FleetPlanner(Ownership ownership, Fleet fleet, ScalingRequest demand) {
+  private FleetPlanner(
+      Ownership ownership, Fleet fleet, ScalingRequest demand, List<ReplicaSettings> order) {
     this.ownership = ownership;
     this.settings = ownership.settings();
     this.fleet = fleet;
     this.demand = demand;
-    this.wanted = demand.replicas(settings);
+    this.order = order;
+    this.wanted = Math.min(demand.replicas(settings), order.size());
   }
 
   /**
@@ -51,19 +54,33 @@ public final class FleetPlanner {
    */
   public static FleetPlan plan(
       Ownership ownership, Fleet fleet, ReplicaHealth health, ScalingRequest demand) {
-    return new FleetPlanner(ownership, fleet, demand).plan(health);
+    return plan(ownership, fleet, health, demand, ownership.settings().replicas());
+  }
+
+  /**
+   * The same for another order of preference than the configuration's. Replicas that it lacks are
+   * left alone.
+   */
+  public static FleetPlan plan(
+      Ownership ownership,
+      Fleet fleet,
+      ReplicaHealth health,
+      ScalingRequest demand,
+      List<ReplicaSettings> order) {
+    return new FleetPlanner(ownership, fleet, demand, order).plan(health);
   }
 
   /** Whether the plan can depend on the lags: some replicas are wanted, and others are not. */
   static boolean needsLags(Ownership ownership, Fleet fleet, ScalingRequest demand) {
-    FleetPlanner planner = new FleetPlanner(ownership, fleet, demand);
+    FleetPlanner planner =
+        new FleetPlanner(ownership, fleet, demand, ownership.settings().replicas());
     planner.planUnlisted();
     planner.planAboveLimit();
     return planner.wanted > 0 && !planner.removals.isEmpty();
   }
 
   private FleetPlan plan(ReplicaHealth health) {
-    PlanRules.checkFloor(ownership, wanted);
+    PlanRules.checkFloor(ownership, demand.replicas(settings));
     planMaster();
     planWanted();
     planUnlisted();
@@ -84,9 +101,9 @@ public final class FleetPlanner {
     }
   }
 
-  /** The first replicas in the configuration's order are wanted. */
+  /** The first replicas of the order are wanted. */
   private void planWanted() {
-    for (ReplicaSettings replica : settings.replicas().subList(0, wanted)) {
+    for (ReplicaSettings replica : order.subList(0, wanted)) {
       Optional<DbInstance> found = fleet.find(replica.id());
       kept.add(replica.id());
       if (found.isEmpty()) {
@@ -135,9 +152,8 @@ public final class FleetPlanner {
 
   /** Listed replicas are removed from the end of the list. */
   private void planAboveLimit() {
-    List<ReplicaSettings> listed = settings.replicas();
-    for (int i = listed.size() - 1; i >= wanted; i--) {
-      Optional<DbInstance> found = fleet.find(listed.get(i).id());
+    for (int i = order.size() - 1; i >= wanted; i--) {
+      Optional<DbInstance> found = fleet.find(order.get(i).id());
       if (found.isEmpty()) {
         continue;
       }

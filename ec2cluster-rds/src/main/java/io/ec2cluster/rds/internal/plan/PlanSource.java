@@ -24,15 +24,16 @@ public record PlanSource(
   public FleetPlan plan(Fleet fleet) {
     ReplicaHealth health =
         FleetPlanner.needsLags(ownership, fleet, demand)
-            ? health(fleet)
+            ? new ReplicaHealth(lags.get().read(fleet), serving(fleet))
             : ReplicaHealth.WITHOUT_LAGS;
     return FleetPlanner.plan(ownership, fleet, health, demand);
   }
 
-  private ReplicaHealth health(Fleet fleet) {
+  /** The instances that the pool or HAProxy leads readers to. */
+  Set<String> serving(Fleet fleet) {
     Set<String> serving = new HashSet<>();
     pool.ifPresent(found -> serving.addAll(found.view().ours(fleet)));
     proxy.ifPresent(found -> serving.addAll(found.file().servers()));
-    return new ReplicaHealth(lags.get().read(fleet), serving);
+    return serving;
   }
 }

@@ -33,9 +33,9 @@ record ReplicaCreation(Ownership ownership, RdsApi api, FleetWaiter waiter, List
 
   /** Returns once RDS has begun. The replica is waited for later. */
   void create(StepContext step, ReplicaSettings replica) {
-    List<String> own = replica.securityGroups().isEmpty() ? groups : replica.securityGroups();
+
     while (true) {
-      RequestOutcome answer = api.create(replica, masterId(), own, ownership.tags());
+      RequestOutcome answer = api.create(replica, masterId(), groups, ownership.tags());
       Optional<String> obstacle =
           switch (answer) {
             case ACCEPTED -> Optional.empty();

@@ -94,6 +94,7 @@ record ReplicaRemoval(
         checkHealth(fleet);
       } else {
         checkStillPlanned(id, fleet);
+        checkNoReaders(id, fleet);
         if (api.delete(id) != RequestOutcome.NOT_NOW) {
           return;
         }
@@ -119,6 +120,14 @@ record ReplicaRemoval(
       throw new DeadlineException(
           "%s is not deleted: %s was not there when the plan was made, and is above what is asked for here: somebody else changes the fleet. The same command continues when it is run again"
               .formatted(id, String.join(", ", more)));
+    }
+  }
+
+  private void checkNoReaders(String id, Fleet fleet) {
+    if (source.serving(fleet).contains(id)) {
+      throw new DeadlineException(
+          "%s is not deleted, because it gets readers again: somebody else changes the fleet. If 'rds run' looks after this cluster, change the size in its configuration"
+              .formatted(id));
     }
   }
 

@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
+import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
 import io.ec2cluster.rds.internal.settings.DrainSettings.Account;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -23,7 +24,7 @@ import org.postgresql.PGProperty;
  * @param account the account that asks
  * @param time pauses between attempts
  */
-record SqlConnectionCounter(Account account, Time time) implements ConnectionCounter {
+public record SqlConnectionCounter(Account account, Time time) implements ConnectionCounter {
   private static final String APPLICATION = "ec2cluster-drain";
 
   /** The database that every instance has. */

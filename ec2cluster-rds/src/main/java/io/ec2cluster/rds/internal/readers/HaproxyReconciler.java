@@ -16,6 +16,7 @@ import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,10 +211,13 @@ public record HaproxyReconciler(
 
   private Optional<Proxy> proxy(Fleet fleet, UnaryOperator<Set<String>> led, List<String> ownWork) {
     Set<String> leftOut = both(led.apply(file.leftOut()), fleet.others().keySet());
+    return proxyOf(fleet, choose(available(fleet, leftOut), fleet, ownWork), leftOut);
+  }
+
+  /** The content of the file for these replicas; empty if there is nobody to lead readers to. */
+  public Optional<Proxy> proxyOf(Fleet fleet, Collection<String> ids, Set<String> leftOut) {
     List<DbInstance> replicas =
-        choose(available(fleet, leftOut), fleet, ownWork).stream()
-            .map(id -> fleet.find(id).orElseThrow())
-            .toList();
+        fleet.others().values().stream().filter(replica -> ids.contains(replica.id())).toList();
     Map<DbInstance, Server> servers = new LinkedHashMap<>();
     replicas.forEach(replica -> server(replica).ifPresent(it -> servers.put(replica, it)));
     Optional<Server> master = fleet.master().flatMap(HaproxyReconciler::server);

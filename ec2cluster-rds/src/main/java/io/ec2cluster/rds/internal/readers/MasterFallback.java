@@ -1,9 +1,13 @@
 package io.ec2cluster.rds.internal.readers;
 
+import com.google.common.collect.Maps;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.spi.StepContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -19,17 +23,19 @@ record MasterFallback(ReaderPool pool) {
         .isPresent();
   }
 
-  void join(StepContext step, PoolView view, Fleet fleet) throws InterruptedException {
-    if (canJoin(view, fleet)) {
-      DbInstance master = fleet.readableMaster().orElseThrow();
-      pool.join(view.fallbackId(), master.endpoint().orElseThrow());
+  /** Adds the master if it can serve, and takes replicas out in the same change. */
+  void join(StepContext step, PoolView view, Fleet fleet, Set<String> leaving)
+      throws InterruptedException {
+    Optional<DbInstance> master = fleet.readableMaster();
+    if (master.isPresent()) {
+      pool.replace(view, Map.of(view.fallbackId(), master.get()), leaving);
       step.note(
           "the master %s is in the reader pool %s until a replica can serve"
-              .formatted(master.id(), pool));
+              .formatted(master.get().id(), pool));
     }
   }
 
-  /** Takes replicas out. The master joins first if no fit member would be left. */
+  /** Takes replicas out. The master takes their place if no fit member would be left. */
   Departure.Kind replace(
       StepContext step, PoolView view, Fleet fleet, Set<String> ids, Predicate<String> fit)
       throws InterruptedException {
@@ -37,15 +43,15 @@ record MasterFallback(ReaderPool pool) {
     if (kind != Departure.Kind.LAST || fleet.readableMaster().isEmpty()) {
       return kind;
     }
-    join(step, view, fleet);
-    return pool.leave(pool.view(), ids, fit.or(view.fallbackId()::equals), false);
+    join(step, view, fleet, ids);
+    return Departure.Kind.LEAVES;
   }
 
-  /** Takes the master out if a fit replica is in the pool. */
-  void leave(StepContext step, Predicate<String> fit) throws InterruptedException {
-    PoolView view = pool.view();
-    if (pool.leave(view, Set.of(view.fallbackId()), fit, false) == Departure.Kind.LEAVES) {
-      step.note("the master is out of the reader pool " + pool);
-    }
+  /** Takes the master out, and adds replicas in the same change. */
+  void leave(StepContext step, PoolView view, Fleet fleet, List<String> ids)
+      throws InterruptedException {
+    pool.replace(
+        view, Maps.toMap(ids, id -> fleet.find(id).orElseThrow()), Set.of(view.fallbackId()));
+    step.note("the master is out of the reader pool " + pool);
   }
 }

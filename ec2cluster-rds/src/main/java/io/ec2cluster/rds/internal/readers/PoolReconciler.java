@@ -2,7 +2,6 @@ package io.ec2cluster.rds.internal.readers;
 
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.rds.internal.api.DbInstance;
-import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetWaiter;
@@ -81,7 +80,7 @@ public record PoolReconciler(
     List<String> candidates = candidates(view, fleet, leaving);
     join(step, view, fleet, candidates);
     if (candidates.isEmpty() && view.ours(fleet).isEmpty()) {
-      fallback().join(step, view, fleet);
+      fallback().join(step, view, fleet, Set.of());
     }
     removeLost(step, fleet);
     removeBehind(step, fleet);
@@ -198,16 +197,16 @@ public record PoolReconciler(
   private void join(StepContext step, PoolView view, Fleet fleet, List<String> ids)
       throws InterruptedException {
     ReplicaLags lags = pool.lags(fleet);
+    if (view.hasFallback() && !ids.isEmpty()) {
+      fallback().leave(step, view, fleet, ids);
+    }
     for (String id : absent(view, fleet, ids)) {
-      DbInstance replica = fleet.find(id).orElseThrow();
-      Endpoint at = replica.endpoint().orElseThrow();
-      pool.join(id, at);
+      if (!view.hasFallback()) {
+        pool.join(id, fleet.find(id).flatMap(DbInstance::endpoint).orElseThrow());
+      }
       step.note(
           "%s is in the reader pool %s%s"
               .formatted(id, pool, lags.isDoubtful(id) ? ", although " + lags.describe(id) : ""));
-    }
-    if (view.hasFallback() && !ids.isEmpty()) {
-      fallback().leave(step, ids::contains);
     }
   }
 

@@ -7,6 +7,8 @@ import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,19 @@ public record PoolView(Ownership ownership, DnsName name, List<RecordSet> member
    */
   String fallbackId() {
     return ownership.settings().master().instanceId() + ":fallback";
+  }
+
+  String setIdentifier(String instance) {
+    return instance.equals(ownership.settings().master().instanceId()) ? fallbackId() : instance;
+  }
+
+  /** Our replicas in the pool, and the master if it stands in for them. */
+  public Set<String> serving(Fleet fleet) {
+    Set<String> serving = new TreeSet<>(ours(fleet));
+    if (hasFallback()) {
+      serving.add(ownership.settings().master().instanceId());
+    }
+    return serving;
   }
 
   public boolean hasFallback() {

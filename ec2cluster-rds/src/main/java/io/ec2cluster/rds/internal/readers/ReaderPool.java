@@ -15,10 +15,14 @@ import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * A cluster's replicas under one name for readers: core's replica pool, with instances of RDS as
@@ -50,12 +54,20 @@ public final class ReaderPool {
    * @throws ConfigurationException if its name is in no hosted zone
    */
   public static Optional<ReaderPool> find(OperationContext context, Ownership ownership) {
-    return ownership.settings().pool().map(pool -> open(context, ownership, pool));
+    return find(context, ownership, UnaryOperator.identity());
+  }
+
+  /** The same, for a caller that needs other time limits than the zone's own. */
+  public static Optional<ReaderPool> find(
+      OperationContext context, Ownership ownership, UnaryOperator<HostedZone> limited) {
+    return ownership
+        .settings()
+        .pool()
+        .map(pool -> open(context, ownership, pool, limited.apply(zone(context, ownership, pool))));
   }
 
   private static ReaderPool open(
-      OperationContext context, Ownership ownership, PoolSettings settings) {
-    HostedZone zone = zone(context, ownership, settings);
+      OperationContext context, Ownership ownership, PoolSettings settings, HostedZone zone) {
     ReplicaPool records =
         new ReplicaPool(
             zone,
@@ -127,6 +139,38 @@ public final class ReaderPool {
         .isPresent();
   }
 
+  /** Adds members, given by their set identifiers, and takes others out in the same change. */
+  void replace(PoolView seen, Map<String, DbInstance> members, Set<String> leaving)
+      throws InterruptedException {
+    Map<String, String> targets = new HashMap<>();
+    members.forEach((id, member) -> targets.put(id, member.endpoint().orElseThrow().host()));
+    records.replace(seen.members(), targets, leaving);
+  }
+
+  /** Makes these instances our only members. The master may be one of them. */
+  public void route(PoolView seen, Fleet fleet, List<String> ids) throws InterruptedException {
+    Map<String, DbInstance> members = new HashMap<>();
+    ids.forEach(id -> members.put(seen.setIdentifier(id), fleet.find(id).orElseThrow()));
+    replace(
+        seen,
+        members,
+        seen.serving(fleet).stream()
+            .filter(id -> !ids.contains(id))
+            .map(seen::setIdentifier)
+            .collect(Collectors.toSet()));
+  }
+
+  /** Whether each of our members has its present endpoint and the configured weight. */
+  public boolean isCurrent(PoolView seen, Fleet fleet) {
+    return seen.serving(fleet).stream()
+        .allMatch(
+            id ->
+                fleet
+                    .find(id)
+                    .filter(found -> holds(seen, seen.setIdentifier(id), found))
+                    .isPresent());
+  }
+
   /** Adds a member. */
   void join(String id, Endpoint at) throws InterruptedException {
     records.join(id, at.host());
@@ -152,7 +196,7 @@ public final class ReaderPool {
    *
    * @param seen the pool before the change, with the TTL that was answered
    */
-  Duration memory(PoolView seen) {
+  public Duration memory(PoolView seen) {
     return seen.members().stream()
         .map(RecordSet::ttl)
         .reduce(settings.ttl(), (longest, ttl) -> ttl.compareTo(longest) > 0 ? ttl : longest)

@@ -29,7 +29,11 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
    */
   public boolean isBehind(String id) {
     Datapoint lag = newest.get(id);
-    return !limit.isZero() && lag != null && (lag.value() < 0 || lag.value() > limit.toSeconds());
+    return lag != null && isBehind(lag);
+  }
+
+  public boolean isBehind(Datapoint lag) {
+    return !limit.isZero() && (lag.value() < 0 || lag.value() > limit.toSeconds());
   }
 
   /**
@@ -41,7 +45,7 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
    * @param ownWork those that the running command has created or changed. They do not depend on a
    *     CloudWatch that cannot be asked, because the permission for it is optional
    */
-  List<String> choose(
+  public List<String> choose(
       List<String> available, Collection<String> serving, Collection<String> ownWork) {
     List<Predicate<String>> bestFirst =
         List.of(
@@ -70,14 +74,15 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
         : available.stream().filter(worse.negate()).toList();
   }
 
-  boolean isFit(String id, Collection<String> serving, Collection<String> ownWork) {
+  /** Whether a replica keeps up, or deserves the benefit of the doubt. */
+  public boolean isFit(String id, Collection<String> serving, Collection<String> ownWork) {
     if (limit.isZero() || newest.containsKey(id)) {
       return !isBehind(id);
     }
     return serving.contains(id) || (failure.isPresent() ? ownWork.contains(id) : newest.isEmpty());
   }
 
-  boolean isStopped(String id) {
+  public boolean isStopped(String id) {
     Datapoint lag = newest.get(id);
     return lag != null && lag.value() < 0;
   }

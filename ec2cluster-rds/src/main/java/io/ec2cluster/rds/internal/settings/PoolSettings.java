@@ -38,4 +38,13 @@ public record PoolSettings(
     }
     InvalidSettingException.throwAll(found);
   }
+
+  /** A pool with the default TTL and weight. */
+  public static PoolSettings of(String name) {
+    try {
+      return new PoolSettings(DnsName.of(name), Duration.ofMinutes(1), 10);
+    } catch (IllegalArgumentException wrong) {
+      throw new InvalidSettingException("pool", String.valueOf(wrong.getMessage()));
+    }
+  }
 }

@@ -1,9 +1,12 @@
 package io.ec2cluster.rds.internal.settings;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.haproxy.HaproxySettings;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +27,9 @@ import java.util.stream.Stream;
  * @param drain how replicas are drained before they are removed; without it they are not
  * @param haproxy the HAProxy of its readers
  * @param schedule its sizes by the hour
+ * @param autoscale its size by the load
+ * @param leadTime how early scheduled replicas are begun, at least
+ * @param timeZone the schedule's time zone
  */
 public record RdsClusterSettings(
     @Setting("region of the instances; else --region and the like") Optional<String> region,
@@ -44,8 +50,16 @@ public record RdsClusterSettings(
     @Setting("the name by which readers reach the replicas; needs dns") Optional<PoolSettings> pool,
     @Setting("what is waited for before a replica is deleted") Optional<DrainSettings> drain,
     @Setting("the file of a HAProxy that balances the readers") Optional<HaproxySettings> haproxy,
-    @Setting("sizes from some moment on, printed for cron or systemd")
-        List<ScheduleEntry> schedule) {
+    @Setting("sizes and classes from some moment on") List<ScheduleEntry> schedule,
+    @Setting("the load for each replica that 'rds run' aims at")
+        Optional<AutoscaleSettings> autoscale,
+    @Setting(
+            value =
+                "how early 'rds run' begins scheduled replicas; earlier if a creation has taken longer",
+            defaultValue = "40m")
+        Duration leadTime,
+    @Setting("time zone of the schedule, such as Europe/Berlin; else the machine's")
+        Optional<String> timeZone) {
   /** The most that any engine allows (User Guide, "Working with DB instance read replicas"). */
   public static final int MOST_REPLICAS = 15;
 
@@ -54,6 +68,9 @@ public record RdsClusterSettings(
    * (User Guide, "Monitoring read replication").
    */
   public static final Duration USUAL_MAX_LAG = Duration.ofMinutes(10);
+
+  public static final Duration USUAL_LEAD_TIME = Duration.ofMinutes(40);
+  public static final Duration MAX_LEAD_TIME = Duration.ofDays(1);
 
   /**
    * Refuses ids that occur twice, more replicas than any engine allows, and impossible minimums.
@@ -91,8 +108,33 @@ public record RdsClusterSettings(
               "found %d, expected %d at most: no more replicas are listed"
                   .formatted(keepAtLeast.get(), listed)));
     }
+    if (autoscale.isPresent() && listed == 0) {
+      found.add(
+          new InvalidSettingException(
+              "replicas",
+              "found none beside autoscale, expected the ids of all replicas that it may create"));
+    }
+    if (leadTime.isNegative() || leadTime.compareTo(MAX_LEAD_TIME) > 0) {
+      found.add(
+          new InvalidSettingException(
+              "lead-time", "found " + leadTime.toMinutes() + "m, expected 0s to 1d"));
+    }
+    if (timeZone.isPresent() && !ZoneId.getAvailableZoneIds().contains(timeZone.get())) {
+      found.add(
+          new InvalidSettingException(
+              "time-zone",
+              "found %s, expected a name such as UTC or Europe/Berlin"
+                  .formatted(InstanceNaming.shown(timeZone.get()))));
+    }
     found.addAll(ScheduleEntry.check(schedule, floor(keepAtLeast, listed)));
     InvalidSettingException.throwAll(found);
+  }
+
+  /** Whether it has settings that a crontab cannot follow. */
+  public boolean needsRun() {
+    return autoscale.isPresent()
+        || timeZone.isPresent()
+        || schedule.stream().anyMatch(entry -> entry.replicaClass().isPresent());
   }
 
   /** How many replicas every operation must leave. */

@@ -43,4 +43,16 @@ public record ReplicaSettings(
     return new ReplicaSettings(
         id, instanceClass, none, Optional.empty(), Optional.empty(), Map.of(), List.of(), none);
   }
+
+  public ReplicaSettings withClass(String other) {
+    return new ReplicaSettings(
+        id,
+        Optional.of(other),
+        zone,
+        port,
+        autoMinorVersionUpgrade,
+        tags,
+        securityGroups,
+        parameterGroup);
+  }
 }

@@ -1,5 +1,7 @@
 package io.ec2cluster.rds.internal.settings;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.calendar.CronCalendar;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
@@ -13,11 +15,17 @@ import java.util.Optional;
  * @param calendar cron's five fields
  * @param maxReplicas how many replicas there are from then on
  * @param masterClass the master's class from then on
+ * @param replicaClass the replicas' class from then on
  */
 public record ScheduleEntry(
     @Setting("when it begins: cron's five fields") String calendar,
-    @Setting("how many replicas there shall be at most from then on") Optional<Integer> maxReplicas,
-    @Setting("class that the master has from then on") Optional<String> masterClass) {
+    @Setting(
+            value = "how many replicas there are from then on; with autoscale, at least",
+            alias = "replicas")
+        Optional<Integer> maxReplicas,
+    @Setting("class that the master has from then on") Optional<String> masterClass,
+    @Setting("class that the replicas have from then on; needs 'rds run'")
+        Optional<String> replicaClass) {
   /** Refuses an invalid time, and an entry that asks for nothing. */
   public ScheduleEntry {
     List<InvalidSettingException> found = new ArrayList<>();
@@ -30,10 +38,14 @@ public record ScheduleEntry(
     masterClass
         .flatMap(given -> InstanceNaming.checkClass("master-class", given))
         .ifPresent(found::add);
-    if (maxReplicas.isEmpty() && masterClass.isEmpty()) {
+    replicaClass
+        .flatMap(given -> InstanceNaming.checkClass("replica-class", given))
+        .ifPresent(found::add);
+    if (maxReplicas.isEmpty() && masterClass.isEmpty() && replicaClass.isEmpty()) {
       found.add(
           new InvalidSettingException(
-              "max-replicas", "found neither it nor master-class, expected one of them or both"));
+              "max-replicas",
+              "found neither it nor master-class nor replica-class, expected at least one of them"));
     }
     InvalidSettingException.throwAll(found);
   }
@@ -86,7 +98,9 @@ public record ScheduleEntry(
    * different things.
    */
   private Optional<String> collision(ScheduleEntry other) {
-    if (!differ(maxReplicas, other.maxReplicas) && !differ(masterClass, other.masterClass)) {
+    if (!differ(maxReplicas, other.maxReplicas)
+        && !differ(masterClass, other.masterClass)
+        && !differ(replicaClass, other.replicaClass)) {
       return Optional.empty();
     }
     return moments()
@@ -106,6 +120,7 @@ public record ScheduleEntry(
     List<String> parts = new ArrayList<>();
     maxReplicas.ifPresent(most -> parts.add("max-replicas: " + most));
     masterClass.ifPresent(given -> parts.add("master-class: " + given));
+    replicaClass.ifPresent(given -> parts.add("replica-class: " + given));
     return String.join(", ", parts);
   }
 }

@@ -178,7 +178,10 @@ class FleetPlannerTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    List.of()));
+                    List.of(),
+                    Optional.empty(),
+                    RdsClusterSettings.USUAL_LEAD_TIME,
+                    Optional.empty()));
   }
 
   private static ReplicaSettings replica(String id, Optional<String> instanceClass) {

@@ -1,0 +1,291 @@
+package io.ec2cluster.rds.internal.run;
+
+import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.rds.internal.api.ClassChangeTime;
+import io.ec2cluster.rds.internal.api.CloudWatchApi;
+import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.fleet.Fleet;
+import io.ec2cluster.rds.internal.plan.FleetAction;
+import io.ec2cluster.rds.internal.plan.FleetPlan;
+import io.ec2cluster.rds.internal.plan.FleetPlanner;
+import io.ec2cluster.rds.internal.plan.ScalingRequest;
+import io.ec2cluster.rds.internal.run.Conditions.Condition;
+import io.ec2cluster.rds.internal.run.Decision.Change;
+import io.ec2cluster.rds.internal.settings.ReplicaSettings;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Turns one snapshot into a decision: judges the replicas, finds the size, asks the planner, and
+ * takes the plan's next steps.
+ */
+final class Decider {
+
+  private final Snapshot snapshot;
+  private final Fleet fleet;
+  private final Conditions conditions;
+  private final Timetable timetable;
+  private final List<String> readers;
+  private final List<Change> changes = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private final List<Ec2ClusterException> failures;
+
+  Decider(Snapshot snapshot) {
+    this.snapshot = snapshot;
+    this.fleet = snapshot.fleet();
+    this.conditions = new Conditions(snapshot);
+    this.timetable = new Timetable(snapshot);
+    this.readers = conditions.readers();
+    this.failures = new ArrayList<>(snapshot.failures());
+  }
+
+  Decision decide() {
+    notes.addAll(conditions.notes());
+    Size size = Size.of(snapshot, conditions, listed(this::counts).size());
+    Optional<FleetPlan> plan = plan(size);
+    Departures departures = new Departures(snapshot, conditions);
+    departures.decide(plan, size);
+    changes.addAll(departures.beforeRouting);
+    route(departures.out);
+    changes.addAll(departures.afterRouting);
+    notes.addAll(departures.notes);
+    if (plan.isPresent()) {
+      create(plan.get());
+      recordArrivals();
+      followScheduledClasses(plan.get());
+    }
+    return new Decision(
+        size.replicas(),
+        size.reason(),
+        List.copyOf(changes),
+        List.copyOf(notes),
+        List.copyOf(failures));
+  }
+
+  private boolean counts(String id) {
+    return readers.contains(id) || conditions.of(id) == Condition.COMING;
+  }
+
+  /** A refusal stops the sizing. Readers are led all the same. */
+  private Optional<FleetPlan> plan(Size size) {
+    Optional<DbInstance> master =
+        fleet.master().filter(found -> !found.isInTrouble() && !found.isBeingDeleted());
+    if (master.isEmpty()) {
+      failures.add(
+          new RefusedException(
+              "the master %s is %s, so no replica is created or deleted. Check its id and region, and RDS's events"
+                  .formatted(
+                      snapshot.settings().master().instanceId(),
+                      fleet.master().map(DbInstance::state).orElse("not there"))));
+      return Optional.empty();
+    }
+    // This leaves a change alone that a person has put into the maintenance window.
+    ScalingRequest request =
+        new ScalingRequest(
+            Optional.of(size.replicas()), false, false, ClassChangeTime.MAINTENANCE_WINDOW);
+    try {
+      return Optional.of(
+          FleetPlanner.plan(
+              snapshot.ownership(),
+              fleet,
+              conditions.health(),
+              request,
+              preference(size.replicas(), master.get())));
+    } catch (RefusedException refused) {
+      failures.add(refused);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The replicas that are worth having, the best first. One that exists beats one that would have
+   * to be created.
+   */
+  private List<ReplicaSettings> preference(int wanted, DbInstance master) {
+    List<ReplicaSettings> order = new ArrayList<>(listed(this::counts));
+    order.sort(
+        Comparator.comparing(
+            replica -> instance(replica.id()),
+            Comparator.comparing(DbInstance::isRemovable)
+                .thenComparing(
+                    (DbInstance found) -> Departures.since(found, Stamp.REMOVE).isPresent())
+                .thenComparing((DbInstance found) -> !readers.contains(found.id()))));
+    order.addAll(
+        absent().stream()
+            .limit(Math.max(0, master.mostReplicas() - master.replicas().size()))
+            .toList());
+    if (order.size() < wanted) {
+      notes.add(
+          "only %d of %d replicas can serve or be created now. A spare id in 'replicas' lets another one stand in, up to the engine's limit of %d"
+              .formatted(order.size(), wanted, master.mostReplicas()));
+    }
+    order.addAll(listed(id -> conditions.of(id) == Condition.LAGGING && !counts(id)));
+    List<ReplicaSettings> fixed =
+        order.stream()
+            .skip(wanted)
+            .filter(
+                replica ->
+                    fleet.find(replica.id()).filter(found -> !found.isRemovable()).isPresent())
+            .toList();
+    fixed.forEach(
+        replica ->
+            notes.add(replica.id() + " stays: it has deletion protection, or replicas of its own"));
+    order.removeAll(fixed);
+    return order;
+  }
+
+  /**
+   * If nobody can serve, the routes stay as they are: a name that does not exist is cached for
+   * long.
+   */
+  private void route(Set<String> out) {
+    List<String> replicas = readers.stream().filter(id -> !out.contains(id)).toList();
+    List<String> members =
+        replicas.isEmpty()
+            ? fleet.readableMaster().stream().map(DbInstance::id).toList()
+            : replicas;
+    for (Snapshot.Route route : snapshot.routes()) {
+      if (members.isEmpty()) {
+        notes.add(
+            "neither a replica nor the master can serve, so %s stays as it is"
+                .formatted(route.name()));
+      } else if (!route.current() || !route.members().equals(Set.copyOf(members))) {
+        changes.add(
+            new Change(
+                "lead %s to %s%s"
+                    .formatted(
+                        route.name(),
+                        replicas.isEmpty() ? "the master " : "",
+                        String.join(", ", members)),
+                (access, now) -> access.route(route.name(), members, out)));
+      }
+    }
+  }
+
+  /** A zone may have no capacity for a class, so each creation has a spare id to fall back on. */
+  private void create(FleetPlan plan) {
+    Deque<ReplicaSettings> spares = new ArrayDeque<>(absent());
+    spares.removeIf(replica -> plan.kept().contains(replica.id()));
+    for (FleetAction.Create create : plan.creations()) {
+      changes.add(
+          creation(
+              create.replica(),
+              Optional.ofNullable(spares.poll()).map(spare -> creation(spare, Optional.empty()))));
+    }
+  }
+
+  private Change creation(ReplicaSettings listed, Optional<Change> otherwise) {
+    Optional<Stamp> scheduled = timetable.replicaClass();
+    ReplicaSettings replica = scheduled.map(start -> listed.withClass(start.what())).orElse(listed);
+    Map<String, String> tags = new HashMap<>(snapshot.ownership().tags());
+    tags.put(Stamp.CREATION, new Stamp(Stamp.BEGUN, snapshot.now()).text());
+    scheduled.map(Timetable::tags).ifPresent(tags::putAll);
+    return new Change(
+        "create " + replica.id(), (access, now) -> access.create(replica, tags), otherwise);
+  }
+
+  private void recordArrivals() {
+    List<Long> minutes = new ArrayList<>();
+    for (String id : readers) {
+      DbInstance replica = instance(id);
+      Optional<Instant> begun = Stamp.since(replica, Stamp.CREATION, Stamp.BEGUN);
+      if (begun.isPresent()) {
+        changes.add(
+            Change.stamp(
+                "record that %s is ready".formatted(id), replica, Stamp.CREATION, Stamp.READY));
+        if (!hasBeenWaiting(replica)) {
+          minutes.add(Duration.between(begun.get(), snapshot.now()).toMinutes());
+        }
+      }
+    }
+    minutes.stream()
+        .max(Comparator.naturalOrder())
+        .filter(timetable::learnsFrom)
+        .ifPresent(
+            took ->
+                changes.add(
+                    Change.stamp(
+                        "begin scheduled replicas %s early: a creation took %d min"
+                            .formatted(TimeLimit.rounded(timetable.leadFor(took)), took),
+                        fleet.master().orElseThrow(),
+                        Stamp.CREATION_MINUTES,
+                        "" + took)));
+  }
+
+  /**
+   * If no pass has run for a while, the time since a creation began says nothing about its length.
+   */
+  private boolean hasBeenWaiting(DbInstance replica) {
+    return conditions
+        .lagHistory(replica)
+        .anyMatch(
+            lag ->
+                !conditions.health().lags().isBehind(lag)
+                    && !snapshot.isWithin(CloudWatchApi.MAX_DATAPOINT_AGE, lag.at()));
+  }
+
+  /**
+   * Replicas only get the tag here; the planner then finds their class wrong. The master restarts
+   * for the schedule alone.
+   */
+  private void followScheduledClasses(FleetPlan plan) {
+    timetable
+        .replicaClass()
+        .ifPresent(
+            start ->
+                plan.kept().stream()
+                    .flatMap(id -> fleet.find(id).stream())
+                    .filter(replica -> Timetable.isDue(start, replica))
+                    .forEach(
+                        replica ->
+                            changes.add(
+                                new Change(
+                                    "record that the schedule gives %s the class %s"
+                                        .formatted(replica.id(), start.what()),
+                                    (access, now) -> access.tag(replica, Timetable.tags(start))))));
+    DbInstance master = fleet.master().orElseThrow();
+    Optional<Stamp> due = timetable.masterClass().filter(start -> Timetable.isDue(start, master));
+    if (due.isPresent()) {
+      String to = due.get().what();
+      changes.add(
+          new Change(
+              "give the master %s the scheduled class %s".formatted(master.id(), to),
+              (access, now) ->
+                  (master.hasClass(to) || access.changeClass(master, to))
+                      && access.tag(master, Timetable.tags(due.get()))));
+    } else if (!plan.master().isEmpty()) {
+      notes.add(
+          "the master has the class %s; 'rds modify-instance %s %s' gives it the wanted one"
+              .formatted(
+                  master.instanceClass(),
+                  master.id(),
+                  snapshot.ownership().wantedClass(master).orElseThrow()));
+    }
+  }
+
+  private List<ReplicaSettings> absent() {
+    return listed(id -> conditions.of(id) == Condition.ABSENT);
+  }
+
+  private List<ReplicaSettings> listed(Predicate<String> which) {
+    return snapshot.settings().replicas().stream()
+        .filter(replica -> which.test(replica.id()))
+        .toList();
+  }
+
+  private DbInstance instance(String id) {
+    return fleet.find(id).orElseThrow();
+  }
+}

@@ -1,0 +1,141 @@
+package io.ec2cluster.rds.internal.run;
+
+import static org.assertj.core.api.Assertions.entry;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
+import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.fleet.Ownership;
+import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
+import io.ec2cluster.rds.internal.settings.ScheduleEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What the schedule asks for at the time of a snapshot, whether or not anything ran when its
+ * entries began.
+ */
+record Timetable(Snapshot snapshot) {
+
+  private static final List<String> SMALL_SIZES =
+      List.of("micro", "small", "medium", "large", "xlarge");
+
+  private record Start(ScheduleEntry entry, Instant at) {}
+
+  /** The size in force, or a larger one for which the replicas have to be begun now. */
+  Optional<Size> size() {
+    Predicate<ScheduleEntry> sized = entry -> entry.maxReplicas().isPresent();
+    return Stream.concat(inForce(sized).stream(), upcoming(sized))
+        .map(this::size)
+        .reduce(Size::atLeast);
+  }
+
+  private Size size(Start start) {
+    int replicas = start.entry.maxReplicas().orElseThrow();
+    return new Size(
+        replicas,
+        "the schedule asks for %d %s %s"
+            .formatted(
+                replicas,
+                start.at.isAfter(snapshot.now()) ? "from" : "since",
+                DateTimeFormatter.ofPattern("EEE HH:mm z", Locale.ENGLISH)
+                    .format(start.at.atZone(snapshot.zone()))));
+  }
+
+  /** The master is out of service during a change, so it never changes before its time. */
+  Optional<Stamp> masterClass() {
+    return inForce(entry -> entry.masterClass().isPresent())
+        .map(start -> new Stamp(start.entry.masterClass().orElseThrow(), start.at));
+  }
+
+  /** The class in force, or a larger one that is about to be. */
+  Optional<Stamp> replicaClass() {
+    Predicate<ScheduleEntry> classed = entry -> entry.replicaClass().isPresent();
+    return Stream.concat(inForce(classed).stream(), upcoming(classed))
+        .map(start -> new Stamp(start.entry.replicaClass().orElseThrow(), start.at))
+        .reduce((one, other) -> rank(other.what()) > rank(one.what()) ? other : one);
+  }
+
+  /**
+   * A start gives its class once, so a class that a person sets afterwards lasts until the next
+   * start.
+   */
+  static boolean isDue(Stamp start, DbInstance instance) {
+    return Stamp.find(instance, Stamp.SCHEDULED)
+        .filter(given -> given.equals(start) || given.at().isAfter(start.at()))
+        .isEmpty();
+  }
+
+  /** The tags of an instance that has got a start's class. The other commands respect them too. */
+  static Map<String, String> tags(Stamp start) {
+    return Map.of(Ownership.CLASS_TAG, start.what(), Stamp.SCHEDULED, start.text());
+  }
+
+  /**
+   * Orders classes such as db.r6g.2xlarge by their size (User Guide, "DB instance class types").
+   */
+  private static int rank(String instanceClass) {
+    String size = Iterables.get(Splitter.on('.').split(instanceClass), 2, "");
+    Integer times = Ints.tryParse(size.replace("xlarge", ""));
+    return times == null ? SMALL_SIZES.indexOf(size) : SMALL_SIZES.size() + times;
+  }
+
+  /** How early replicas are begun. */
+  Duration lead() {
+    return leadFor(
+        slowestCreation()
+            .flatMap(stamp -> Optional.ofNullable(Ints.tryParse(stamp.what())))
+            .orElse(0));
+  }
+
+  /**
+   * Whether a creation of so many minutes changes the lead. It rises at once, and falls only after
+   * a week.
+   */
+  boolean learnsFrom(long minutes) {
+    int order = leadFor(minutes).compareTo(lead());
+    return size().isPresent()
+        && (order > 0
+            || (order < 0
+                && slowestCreation()
+                    .filter(stamp -> snapshot.isWithin(Duration.ofDays(7), stamp.at()))
+                    .isEmpty()));
+  }
+
+  private Optional<Stamp> slowestCreation() {
+    return snapshot.fleet().master().flatMap(master -> Stamp.find(master, Stamp.CREATION_MINUTES));
+  }
+
+  /** The lead after a creation of so many minutes, with a quarter to spare. */
+  Duration leadFor(long minutes) {
+    return Comparators.max(
+        snapshot.settings().leadTime(),
+        Comparators.min(
+            Duration.ofMinutes(minutes + minutes / 4), RdsClusterSettings.MAX_LEAD_TIME));
+  }
+
+  private Optional<Start> inForce(Predicate<ScheduleEntry> which) {
+    return lastStarts(which, snapshot.now()).max(Comparator.comparing(Start::at));
+  }
+
+  private Stream<Start> upcoming(Predicate<ScheduleEntry> which) {
+    return lastStarts(which, snapshot.now().plus(lead()))
+        .filter(start -> start.at.isAfter(snapshot.now()));
+  }
+
+  private Stream<Start> lastStarts(Predicate<ScheduleEntry> which, Instant time) {
+    return snapshot.settings().schedule().stream()
+        .filter(which)
+        .map(entry -> new Start(entry, entry.moments().lastStart(time, snapshot.zone())));
+  }
+}

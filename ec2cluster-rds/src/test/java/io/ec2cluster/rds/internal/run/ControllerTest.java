@@ -1,0 +1,328 @@
+package io.ec2cluster.rds.internal.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
+import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
+import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.demo.RdsDemo;
+import io.ec2cluster.rds.internal.demo.SimulatedFleet;
+import io.ec2cluster.rds.internal.demo.SimulatedFleet.Minute;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The controller on the simulated RDS, judged by what readers see. */
+class ControllerTest {
+
+  private static final String CPU = "autoscale: {cpu: 60%}";
+  private static final String DAY_AND_NIGHT =
+      "schedule: [{calendar: '0 8 * * *', replicas: 4%s}, {calendar: '0 20 * * *', replicas: 2%s}]";
+
+  private final List<String> log = new ArrayList<>();
+  private SimulatedFleet fleet = fleet(1, CPU);
+
+  @Test
+  void dailyWaveCostsLittleMoreThanHindsight() throws InterruptedException {
+    WeeksBenchmark week = new WeeksBenchmark(WeeksBenchmark.Scenario.DAILY_WAVE, 1);
+
+    WeeksBenchmark.Result result = week.controlled();
+
+    assertThat(result.hours()).isLessThan(1.25 * week.hindsightHours());
+    assertThat(result.overloaded()).isLessThan(WeeksBenchmark.WEEK / 100.0);
+    assertThat(result.misled()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {CPU, "autoscale: {connections: 55}"})
+  void growsAtOnceByWhatIsNeededAndNoMore(String keys) throws InterruptedException {
+    fleet = fleet(3, keys);
+
+    run(4, 270);
+    assertThat(last().paid()).isEqualTo(5);
+
+    run(90, 270);
+    assertThat(fleet.minutes()).allMatch(minute -> minute.paid() <= 5);
+    assertThat(last().serving()).isEqualTo(5);
+  }
+
+  @Test
+  void spikeOfTwoMinutesCreatesNothing() throws InterruptedException {
+    run(10, 40);
+    run(2, 200);
+    run(10, 40);
+
+    assertThat(fleet.minutes()).allMatch(minute -> minute.paid() == 1);
+  }
+
+  @Test
+  void shrinksOneDrainedReplicaAtATimeToTheFloor() throws InterruptedException {
+    fleet = fleet(6, CPU + ", keep-at-least: 2");
+
+    run(15, 10);
+    assertThat(fleet.pool()).hasSize(6);
+
+    run(90, 10);
+    assertThat(last().paid()).isEqualTo(2);
+    assertThat(fleet.minutes())
+        .allMatch(minute -> !minute.misled() && minute.paid() - minute.serving() <= 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "one missing", "stale", "gap"})
+  void doubtfulMetricsNeverShrinkIt(String fault) {
+    fleet = fleet(4, CPU);
+    idle(30);
+    Snapshot seen = fleet.read();
+    Map<String, List<Datapoint>> cpu =
+        new HashMap<>(seen.metrics().getOrDefault(Metric.CPU, Map.of()));
+    List<Datapoint> points = new ArrayList<>(seen.history(Metric.CPU, "r2"));
+    cpu.put("r2", points);
+    switch (fault) {
+      case "none" -> cpu.clear();
+      case "one missing" -> points.clear();
+      case "stale" -> points.subList(0, 5).clear();
+      default -> points.subList(2, 10).clear();
+    }
+
+    Decision decision = Decision.of(with(seen, Metric.CPU, cpu));
+
+    assertThat(Decision.of(seen).replicas()).isEqualTo(3);
+    assertThat(decision.summary()).startsWith("4 replicas: none goes until");
+    assertThat(decision.changes()).isEmpty();
+  }
+
+  @Test
+  void silentReplicaLosesItsReaders() {
+    fleet = fleet(2, "keep-at-least: 2, " + CPU);
+    idle(30);
+    Snapshot seen = fleet.read();
+    List<Datapoint> lags = seen.history(Metric.LAG, "r1");
+
+    Decision decision =
+        Decision.of(with(seen, Metric.LAG, Map.of("r1", lags.subList(5, 10), "r2", lags)));
+
+    assertThat(decision.changes())
+        .extracting(Decision.Change::text)
+        .containsExactly("lead the pool to r2", "create r3");
+  }
+
+  @Test
+  void returningLoadCallsADrainingReplicaBack() throws InterruptedException {
+    fleet = fleet(3, CPU);
+    idle(30);
+    run(1, 10);
+    assertThat(fleet.pool()).hasSize(2);
+
+    run(20, 160);
+
+    assertThat(fleet.pool()).hasSize(3);
+    assertThat(log).noneMatch(line -> line.contains("create") || line.contains("delete"));
+  }
+
+  @Test
+  void lastReplicaGoesOnlyWhileTheMasterCopes() throws InterruptedException {
+    fleet = fleet(1, CPU + ", keep-at-least: 0");
+
+    run(60, 53);
+    assertThat(fleet.pool()).containsExactly("r1");
+    run(60, 20);
+    assertThat(fleet.pool()).containsExactly("main");
+    assertThat(last().paid()).isZero();
+    run(90, 90);
+    assertThat(fleet.pool()).containsOnly("r1", "r2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"failed, false", "storage-full, true"})
+  void deadReplicaIsReplacedAndDeletedOnlyIfBeyondRepair(String state, boolean stays)
+      throws InterruptedException {
+    fleet.setState("r1", state, OptionalInt.empty());
+
+    run(1, 30);
+    assertThat(fleet.pool()).containsExactly("main");
+    run(28, 30);
+    assertThat(last().paid()).isEqualTo(2);
+    run(90, 30);
+    assertThat(fleet.pool()).containsExactly("r2");
+    assertThat(fleet.read().fleet().find("r1").isPresent()).isEqualTo(stays);
+  }
+
+  @Test
+  void burstOfWritesOverloadsNeitherTheMasterNorOneReplica() throws InterruptedException {
+    fleet = fleet(3, CPU);
+    run(20, 150);
+    for (String id : List.of("r1", "r2", "r3")) {
+      fleet.setLag(id, 900);
+      run(1, 150);
+    }
+
+    run(30, 150);
+
+    assertThat(fleet.pool()).containsOnly("r1", "r2", "r3");
+  }
+
+  @Test
+  void restartOfTheMasterMovesNoReadersUntilTheirDataIsTooOld() throws InterruptedException {
+    run(20, 30);
+    fleet.setLag("r1", -1);
+
+    run(8, 30);
+    assertThat(fleet.pool()).containsExactly("r1");
+    run(4, 30);
+    assertThat(fleet.pool()).containsExactly("main");
+  }
+
+  @Test
+  void scheduledReplicasServeOnTimeInTheirTimeZone() throws InterruptedException {
+    fleet = fleet(2, DAY_AND_NIGHT.formatted("", "") + ", time-zone: Europe/Berlin, " + CPU);
+
+    run(6 * 60 + 15, 10);
+    assertThat(last().paid()).isEqualTo(2);
+    run(45, 10);
+    assertThat(last().serving()).isEqualTo(4);
+    run(12 * 60, 10);
+    assertThat(last().serving()).isEqualTo(4);
+    run(30, 10);
+    assertThat(last().paid()).isEqualTo(2);
+  }
+
+  @Test
+  void slowCreationIsBegunEarlierOnTheNextDay() throws InterruptedException {
+    fleet = fleet(2, DAY_AND_NIGHT.formatted("", ""));
+    run(7 * 60 + 21, 10);
+    fleet.setState("r4", "creating", OptionalInt.of(120));
+
+    run(RdsDemo.DAY - 90, 10);
+
+    assertThat(last().paid()).as("at 05:51").isEqualTo(4);
+  }
+
+  @Test
+  void missedStartIsMadeUpForWithItsClasses() throws InterruptedException {
+    fleet =
+        fleet(
+            2,
+            DAY_AND_NIGHT.formatted(
+                ", master-class: db.r6g.4xlarge, replica-class: db.r6g.2xlarge",
+                ", master-class: db.r6g.large, replica-class: db.r6g.large"));
+    idle(10 * 60);
+
+    run(90, 10);
+
+    assertThat(fleet.read().fleet().others().values())
+        .hasSize(4)
+        .allMatch(replica -> replica.hasClass("db.r6g.2xlarge"));
+    assertThat(master().instanceClass()).isEqualTo("db.r6g.4xlarge");
+    assertThat(fleet.pool()).hasSize(4);
+    assertThat(fleet.minutes())
+        .allMatch(minute -> !minute.misled() && minute.serving() >= 2 && minute.paid() <= 4);
+
+    fleet.changeClass(master(), "db.r6g.8xlarge");
+    run(8 * 60, 10);
+    assertThat(master().instanceClass()).as("a person's class").isEqualTo("db.r6g.8xlarge");
+    run(60, 10);
+    assertThat(master().instanceClass()).as("at the next start").isEqualTo("db.r6g.large");
+  }
+
+  @Test
+  void scheduledClassOverloadsNoReplica() throws InterruptedException {
+    fleet = fleet(2, CPU + ", schedule: [{calendar: '0 0 * * *', replica-class: db.r7g.large}]");
+
+    run(120, 105);
+
+    assertThat(fleet.read().fleet().others().values())
+        .hasSize(2)
+        .allMatch(replica -> replica.hasClass("db.r7g.large"));
+    assertThat(fleet.minutes()).noneMatch(Minute::overloaded);
+  }
+
+  /**
+   * Both decide on the same minute's snapshot, one of them without CloudWatch at times. Their
+   * changes interleave, fail, and are cut off.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void twoControllersThatFailAndDieMisleadNoReader(int seed) throws InterruptedException {
+    Random random = new Random(seed);
+    fleet =
+        fleet(
+            3,
+            CPU
+                + ", schedule: [{calendar: '0 */6 * * *', replica-class: db.r6g.large}, {calendar: '0 3,15 * * *', replica-class: db.r6g.xlarge}]");
+    double load = 0;
+    for (int minute = 0; minute < RdsDemo.DAY; minute++) {
+      load = random.nextInt(40) == 0 ? random.nextInt(400) : load;
+      Snapshot seen = fleet.read();
+      List<Deque<Decision.Change>> both =
+          Stream.of(seen, random.nextInt(10) == 0 ? with(seen, Metric.CPU, Map.of()) : seen)
+              .<Deque<Decision.Change>>map(one -> new ArrayDeque<>(Decision.of(one).changes()))
+              .toList();
+      while (!both.stream().allMatch(Deque::isEmpty)) {
+        Deque<Decision.Change> one = both.get(random.nextInt(2));
+        Decision.Change change = one.poll();
+        int fate = random.nextInt(6);
+        if (fate == 0) {
+          one.clear();
+        } else if (fate > 1 && change != null) {
+          change.request().send(fleet, fleet.time().now());
+        }
+      }
+      fleet.tick(load);
+    }
+    run(139, 150);
+
+    assertThat(fleet.minutes().stream().filter(Minute::misled)).isEmpty();
+    assertThat(last()).isEqualTo(new Minute(150, 3, 3, false));
+  }
+
+  private static SimulatedFleet fleet(int replicas, String keys) {
+    return new SimulatedFleet(SimulatedFleet.settings(8, keys), replicas, new Random(1));
+  }
+
+  /** Each pass has a new controller, as with cron. */
+  private void run(int minutes, double load) throws InterruptedException {
+    for (int i = 0; i < minutes; i++) {
+      assertThat(new Controller(Map.of("shop", fleet), fleet.time(), log::add).pass()).isEmpty();
+      fleet.tick(load);
+    }
+  }
+
+  private void idle(int minutes) {
+    IntStream.range(0, minutes).forEach(minute -> fleet.tick(10));
+  }
+
+  private Minute last() {
+    return Iterables.getLast(fleet.minutes());
+  }
+
+  private DbInstance master() {
+    return fleet.read().fleet().master().orElseThrow();
+  }
+
+  private static Snapshot with(Snapshot seen, Metric metric, Map<String, List<Datapoint>> values) {
+    Map<Metric, Map<String, List<Datapoint>>> metrics = new HashMap<>(seen.metrics());
+    metrics.put(metric, values);
+    return new Snapshot(
+        seen.now(),
+        seen.zone(),
+        seen.ownership(),
+        seen.fleet(),
+        metrics,
+        seen.routes(),
+        seen.clients(),
+        seen.failures());
+  }
+}
