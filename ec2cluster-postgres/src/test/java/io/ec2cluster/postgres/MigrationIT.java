@@ -81,7 +81,9 @@ class MigrationIT {
       servers.switchOver(0, "--back");
       writer.awaitProgress();
       assertThat(servers.asApp(servers.source, "SHOW transaction_read_only")).isEqualTo("off");
-      assertThat(servers.asApp(servers.target, "SHOW transaction_read_only")).isEqualTo("on");
+      assertThatThrownBy(() -> servers.asApp(servers.target, "SELECT 1"))
+          .as("a client that an outdated name leads to the former writer")
+          .hasMessageContaining("too many connections");
 
       servers.switchOver(0);
       writer.assertAllOn(servers.target);

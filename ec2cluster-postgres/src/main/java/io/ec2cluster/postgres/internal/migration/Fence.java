@@ -22,11 +22,7 @@ final class Fence {
    * @param limit its connection limit, -1 for none
    * @param readOnly its own value of {@code default_transaction_read_only}
    */
-  record Access(int limit, Optional<String> readOnly) {
-    Access forReaders() {
-      return new Access(limit, Optional.of("on"));
-    }
-  }
+  record Access(int limit, Optional<String> readOnly) {}
 
   private final Site site;
   private final String database;

@@ -376,14 +376,14 @@ final class SwitchPlan {
     sides.record(sides.migration().at(Migration.Stage.STEADY));
   }
 
-  /** The old direction goes first, or each change would travel in a circle. */
+  /**
+   * The old direction goes first, or each change would travel in a circle. The former writer stays
+   * fenced: open for readers, it would keep the writers that an outdated name still leads there.
+   */
   private void turnAround(Migration.Copy copy, StepContext step) throws InterruptedException {
     sides.unlink(to, copy, step);
     Link link = sides.linkTo(from, copy);
     link.enable();
-    if (options.back()) {
-      new Fence(from, copy.database()).open(sides.migration().access(copy).forReaders());
-    }
     sides.publication(to, copy).awaitArrival(from, TimeLimit.of(step.time(), Site.SHORT, ""), step);
   }
 
