@@ -218,6 +218,8 @@ public final class Agent {
       roles.add(role);
       schedules.add(role.tasks());
       loops.addAll(role.actors());
+      StrandedClientsLoop clients = new StrandedClientsLoop(engine, role.samples(), log, time);
+      loops.add(new Worker.Loop(engine.id() + " clients", clients::round, clients::pause));
       if (settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC) {
         role.endPoints().outside().topology().reportTable(RoleStorage.of(context).use());
       }

@@ -184,14 +184,23 @@ public final class RoleStorage {
     if (names.isEmpty() || !name.equals(stores.names().primary())) {
       return stores.backEnd().hostFor(name, publishedAt);
     }
-    Optional<Instant> copied = names.get().copy().primarySince();
-    return copied.isEmpty() || names.get().forwardsTo().isPresent()
+    Optional<Instant> since = inZoneSince(publishedAt.orElse(Instant.EPOCH));
+    return since.isEmpty() || names.get().forwardsTo().isPresent()
         ? names.get().primary().stream().findFirst().flatMap(RecordSet::target)
-        : stores
-            .backEnd()
-            .hostFor(
-                name,
-                Optional.of(Comparators.max(copied.get(), publishedAt.orElse(Instant.EPOCH))));
+        : stores.backEnd().hostFor(name, since);
+  }
+
+  /**
+   * Since when the zone has a primary name that was published then; empty while the mirror is
+   * behind. Never waits.
+   */
+  public Optional<Instant> inZoneSince(Instant published) {
+    return stores
+        .sightings()
+        .names()
+        .filter(StoredNames::isActive)
+        .map(names -> names.copy().primarySince().map(copied -> Comparators.max(copied, published)))
+        .orElse(Optional.of(published));
   }
 
   /** For a primary that is about to start: see {@link Locator#requireCurrentItem}. */

@@ -8,6 +8,7 @@ import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.internal.role.steps.StrandedClients;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
@@ -184,6 +185,9 @@ final class PoolOperations {
     if (!follows || !ServerStatus.runsAsReplica(node)) {
       return;
     }
+    StrandedClients.find(context, node)
+        .flatMap(clients -> clients.step(record))
+        .ifPresent(plan::step);
     if (new FollowSteps(context, node).addTo(plan, record, unfit) && unfit && !absence.isByHand()) {
       plan.step(comingBack(record));
     }

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.steps.StrandedClients;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Leader;
@@ -76,6 +77,10 @@ final class RejoinPlan {
         new RoleSteps(local, "rejoin", candidate, () -> Optional.of(assignment.get()));
     Plan.Builder plan = Plan.builder();
     if (isReplica() && !how.reclone()) {
+      StrandedClients.find(context, node)
+          .filter(clients -> clients.areAllDue(record))
+          .flatMap(clients -> clients.step(record))
+          .ifPresent(plan::step);
       plan.steps(RoleSteps.follow(context, node, assignment));
       steps.joinPool(plan, assignment, deadline);
       steps.become(plan, Role.REPLICA);

@@ -167,8 +167,7 @@ public final class RoleSteps {
   /** Adds hooks to the steps that turn a former primary into a replica. */
   public List<Step> demoting(List<Step> demotion, Supplier<Assignment> assignment) {
     List<Step> steps =
-        new ArrayList<>(
-            before(asReplica(demotion, assignment), new WriteFenceRelease(context)::liftForRepair));
+        new ArrayList<>(before(asReplica(demotion, assignment), this::admitDemotion));
     if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
       steps.add(
           Step.named("report what was lost")
@@ -177,6 +176,11 @@ public final class RoleSteps {
               .action(this::reportLoss));
     }
     return hooks.around(HookPhase.DEMOTE, steps);
+  }
+
+  private void admitDemotion() {
+    new WriteFenceRelease(context).liftForRepair();
+    StrandedClients.find(context, node).ifPresent(StrandedClients::expect);
   }
 
   private void reportLoss(StepContext step) {

@@ -26,6 +26,7 @@ import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class FollowPrimary {
   private static final String RECEIVER =
       "SELECT sender_host, greatest(received_tli, receive_start_tli), slot_name"
           + " FROM pg_stat_wal_receiver WHERE status = 'streaming';";
+
+  /** Far more than DNS needs to spread a change. */
+  private static final Duration LATE_DNS = Duration.ofMinutes(15);
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -114,13 +118,22 @@ public final class FollowPrimary {
     Optional<String> sender = receiver().map(row -> row.get(0));
     if (!plan.ownsConnection()
         || sender.equals(Optional.of(primary.address()))
-        || sender.equals(plan.safeName(assignment.get()))) {
+        || (!mayBeCached(primary) && sender.equals(plan.safeName(assignment.get())))) {
       return false;
     }
     Optional<Set<String>> connected =
         new ConnectedReplicas(server)
             .of(new Member(primary.instanceId(), primary.address(), primary.port()));
     return connected.isPresent() && !connected.get().contains(server.instanceId());
+  }
+
+  /** Whether the name may have led to the former primary since the last check. */
+  private boolean mayBeCached(PrimaryLocation primary) {
+    Duration doubt = assignment.get().names().primaryTtl().plus(LATE_DNS);
+    return primary
+        .publishedAt()
+        .filter(at -> server.context().time().now().isBefore(at.plus(doubt)))
+        .isPresent();
   }
 
   private void repoint(StepContext step) throws InterruptedException {

@@ -88,7 +88,15 @@ final class SwitchToPrimaryName {
   private Optional<String> awaitName(StepContext step) throws InterruptedException {
     Duration timeout = server.settings().nameTimeout();
     boolean hasAgent = server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
-    if (hasAgent || timeout.isZero() || assignment.get().primary().publishedAt().isEmpty()) {
+    // An older name that is still wrong may stay so for long, and each wait holds the node's lock.
+    boolean isNew =
+        assignment
+            .get()
+            .primary()
+            .publishedAt()
+            .filter(at -> step.time().now().isBefore(at.plus(timeout)))
+            .isPresent();
+    if (hasAgent || timeout.isZero() || !isNew) {
       return plan.safeName(assignment.get());
     }
     try {

@@ -1,0 +1,89 @@
+package io.ec2cluster.redis;
+
+import static io.ec2cluster.redis.RedisTestCluster.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.redis.internal.connection.ServerConnection;
+import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.server.ReplicaClients;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients reach the former primary after a handover, and no agent runs. */
+@Tag("ci")
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FormerPrimaryClientsIT {
+  private final RedisTestCluster cluster = new RedisTestCluster();
+  private final Node former = cluster.node(11);
+  private final Node primary = cluster.node(12);
+
+  @BeforeAll
+  void handOver() {
+    cluster.start(former, primary);
+    expect(cluster.handover(former, primary), 0);
+  }
+
+  @AfterAll
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void poolCheckDisconnectsAWriterButNoReader() throws ServerException {
+    try (ServerConnection writer = cluster.open(former);
+        ServerConnection reader = cluster.open(former)) {
+      assertThatThrownBy(() -> writer.ask("INCR", "n")).hasMessageContaining("READONLY");
+      reader.ask("GET", "n");
+
+      expect(cluster.poolCheck(former), 0);
+
+      assertDisconnected(writer);
+      assertThat(reader.ask("PING")).isEqualTo("PONG");
+    }
+  }
+
+  @Test
+  void oldConnectionsEndBetweenTheirTransactionsAndReplicationGoesOn() throws ServerException {
+    long links = cluster.info(primary).number("sync_partial_ok");
+    try (ServerConnection reader = cluster.open(former)) {
+      assertThat(clients(former).disconnectOlderThan(Duration.ofHours(1))).isTrue();
+      reader.ask("MULTI");
+      assertThat(clients(former).disconnectOlderThan(Duration.ZERO)).isFalse();
+      reader.ask("DISCARD");
+
+      clients(former).disconnectOlderThan(Duration.ZERO);
+
+      assertDisconnected(reader);
+      assertThat(clients(former).disconnectOlderThan(Duration.ZERO)).isTrue();
+    }
+    cluster.assertReplicates(primary, former);
+    assertThat(cluster.info(primary).number("sync_partial_ok")).isEqualTo(links);
+  }
+
+  @Test
+  void primaryKeepsAllItsClients() throws ServerException {
+    try (ServerConnection client = cluster.open(primary)) {
+      client.ask("PING");
+
+      assertThat(clients(primary).disconnectOlderThan(Duration.ZERO)).isFalse();
+
+      assertThat(client.ask("PING")).isEqualTo("PONG");
+    }
+  }
+
+  private ReplicaClients clients(Node node) {
+    return new ReplicaClients(() -> cluster.server(node, path -> true));
+  }
+
+  private static void assertDisconnected(ServerConnection client) {
+    assertThatThrownBy(() -> client.ask("PING")).isInstanceOf(ServerException.class);
+  }
+}
