@@ -10,6 +10,7 @@ import io.ec2cluster.elb.internal.commands.LedgerOptions;
 import io.ec2cluster.elb.internal.commands.RegisterCommand;
 import io.ec2cluster.elb.internal.commands.RestartCommand;
 import io.ec2cluster.elb.internal.commands.RestartCommand.RestartOptions;
+import io.ec2cluster.elb.internal.commands.RollCommand;
 import io.ec2cluster.spi.Change;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,7 +40,12 @@ record DefaultElb(Ec2Cluster cluster, boolean alone, boolean dry) implements Elb
               code.serviceManager.orElse(file.serviceManager()),
               code.haproxyServer.or(file::haproxyServer),
               file.reach(),
-              code.standby ? ElbSettings.AutoScaling.STANDBY : file.autoScaling());
+              code.standby ? ElbSettings.AutoScaling.STANDBY : file.autoScaling(),
+              code.zoneQuorum.or(file::zoneQuorum),
+              code.zones.isEmpty() ? file.zones() : code.zones,
+              file.watch(),
+              file.rollback(),
+              file.moveStickyClients());
       return new DefaultElb(cluster.withEngineSettings(ENGINE, both), code.alone, false);
     } catch (IllegalArgumentException wrong) {
       String key = wrong instanceof InvalidSettingException setting ? "." + setting.key() : "";
@@ -72,7 +78,31 @@ record DefaultElb(Ec2Cluster cluster, boolean alone, boolean dry) implements Elb
   }
 
   private RestartOptions options(String service) {
-    return new RestartOptions(service, Optional.empty(), false, Optional.empty(), false, alone);
+    return new RestartOptions(
+        service, Optional.empty(), false, Optional.empty(), false, alone, Optional.empty());
+  }
+
+  @Override
+  public Report roll(String service, Consumer<Roll> options) {
+    Roll roll = new Roll();
+    options.accept(roll);
+    try {
+      return cluster.run(
+          ENGINE,
+          "roll",
+          new RollCommand.Options(
+              service,
+              roll.canary,
+              roll.parallel,
+              roll.maxFailures,
+              roll.resume,
+              roll.anew,
+              roll.watch,
+              roll.rollback),
+          dry);
+    } catch (InvalidSettingException wrong) {
+      throw new UsageException(wrong.key() + ": " + wrong.getMessage(), wrong);
+    }
   }
 
   @Override

@@ -5,7 +5,9 @@ import io.ec2cluster.Report;
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.config.Template;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -58,6 +60,81 @@ public interface Elb {
    */
   Count count();
 
+  /** Rolls a release with the defaults of {@link Roll}. */
+  default Report roll(String service) {
+    return roll(service, roll -> {});
+  }
+
+  /**
+   * Restarts a service on every instance through {@code remote}, and stops at the first that does
+   * not stay healthy. With {@code elb.rollback} in the configuration, it then rolls back those that
+   * it has changed. Each instance follows its own configuration, not the {@link Settings} given
+   * here.
+   *
+   * @throws io.ec2cluster.UsageException if an option is wrong
+   */
+  default Report roll(String service, Consumer<Roll> options) {
+    throw new UnsupportedOperationException("this Elb does not implement roll");
+  }
+
+  /** The options of a roll, named like those of {@code elb roll}. */
+  final class Roll {
+    Optional<String> canary = Optional.empty();
+    Optional<Duration> watch = Optional.empty();
+    Optional<Integer> parallel = Optional.empty();
+    int maxFailures = 1;
+    boolean resume;
+    boolean anew;
+    boolean rollback;
+
+    Roll() {}
+
+    /** The instance that is restarted first; by default the first by name that is in service. */
+    public Roll canary(String instance) {
+      canary = Optional.of(instance);
+      return this;
+    }
+
+    /**
+     * How long the canary, and at the end all instances, must stay healthy; by default {@code
+     * elb.watch}.
+     */
+    public Roll watch(Duration duration) {
+      watch = Optional.of(duration);
+      return this;
+    }
+
+    /** How many are restarted at the same time; by default as many as the floor allows. */
+    public Roll parallel(int instances) {
+      parallel = Optional.of(instances);
+      return this;
+    }
+
+    /** After how many failures the roll stops; 1 by default. */
+    public Roll maxFailures(int failures) {
+      maxFailures = failures;
+      return this;
+    }
+
+    /** Continues an unfinished roll. */
+    public Roll resume() {
+      resume = true;
+      return this;
+    }
+
+    /** Forgets an unfinished roll, and begins with all instances. */
+    public Roll anew() {
+      anew = true;
+      return this;
+    }
+
+    /** Undoes an unfinished roll. */
+    public Roll rollback() {
+      rollback = true;
+      return this;
+    }
+  }
+
   /** The application's work while it gets no requests. */
   @FunctionalInterface
   interface Task<E extends Exception> {
@@ -92,6 +169,8 @@ public interface Elb {
     Optional<Duration> waiting = Optional.empty();
     Optional<List<String>> serviceManager = Optional.empty();
     Optional<Template> haproxyServer = Optional.empty();
+    Optional<Fraction> zoneQuorum = Optional.empty();
+    final Map<String, List<String>> zones = new HashMap<>();
     boolean standby;
     boolean alone;
 
@@ -106,6 +185,18 @@ public interface Elb {
     /** The part of the fleet that stays in service: {@code quorum(2, 3)} is two thirds. */
     public Settings quorum(int numerator, int denominator) {
       quorum = Optional.of(Fraction.of(numerator, denominator));
+      return this;
+    }
+
+    /** The part of each zone's instances that stays in service. */
+    public Settings zoneQuorum(int numerator, int denominator) {
+      zoneQuorum = Optional.of(Fraction.of(numerator, denominator));
+      return this;
+    }
+
+    /** Names the instances of a zone, for a load balancer that does not know them. */
+    public Settings zone(String name, String... instances) {
+      zones.put(name, List.of(instances));
       return this;
     }
 

@@ -1,13 +1,18 @@
 package io.ec2cluster.elb;
 
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.demo.Demonstration;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.elb.internal.commands.CountCommand;
 import io.ec2cluster.elb.internal.commands.ElbInspections;
 import io.ec2cluster.elb.internal.commands.ElbSettings;
+import io.ec2cluster.elb.internal.commands.HealthCommand;
 import io.ec2cluster.elb.internal.commands.LedgerOptions;
 import io.ec2cluster.elb.internal.commands.RegisterCommand;
 import io.ec2cluster.elb.internal.commands.RestartCommand;
 import io.ec2cluster.elb.internal.commands.RollCommand;
+import io.ec2cluster.elb.internal.commands.RollbackCommand;
+import io.ec2cluster.elb.internal.demo.ElbDemo;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
@@ -56,7 +61,14 @@ public final class ElbModule implements EngineModule {
             "restart",
             "restart a service of this instance, out of its load balancers meanwhile",
             RestartCommand.RestartOptions.class,
-            RestartCommand::plan),
+            RestartCommand::plan,
+            options -> RollbackCommand.lockTimeout(options.roll())),
+        new Change<>(
+            "rollback",
+            "run elb.rollback and restart a service, on this instance only; for a fleet see 'roll --rollback'",
+            RollbackCommand.Options.class,
+            RollbackCommand::plan,
+            options -> RollbackCommand.lockTimeout(options.roll())),
         new Change<>(
             "register",
             "put this instance into its load balancers, and no longer keep it out",
@@ -74,7 +86,7 @@ public final class ElbModule implements EngineModule {
             RegisterCommand::repair),
         new Change<>(
                 "roll",
-                "restart a service of every instance from here, through 'remote'",
+                "restart a service of every instance from here, through 'remote', and stop a bad release",
                 RollCommand.Options.class,
                 RollCommand::plan)
             .onOtherNodes(),
@@ -82,6 +94,9 @@ public final class ElbModule implements EngineModule {
             "count",
             "show who is in service, who is out, and whether this instance may leave now",
             LedgerOptions.class,
-            CountCommand::answer));
+            CountCommand::answer),
+        new Query<>(
+            "health", "run elb.health on this instance", NoSettings.class, HealthCommand::answer),
+        Demonstration.operation(new ElbDemo(Machine.current(), System.getenv())));
   }
 }

@@ -141,7 +141,13 @@ class OrdinaryLifeIT {
                 "elb",
                 "restart",
                 new RestartCommand.RestartOptions(
-                    "NONE", Optional.empty(), false, Optional.empty(), true, false),
+                    "NONE",
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    true,
+                    false,
+                    Optional.empty()),
                 true);
     report.orThrow();
     return String.join("\n", report.notes());

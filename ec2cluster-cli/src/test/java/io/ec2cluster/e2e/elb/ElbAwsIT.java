@@ -172,7 +172,7 @@ class ElbAwsIT {
       try (Tool tool = new Tool(folder, all)) {
         run(tool, Tool.arguments(here), "elb", "coordination", "create").expect(0);
 
-        run(tool, Tool.arguments(here), "elb", "roll", "web").expect(0);
+        run(tool, Tool.arguments(here), "elb", "roll", "web", "--watch", "1s").expect(0);
       }
 
       assertThat(systemsManager.scripts())

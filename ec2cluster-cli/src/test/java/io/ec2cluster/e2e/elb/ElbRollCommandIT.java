@@ -137,6 +137,28 @@ class ElbRollCommandIT {
     }
   }
 
+  @Test
+  void concurrentRestartsKeepTheFloorOfTheirZone(@TempDir Path folder) throws IOException {
+    try (WebFleet fleet = WebFleet.start(folder, 4)) {
+      String floors = "quorum: 1/4\nzone-quorum: 1/2\n";
+      fleet.configure(1, floors);
+      assertThat(fleet.run(1, "elb", "restart", "web1").expect(2).output())
+          .contains("no zone for web1, web2");
+      for (int i = 1; i <= 2; i++) {
+        fleet.configure(i, floors + "zones: {a: [web1, web2], b: [web3, web4]}");
+      }
+
+      FleetMonitor monitor = new FleetMonitor(fleet);
+      try (monitor) {
+        ToolRun other = fleet.startTool(2, "elb", "restart", "web2");
+        fleet.run(1, "elb", "restart", "web1").expect(0);
+        other.await().expect(0);
+      }
+
+      assertThat(monitor.least()).isEqualTo(3);
+    }
+  }
+
   private static WebFleet started(Path folder) throws IOException {
     WebFleet fleet = WebFleet.start(folder, SIZE);
     for (int i = 1; i <= SIZE; i++) {

@@ -99,7 +99,8 @@ public final class WebFleet implements AutoCloseable {
             """
             #!/bin/sh
             echo "$NODE $*" >>'%1$s/reached'
-            test "$*" != "elb restart web" || set -- elb restart "web$NODE"
+            test ! -e '%1$s/unreachable'$NODE || exit 255
+            test "$3" != web || { what=$2; shift 3; set -- elb "$what" "web$NODE" "$@"; }
             exec sh '%2$s' --config '%1$s/node'$NODE/config.yaml --metadata '%1$s/node'$NODE/metadata.json "$@"
             """
                 .formatted(folder, Tool.launcher()));
@@ -165,6 +166,7 @@ public final class WebFleet implements AutoCloseable {
         elb:
           load-balancers: ["haproxy/web@%2$s/haproxy.sock"]
           poll: 300ms
+          watch: 0s
           drain-timeout: 20s
           register-timeout: 30s
           flag-file: %2$s/flag

@@ -75,6 +75,11 @@ public record BalancerId(Kind kind, String name) implements Comparable<BalancerI
     return RecordKey.of("elb", "roll", label());
   }
 
+  /** The key of what that roll is doing now. */
+  public RecordKey rollJournal() {
+    return RecordKey.of("elb", "rolling", label());
+  }
+
   private String label() {
     String readable =
         Ascii.toLowerCase(name).replaceAll("[^a-z0-9]+", "-").replaceAll("^-+|-+$", "");

@@ -84,6 +84,31 @@ public interface LoadBalancer {
     return 0;
   }
 
+  /** {@link #connections} and {@link #requests} at one moment. */
+  record Traffic(OptionalLong connections, long requests) {}
+
+  /** The traffic of this instance. */
+  default Traffic traffic() throws InterruptedException {
+    return new Traffic(connections(), requests());
+  }
+
+  /** Whether {@link #disable} is known to end open connections. False by default. */
+  default boolean disableEndsSessions() throws InterruptedException {
+    return false;
+  }
+
+  /** Whether a member fails its health checks, as opposed to being new, switched off or unknown. */
+  default boolean isFailing(Target target) {
+    return target.state() == Target.State.OUT_OF_SERVICE && serves(target.membership());
+  }
+
+  /**
+   * The zones of these instances, as far as the load balancer has zones and knows the instances.
+   */
+  default Map<String, String> zones(Set<String> ids) throws InterruptedException {
+    return Map.of();
+  }
+
   /** Whether the load balancer checks the health of this instance. True by default. */
   default boolean checksHealth() throws InterruptedException {
     return true;

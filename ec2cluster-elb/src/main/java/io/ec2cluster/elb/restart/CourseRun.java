@@ -127,6 +127,13 @@ public final class CourseRun {
     return ((Move.Stop) advance(step, next -> false)).outcome();
   }
 
+  /**
+   * Waits until the load balancers would check the instance anew, after an earlier run took it out.
+   */
+  public void awaitEarlierRemoval(StepContext step) throws InterruptedException {
+    draining.awaitEarlierRemoval(posts.stream().map(Post::balancer).toList(), intents.read(), step);
+  }
+
   /** The outcome; empty while the course has not ended. */
   public Optional<Move.Outcome> outcome() {
     return course.move() instanceof Move.Stop stop ? Optional.of(stop.outcome()) : Optional.empty();
@@ -226,6 +233,7 @@ public final class CourseRun {
       step.progress(
           returning.words("waiting for " + balancer(at).id() + " to say that it is in service"));
     } else {
+      view = posts.get(at).zones().locate(view, page.ledger());
       message =
           terms
               .rules()

@@ -2,7 +2,9 @@ package io.ec2cluster.elb.restart;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
+import io.ec2cluster.elb.balancer.BalancerId;
 import io.ec2cluster.elb.balancer.LoadBalancer;
 import io.ec2cluster.elb.balancer.Membership;
 import io.ec2cluster.elb.balancer.Target.State;
@@ -25,8 +27,12 @@ public final class Draining {
   private static final Duration REMOVAL_POLL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration STICKY_GRACE = Duration.ofSeconds(10);
 
+  /** How long sticky clients must have sent nothing to count as gone. */
+  private static final Duration STICKY_PAUSE = Duration.ofSeconds(2);
+
   private final Optional<Duration> timeout;
   private final Time time;
+  private final boolean movesStickyClients;
   private Optional<Long> begun = Optional.empty();
 
   /**
@@ -35,6 +41,14 @@ public final class Draining {
    * @param timeout the longest time; by default the load balancer's own delay and 30 s more
    */
   public Draining(Optional<Duration> timeout, Time time) {
+    this(timeout, true, time);
+  }
+
+  /**
+   * The same, with the choice whether a busy instance may be disabled to move its sticky clients.
+   */
+  public Draining(Optional<Duration> timeout, boolean movesStickyClients, Time time) {
+    this.movesStickyClients = movesStickyClients;
     this.timeout = timeout;
     this.time = time;
   }
@@ -53,9 +67,7 @@ public final class Draining {
       throws InterruptedException {
     List<Drain> left = new ArrayList<>();
     for (LoadBalancer balancer : balancers) {
-      left.add(
-          new Drain(
-              balancer, intent.of(balancer.id()), balancer.drainDelay(), balancer.requests()));
+      left.add(new Drain(balancer, intent.of(balancer.id())));
     }
     while (!left.isEmpty()) {
       for (Drain drain : List.copyOf(left)) {
@@ -86,11 +98,30 @@ public final class Draining {
       throws InterruptedException {
     for (LoadBalancer balancer : balancers) {
       balancer.disable(intent.of(balancer.id()));
-      while (isListed(balancer, intent, State.DRAINING)
-          && elapsed().compareTo(balancer.drainDelay().plus(MARGIN)) < 0) {
-        step.progress("waiting for the deregistration delay of " + balancer.id() + " to end");
-        time.sleep(REMOVAL_POLL_INTERVAL);
+      awaitRemoval(balancer, intent, step);
+    }
+  }
+
+  /**
+   * Waits until AWS has ended the deregistrations of an earlier run, which may have restarted the
+   * service. HAProxy's drain does not end by itself.
+   */
+  void awaitEarlierRemoval(List<LoadBalancer> balancers, Intent intent, StepContext step)
+      throws InterruptedException {
+    begin();
+    for (LoadBalancer balancer : balancers) {
+      if (balancer.id().kind() != BalancerId.Kind.HAPROXY) {
+        awaitRemoval(balancer, intent, step);
       }
+    }
+  }
+
+  private void awaitRemoval(LoadBalancer balancer, Intent intent, StepContext step)
+      throws InterruptedException {
+    while (isListed(balancer, intent, State.DRAINING)
+        && elapsed().compareTo(balancer.drainDelay().plus(MARGIN)) < 0) {
+      step.progress("waiting for the deregistration delay of " + balancer.id() + " to end");
+      time.sleep(REMOVAL_POLL_INTERVAL);
     }
   }
 
@@ -109,31 +140,55 @@ public final class Draining {
    * Whether sticky clients keep the drain from ending. They first get some time to pause by
    * themselves, because disabling an idle instance is harmless in every configuration.
    */
-  private boolean isKeptBusy(Drain drain, Duration bound) throws InterruptedException {
-    if (elapsed().compareTo(Comparators.min(STICKY_GRACE, bound.dividedBy(4))) < 0) {
-      return false;
+  private boolean isKeptBusy(Drain drain, Duration bound) {
+    return drain.lastRequest.isPresent()
+        && elapsed().compareTo(Comparators.min(STICKY_GRACE, bound.dividedBy(4))) >= 0;
+  }
+
+  private boolean hasStickyClients(Drain drain, Duration bound) {
+    Duration pause = Comparators.min(STICKY_PAUSE, bound.dividedBy(4));
+    return drain.lastRequest.filter(last -> elapsed().minus(last).compareTo(pause) < 0).isPresent();
+  }
+
+  /** Disables the instance once that cuts nothing, or the time is over. Returns its connections. */
+  private OptionalLong disableWhenDue(Drain drain, Duration bound, boolean over)
+      throws InterruptedException {
+    OptionalLong connections = drain.count();
+    boolean sticky = hasStickyClients(drain, bound);
+    boolean moves =
+        isKeptBusy(drain, bound) && movesStickyClients && !drain.balancer.disableEndsSessions();
+    if (over && sticky && (drain.disabled || !moves)) {
+      throw new RefusedException(
+          "%s: sticky clients still send requests to this instance after %s (elb: drain-timeout), and a restart would cut them: nothing was restarted. %s, or restart when they pause"
+              .formatted(
+                  drain.balancer.id(),
+                  TimeLimit.rounded(bound),
+                  drain.disabled
+                      ? "Remove 'option persist' and 'force-persist' from the backend"
+                      : "Remove 'on-marked-down shutdown-sessions' from the backend and leave elb.move-sticky-clients on"));
     }
-    // A reload begins the counter anew.
-    long requests = drain.balancer().requests();
-    return requests > 0 && requests != drain.requests();
+    if (!drain.disabled && (moves || over || (isZero(connections) && !sticky))) {
+      drain.balancer.disable(drain.memberships);
+      drain.disabled = true;
+      // A sticky client may have come since the count.
+      return drain.count();
+    }
+    return connections;
   }
 
   private boolean isDrained(Drain drain, StepContext step) throws InterruptedException {
-    LoadBalancer balancer = drain.balancer();
-    Duration own = drain.delay();
-    boolean out = balancer.staysOut(drain.memberships());
+    LoadBalancer balancer = drain.balancer;
+    Duration own = drain.delay;
+    boolean out = balancer.staysOut(drain.memberships);
     Duration since = elapsed();
     if (since.compareTo(balancer.propagation()) < 0) {
       return false;
     }
-    OptionalLong connections = balancer.connections();
     Duration bound = timeout.orElse(own.plus(MARGIN));
-    if (out && (isZero(connections) || since.compareTo(bound) >= 0 || isKeptBusy(drain, bound))) {
-      balancer.disable(drain.memberships());
-      // A sticky client may have come since the count.
-      connections = balancer.connections();
-    }
-    if (out && isZero(connections)) {
+    drain.disabled &= out;
+    OptionalLong connections =
+        out ? disableWhenDue(drain, bound, since.compareTo(bound) >= 0) : drain.count();
+    if (drain.disabled && isZero(connections) && !hasStickyClients(drain, bound)) {
       return true;
     }
     if (since.compareTo(bound) >= 0) {
@@ -171,12 +226,34 @@ public final class Draining {
     return connections.equals(OptionalLong.of(0));
   }
 
-  /**
-   * The drain in one load balancer.
-   *
-   * @param delay the load balancer's own delay
-   * @param requests its counter of requests when the drain began
-   */
-  private record Drain(
-      LoadBalancer balancer, List<Membership> memberships, Duration delay, long requests) {}
+  /** The drain in one load balancer. */
+  private final class Drain {
+    final LoadBalancer balancer;
+    final List<Membership> memberships;
+    final Duration delay;
+    boolean disabled;
+
+    /** How long after the removal a new request was last noticed. */
+    Optional<Duration> lastRequest = Optional.empty();
+
+    private long requests;
+
+    Drain(LoadBalancer balancer, List<Membership> memberships) throws InterruptedException {
+      this.balancer = balancer;
+      this.memberships = memberships;
+      this.delay = balancer.drainDelay();
+      this.requests = balancer.requests();
+    }
+
+    /** Counts the connections, and notices new requests. */
+    OptionalLong count() throws InterruptedException {
+      LoadBalancer.Traffic traffic = balancer.traffic();
+      // A reload begins the counter anew.
+      if (traffic.requests() > 0 && traffic.requests() != requests) {
+        lastRequest = Optional.of(elapsed());
+      }
+      requests = traffic.requests();
+      return traffic.connections();
+    }
+  }
 }

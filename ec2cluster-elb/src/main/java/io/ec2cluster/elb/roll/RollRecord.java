@@ -43,6 +43,21 @@ public record RollRecord(
 
   /** A copy with one more failed instance. */
   public RollRecord withFailed(String instance) {
-    return new RollRecord(service, by, begun, done, Sets.union(failed, Set.of(instance)));
+    return new RollRecord(
+        service,
+        by,
+        begun,
+        Sets.difference(done, Set.of(instance)),
+        Sets.union(failed, Set.of(instance)));
+  }
+
+  /** A copy in which an instance is as before the roll. */
+  public RollRecord without(String instance) {
+    return new RollRecord(
+        service,
+        by,
+        begun,
+        Sets.difference(done, Set.of(instance)),
+        Sets.difference(failed, Set.of(instance)));
   }
 }

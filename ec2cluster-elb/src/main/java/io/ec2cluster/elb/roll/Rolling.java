@@ -1,22 +1,18 @@
 package io.ec2cluster.elb.roll;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.elb.internal.roll.Workers;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Set;
 
 /**
  * Restarts instances, several at the same time, and records who is done. After the allowed number
@@ -24,11 +20,11 @@ import java.util.concurrent.Executors;
  * interrupts those too. For use by one thread.
  */
 public final class Rolling {
-  /** How long a command that was interrupted may take to put its instance back. */
-  private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(30);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final RollBook book;
   private final Way way;
+  private final Guard guard;
   private RollRecord record;
 
   /** Restarts one instance. */
@@ -42,12 +38,36 @@ public final class Rolling {
     void restart(String instance) throws InterruptedException;
   }
 
+  /** Follows a roll, on its thread. If a method throws, no further restart begins. */
+  public interface Guard {
+    /** Called before an instance's restart begins. */
+    default void begins(String instance) throws InterruptedException {}
+
+    /** Called once the result of an instance's restart is recorded. */
+    default void ended(String instance) throws InterruptedException {}
+
+    /** Called when the roll gives up. Restarts that are under way may then refuse to go on. */
+    default void stops() throws InterruptedException {}
+
+    /** Watches restarted instances for up to a duration, and returns why some are not healthy. */
+    default Map<String, String> watch(Set<String> done, Duration duration, StepContext step)
+        throws InterruptedException {
+      return Map.of();
+    }
+  }
+
   /**
    * Prepares a roll; nothing is begun yet.
    *
    * @param record what is done already
    */
   public Rolling(RollBook book, RollRecord record, Way way) {
+    this(book, record, way, new Guard() {});
+  }
+
+  /** The same, with a guard. */
+  public Rolling(RollBook book, RollRecord record, Way way, Guard guard) {
+    this.guard = guard;
     this.book = book;
     this.record = record;
     this.way = way;
@@ -67,90 +87,124 @@ public final class Rolling {
    */
   public void restart(List<String> instances, int parallel, int failures, StepContext step)
       throws InterruptedException {
-    Queue<String> waiting = new ArrayDeque<>(instances);
-    Map<String, Ec2ClusterException> failed = new LinkedHashMap<>();
-    Optional<Ec2ClusterException> unwritten = Optional.empty();
-    ExecutorService workers =
-        Executors.newFixedThreadPool(
-            parallel, new ThreadFactoryBuilder().setNameFormat("roll-%d").setDaemon(true).build());
-    try {
-      CompletionService<Ended> ended = new ExecutorCompletionService<>(workers);
-      int running = 0;
-      while (true) {
-        while (running < parallel && failed.size() < failures && unwritten.isEmpty()) {
-          String next = waiting.poll();
-          if (next == null) {
-            break;
-          }
-          step.progress(next + " is begun");
-          ended.submit(() -> restart(next));
-          running++;
+    Batch batch = new Batch(instances, failures, step);
+    try (Workers workers = new Workers(step)) {
+      batch.advance(workers, parallel);
+      while (workers.running() > 0) {
+        batch.collect(workers, CHECK_INTERVAL);
+        batch.advance(workers, parallel);
+      }
+    }
+    batch.conclude();
+  }
+
+  /**
+   * Watches the instances that are done.
+   *
+   * @throws Ec2ClusterException as soon as one does not stay healthy
+   */
+  public void watch(Duration duration, StepContext step) throws InterruptedException {
+    Batch batch = new Batch(List.of(), 1, step);
+    batch.watch(duration);
+    batch.conclude();
+  }
+
+  /** The state of one call. */
+  private final class Batch {
+    private final Deque<String> waiting;
+    private final int failures;
+    private final StepContext step;
+    private final Map<String, Ec2ClusterException> failed = new LinkedHashMap<>();
+
+    /** Failures of the roll itself, not of an instance. */
+    private final List<Ec2ClusterException> errors = new ArrayList<>();
+
+    private boolean stopped;
+
+    Batch(List<String> instances, int failures, StepContext step) {
+      this.waiting = new ArrayDeque<>(instances);
+      this.failures = failures;
+      this.step = step;
+    }
+
+    private boolean goesOn() {
+      return failed.size() < failures && errors.isEmpty();
+    }
+
+    void advance(Workers workers, int parallel) throws InterruptedException {
+      try {
+        if (goesOn()) {
+          watch(Duration.ZERO);
+          collect(workers, Duration.ZERO);
         }
-        if (running == 0) {
-          break;
+        while (goesOn() && workers.running() < parallel && !waiting.isEmpty()) {
+          guard.begins(waiting.element());
+          step.progress(waiting.element() + " is begun");
+          workers.start(waiting.remove(), way::restart);
         }
-        Ended one = ended.take().get();
-        running--;
-        one.failure().ifPresent(failure -> failed.put(one.instance(), failure));
-        step.note(one.instance() + ": " + one.summary());
+        if (!goesOn() && !stopped) {
+          stopped = true;
+          guard.stops();
+        }
+      } catch (Ec2ClusterException error) {
+        errors.add(error);
+      }
+    }
+
+    void watch(Duration duration) throws InterruptedException {
+      for (Map.Entry<String, String> fallen :
+          guard.watch(record.done(), duration, step).entrySet()) {
+        fail(
+            fallen.getKey(),
+            new EnvironmentException(
+                fallen.getKey() + " did not stay healthy: " + fallen.getValue()));
+        book.write(record);
+      }
+    }
+
+    void collect(Workers workers, Duration timeout) throws InterruptedException {
+      for (Workers.Ended one : workers.collect(timeout)) {
+        String instance = one.instance();
+        if (one.failure().isEmpty()) {
+          step.note(instance + ": restarted");
+          record = record.withDone(instance);
+        } else if (stopped && one.failure().get() instanceof RefusedException) {
+          step.note(instance + ": not restarted");
+          waiting.addFirst(instance);
+        } else {
+          fail(instance, one.failure().get());
+        }
         try {
-          write(one);
-        } catch (Ec2ClusterException unknown) {
-          unwritten = Optional.of(unknown);
+          book.write(record);
+          guard.ended(instance);
+        } catch (Ec2ClusterException unwritten) {
+          errors.add(unwritten);
         }
       }
-    } catch (ExecutionException bug) {
-      throw new IllegalStateException(bug.getCause());
-    } finally {
-      workers.shutdownNow();
-      if (!Uninterruptibles.awaitTerminationUninterruptibly(workers, INTERRUPT_GRACE)) {
-        step.note("commands on other instances were ended here, and may go on there");
+    }
+
+    private void fail(String instance, Ec2ClusterException failure) {
+      step.note(instance + ": failed: " + failure.getMessage());
+      failed.put(instance, failure);
+      record = record.withFailed(instance);
+    }
+
+    void conclude() {
+      if (!errors.isEmpty()) {
+        throw errors.get(0);
       }
-    }
-    conclude(failed, List.copyOf(waiting), unwritten);
-  }
-
-  private Ended restart(String instance) throws InterruptedException {
-    try {
-      way.restart(instance);
-      return new Ended(instance, Optional.empty());
-    } catch (Ec2ClusterException failure) {
-      return new Ended(instance, Optional.of(failure));
-    }
-  }
-
-  private void write(Ended one) throws InterruptedException {
-    record =
-        one.failure().isPresent()
-            ? record.withFailed(one.instance())
-            : record.withDone(one.instance());
-    book.write(record);
-  }
-
-  private void conclude(
-      Map<String, Ec2ClusterException> failed,
-      List<String> waiting,
-      Optional<Ec2ClusterException> unwritten) {
-    if (unwritten.isPresent()) {
-      throw unwritten.get();
-    }
-    if (failed.isEmpty()) {
-      return;
-    }
-    if (failed.size() == 1 && record.done().isEmpty()) {
-      throw failed.values().iterator().next();
-    }
-    throw new EnvironmentException(
-        "the restart failed on %s; done are %d, not begun %s. Fix what failed, then continue with --resume, which begins with those that failed"
-            .formatted(
-                String.join(", ", failed.keySet()),
-                record.done().size(),
-                waiting.isEmpty() ? "none" : String.join(", ", waiting)));
-  }
-
-  private record Ended(String instance, Optional<Ec2ClusterException> failure) {
-    String summary() {
-      return failure.map(why -> "failed: " + why.getMessage()).orElse("restarted");
+      if (failed.isEmpty()) {
+        return;
+      }
+      if (failed.size() == 1 && record.done().isEmpty()) {
+        throw failed.values().iterator().next();
+      }
+      throw new EnvironmentException(
+          "the restart failed on %s; done are %d, not begun %s. Fix what failed, then continue with --resume, which begins with those that failed"
+              .formatted(
+                  String.join(", ", failed.keySet()),
+                  record.done().size(),
+                  waiting.isEmpty() ? "none" : String.join(", ", waiting)));
     }
   }
 }

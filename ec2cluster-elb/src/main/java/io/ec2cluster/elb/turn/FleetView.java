@@ -3,6 +3,7 @@ package io.ec2cluster.elb.turn;
 import com.google.common.collect.Sets;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.ledger.Ledger;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -13,19 +14,32 @@ import java.util.Set;
  * @param terminated listed instances that are proven to be terminated; "not found" is no proof
  * @param atLeast how large the fleet is at least: the group's desired capacity, or the running
  *     instances with the fleet's tags; 0 if neither is known
+ * @param zones the zone of each instance; empty if zones have no floor
  */
 public record FleetView(
-    Set<String> registered, Set<String> inService, Set<String> terminated, long atLeast) {
+    Set<String> registered,
+    Set<String> inService,
+    Set<String> terminated,
+    long atLeast,
+    Map<String, String> zones) {
+  /** A fleet without zones. */
+  public FleetView(
+      Set<String> registered, Set<String> inService, Set<String> terminated, long atLeast) {
+    this(registered, inService, terminated, atLeast, Map.of());
+  }
+
   /** Copies the sets. */
   public FleetView {
     registered = Set.copyOf(registered);
     inService = Set.copyOf(inService);
     terminated = Set.copyOf(terminated);
+    zones = Map.copyOf(zones);
   }
 
   /** A copy with one more instance in service. */
   public FleetView withInService(String instance) {
-    return new FleetView(registered, Sets.union(inService, Set.of(instance)), terminated, atLeast);
+    return new FleetView(
+        registered, Sets.union(inService, Set.of(instance)), terminated, atLeast, zones);
   }
 
   /** How large the fleet is, including instances that are out. */

@@ -25,7 +25,8 @@ record QueueWatch(Optional<Entry> first, int untaken, List<String> gone, long go
 
   /** The watch after another poll. */
   QueueWatch observe(CourseTerms terms, int at, Ledger ledger, FleetView fleet, long now) {
-    Optional<Entry> before = ledger.waitingBefore(terms.self(at)).stream().findFirst();
+    Optional<Entry> before =
+        terms.rules().ahead(terms.self(at), ledger, fleet).stream().findFirst();
     boolean itsTurn = before.isPresent() && terms.rules().spare(ledger, fleet) > 0;
     // Any change of its entry is a sign of life, even a turn that was taken and given back.
     int count = !itsTurn ? 0 : before.equals(first) ? untaken + 1 : 1;

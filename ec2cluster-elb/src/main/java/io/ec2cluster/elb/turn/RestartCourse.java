@@ -328,7 +328,7 @@ public final class RestartCourse {
   private RestartCourse confirmed(Ledger before, Moment now) {
     FleetView fleet = currentBalancer().fleet().orElseThrow();
     if (currentBalancer().held() == Held.KEPT
-        || terms.rules().holds(before, fleet, currentBalancer().ledger())) {
+        || terms.rules().holds(terms.self(at), before, fleet, currentBalancer().ledger())) {
       return next(now);
     }
     if (currentBalancer().inService(terms.self(at))) {

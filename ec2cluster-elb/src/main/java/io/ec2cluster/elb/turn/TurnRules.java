@@ -1,9 +1,19 @@
 package io.ec2cluster.elb.turn;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.ledger.Ledger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Decides who may leave a load balancer. Pure: the decision depends on the ledger, and on an answer
@@ -12,8 +22,14 @@ import java.util.Optional;
  *
  * @param quorum how many must stay in service
  * @param allowZero whether the only instance of a fleet may leave
+ * @param zoneQuorum the part of each zone that must stay in service too
  */
-public record TurnRules(Quorum quorum, boolean allowZero) {
+public record TurnRules(Quorum quorum, boolean allowZero, Optional<Fraction> zoneQuorum) {
+  /** Rules without a floor for zones. */
+  public TurnRules(Quorum quorum, boolean allowZero) {
+    this(quorum, allowZero, Optional.empty());
+  }
+
   /** How many more may leave now; negative if fewer are in service than there should be. */
   public long spare(Ledger ledger, FleetView fleet) {
     return fleet.inService(ledger) - floor(fleet.size(ledger));
@@ -34,11 +50,24 @@ public record TurnRules(Quorum quorum, boolean allowZero) {
       return new Verdict.Go();
     }
     long size = fleet.size(ledger);
-    Optional<String> never = quorum.findRefusal(size, allowZero);
+    Optional<ZoneFloor> zone = findZone(self, ledger, fleet);
+    Optional<String> never =
+        quorum.findRefusal(size, allowZero).or(() -> zone.flatMap(ZoneFloor::findRefusal));
     if (never.isPresent()) {
       return new Verdict.Never(never.get());
     }
-    int before = ledger.waitingBefore(self).size();
+    List<Entry> ahead = ahead(self, ledger, fleet);
+    if (zone.isPresent()) {
+      long neighbours =
+          ahead.stream()
+              .filter(entry -> zone.get().zone().equals(fleet.zones().get(entry.id())))
+              .count();
+      if (zone.get().spare() <= neighbours) {
+        return new Verdict.Wait(
+            zone.get().description() + (neighbours > 0 ? ", and others there go first" : ""));
+      }
+    }
+    int before = ahead.size();
     return spare(ledger, fleet) > before
         ? new Verdict.Go()
         : new Verdict.Wait(
@@ -54,6 +83,59 @@ public record TurnRules(Quorum quorum, boolean allowZero) {
    */
   public boolean holds(Ledger before, FleetView fleet, Ledger after) {
     return spare(after.outInEither(before), fleet) >= 0;
+  }
+
+  /** The same, and the floor of the instance's zone must hold too. */
+  boolean holds(String self, Ledger before, FleetView fleet, Ledger after) {
+    return holds(before, fleet, after)
+        && findZone(self, after.outInEither(before), fleet)
+            .map(zone -> zone.spare() >= 0)
+            .orElse(true);
+  }
+
+  /**
+   * Those that wait before an instance and have room in their zones. So a zone at its floor does
+   * not hold up the others.
+   */
+  List<Entry> ahead(String self, Ledger ledger, FleetView fleet) {
+    Map<String, Long> room = new HashMap<>();
+    zoneFloors(ledger, fleet).forEach(zone -> room.put(zone.zone(), zone.spare()));
+    List<Entry> ahead = new ArrayList<>();
+    for (Entry entry : ledger.waitingBefore(self)) {
+      String zone = fleet.zones().get(entry.id());
+      if (zone == null || !room.containsKey(zone) || room.merge(zone, -1L, Long::sum) >= 0) {
+        ahead.add(entry);
+      }
+    }
+    return ahead;
+  }
+
+  /** The floors of the zones, by name; empty if zones have none. */
+  public List<ZoneFloor> zoneFloors(Ledger ledger, FleetView fleet) {
+    if (zoneQuorum.isEmpty()) {
+      return List.of();
+    }
+    Set<String> out = ledger.out().stream().map(Entry::id).collect(Collectors.toSet());
+    Set<String> serving = Sets.difference(fleet.inService(), out);
+    Map<String, Set<String>> members = new TreeMap<>();
+    Maps.filterKeys(fleet.zones(), Sets.union(fleet.registered(), out)::contains)
+        .forEach((id, zone) -> members.computeIfAbsent(zone, name -> new HashSet<>()).add(id));
+    List<ZoneFloor> floors = new ArrayList<>();
+    members.forEach(
+        (zone, ids) ->
+            floors.add(
+                new ZoneFloor(
+                    zone,
+                    Sets.intersection(ids, serving).size(),
+                    ids.size(),
+                    allowZero && ids.size() == 1 ? 0 : zoneQuorum.get().ceilingOf(ids.size()))));
+    return floors;
+  }
+
+  private Optional<ZoneFloor> findZone(String instance, Ledger ledger, FleetView fleet) {
+    return zoneFloors(ledger, fleet).stream()
+        .filter(zone -> zone.zone().equals(fleet.zones().get(instance)))
+        .findAny();
   }
 
   /** Instances that are listed, but terminated and no longer in the load balancer's answer. */

@@ -132,6 +132,16 @@ class CourseRunTest {
     assertThat(time.elapsed()).isBetween(Duration.ofSeconds(100), Duration.ofSeconds(106));
   }
 
+  @Test
+  void repairWaitsForTheDeregistrationOfARunThatDied() throws InterruptedException {
+    listAfterRemoval(Target.State.DRAINING, Duration.ofSeconds(100));
+    course(RestartCourse::restart).advance(step, Move.Drain.class::isInstance);
+
+    course(RestartCourse::repair).awaitEarlierRemoval(step);
+
+    assertThat(time.elapsed()).isBetween(Duration.ofSeconds(100), Duration.ofSeconds(106));
+  }
+
   private void listAfterRemoval(Target.State state, Duration until) {
     Membership own = Membership.of("i-1", 80);
     first.alsoListed =

@@ -100,6 +100,11 @@ abstract class AwsBalancer implements LoadBalancer {
   }
 
   @Override
+  public final Map<String, String> zones(Set<String> ids) {
+    return instances.zones(ids);
+  }
+
+  @Override
   public final OptionalLong connections() {
     return OptionalLong.empty();
   }

@@ -61,4 +61,10 @@ final class ClassicBalancer extends AwsBalancer {
   public Duration drainDelay() {
     return api.draining(id().name());
   }
+
+  @Override
+  public boolean isFailing(Target target) {
+    return target.state() == Target.State.OUT_OF_SERVICE
+        && target.words().startsWith("OutOfService");
+  }
 }

@@ -25,6 +25,7 @@ import software.amazon.awssdk.services.ec2.model.DescribeTagsRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
+import software.amazon.awssdk.services.ec2.model.Placement;
 import software.amazon.awssdk.services.ec2.model.TagDescription;
 
 /**
@@ -99,6 +100,22 @@ final class InstanceApi {
    */
   Collection<Instance> describeOne(String id) {
     return lookup.find(Set.of(id)).complete().values();
+  }
+
+  /**
+   * The Availability Zones of those instances that EC2 knows. Throws if it does not answer for one.
+   */
+  Map<String, String> zones(Set<String> ids) {
+    Map<String, String> zones = new TreeMap<>();
+    lookup
+        .find(instancesAmong(ids))
+        .complete()
+        .forEach(
+            (id, instance) ->
+                Optional.ofNullable(instance.placement())
+                    .map(Placement::availabilityZone)
+                    .ifPresent(zone -> zones.put(id, zone)));
+    return zones;
   }
 
   private static Set<String> instancesAmong(Set<String> ids) {

@@ -160,4 +160,9 @@ final class TargetGroup extends AwsBalancer {
   public Duration drainDelay() {
     return api.delay(group.arn());
   }
+
+  @Override
+  public boolean isFailing(Target target) {
+    return target.state() == State.OUT_OF_SERVICE && target.words().startsWith("unhealthy");
+  }
 }

@@ -63,8 +63,7 @@ final class BackendParser {
         table.small(row, "srv_check_state"));
   }
 
-  static List<ServerStatistics> statistics(String backend, String question, String answer) {
-    ResponseTable table = ResponseTable.statistics(question, answer);
+  static List<ServerStatistics> statistics(String backend, ResponseTable table) {
     return table.rows().stream()
         .filter(row -> table.text(row, "pxname").equals(backend))
         .filter(row -> table.number(row, "type") == SERVER)
@@ -83,34 +82,33 @@ final class BackendParser {
   }
 
   /** The sessions and waiting requests of the servers that track these. */
-  static long connectionsOfTrackers(List<String> paths, String question, String answer) {
-    ResponseTable table = ResponseTable.statistics(question, answer);
-    return trackers(paths, table).stream()
+  static long connectionsOfTrackers(List<String> paths, ResponseTable table) {
+    return trackerRows(paths, table).stream()
         .mapToLong(row -> table.number(row, "scur") + table.number(row, "qcur"))
         .sum();
   }
 
   /** The sessions that these servers and their trackers have had so far. */
-  static long totalSessions(List<String> paths, String question, String answer) {
-    ResponseTable table = ResponseTable.statistics(question, answer);
+  static long totalSessions(List<String> paths, ResponseTable table) {
     return Stream.concat(
             table.rows().stream().filter(row -> paths.contains(path(table, row))),
-            trackers(paths, table).stream())
+            trackerRows(paths, table).stream())
         .mapToLong(row -> table.number(row, "stot"))
         .sum();
   }
 
   /** The servers that track these, as BACKEND/SERVER. */
-  static Set<String> trackers(List<String> paths, String question, String answer) {
-    ResponseTable table = ResponseTable.statistics(question, answer);
-    return trackers(paths, table).stream().map(row -> path(table, row)).collect(Collectors.toSet());
+  static Set<String> trackers(List<String> paths, ResponseTable table) {
+    return trackerRows(paths, table).stream()
+        .map(row -> path(table, row))
+        .collect(Collectors.toSet());
   }
 
   /**
    * The rows of the servers that track these, directly or through others. The column "tracked" has
    * BACKEND/SERVER (management guide, "CSV format").
    */
-  private static List<Map<String, String>> trackers(List<String> paths, ResponseTable table) {
+  private static List<Map<String, String>> trackerRows(List<String> paths, ResponseTable table) {
     ListMultimap<String, Map<String, String>> trackers = ArrayListMultimap.create();
     table.rows().forEach(row -> trackers.put(table.text(row, "tracked"), row));
     List<Map<String, String>> found = new ArrayList<>();

@@ -140,15 +140,16 @@ public final class HaproxyBackend implements LoadBalancer {
    */
   @Override
   public boolean staysOut(List<Membership> memberships) throws InterruptedException {
-    boolean out = true;
-    for (BackendServer server : servers(memberships)) {
-      if (server.state().ordered() == AdminState.READY || server.state().heedsAgent()) {
-        takeOut(server);
-        out = false;
-      }
-      out &= !server.state().awaitsAgent();
+    List<String> names = memberships.stream().map(Membership::target).toList();
+    List<ServerState> states =
+        states().stream().filter(state -> names.contains(state.name())).toList();
+    if (states.size() < names.size()
+        || states.stream()
+            .anyMatch(state -> state.ordered() == AdminState.READY || state.heedsAgent())) {
+      deregister(memberships);
+      return false;
     }
-    return out;
+    return states.stream().noneMatch(ServerState::awaitsAgent);
   }
 
   /** {@inheritDoc} Open sessions end only with {@code on-marked-down shutdown-sessions}. */
@@ -164,15 +165,28 @@ public final class HaproxyBackend implements LoadBalancer {
 
   @Override
   public long requests() throws InterruptedException {
-    List<String> paths = fleet().own().stream().map(this::path).toList();
-    String question = "show stat -1 4 -1";
-    return BackendParser.totalSessions(paths, question, socket.ask(question));
+    return traffic().requests();
+  }
+
+  @Override
+  public boolean disableEndsSessions() throws InterruptedException {
+    ResponseTable table = allStatistics();
+    Set<String> backends = new TreeSet<>(Set.of(backend));
+    BackendParser.trackers(paths(fleet(table).own()), table)
+        .forEach(path -> backends.add(path.substring(0, path.indexOf('/'))));
+    return ConfigurationFiles.read(socket).shutsDownSessions(backends);
+  }
+
+  @Override
+  public boolean isFailing(Target target) {
+    return target.words().startsWith("DOWN") && serves(target.membership());
   }
 
   @Override
   public boolean checksHealth() throws InterruptedException {
-    for (BackendServer server : fleet().own()) {
-      if (findCheck(server).isPresent()) {
+    ResponseTable table = allStatistics();
+    for (BackendServer server : fleet(table).own()) {
+      if (findCheck(server, table).isPresent()) {
         return true;
       }
     }
@@ -181,17 +195,19 @@ public final class HaproxyBackend implements LoadBalancer {
 
   @Override
   public boolean awaitsCheck() throws InterruptedException {
-    for (BackendServer server : fleet().own()) {
+    ResponseTable table = allStatistics();
+    for (BackendServer server : fleet(table).own()) {
       if (server.state().ordered() == AdminState.READY
-          && findCheck(server).filter(check -> !check.passed()).isPresent()) {
+          && findCheck(server, table).filter(check -> !check.passed()).isPresent()) {
         return true;
       }
     }
     return false;
   }
 
-  private Optional<ServerCheck> findCheck(BackendServer server) throws InterruptedException {
-    return ServerCheck.find(socket, path(server), server.state());
+  private Optional<ServerCheck> findCheck(BackendServer server, ResponseTable table)
+      throws InterruptedException {
+    return ServerCheck.find(socket, table, path(server), server.state());
   }
 
   /**
@@ -251,30 +267,32 @@ public final class HaproxyBackend implements LoadBalancer {
    */
   @Override
   public OptionalLong connections() throws InterruptedException {
-    List<BackendServer> servers = fleet().own();
-    long open = sessions(servers);
+    return traffic().connections();
+  }
+
+  @Override
+  public Traffic traffic() throws InterruptedException {
+    ResponseTable table = allStatistics();
+    List<BackendServer> servers = fleet(table).own();
+    long open = sessions(servers, table);
     if (open == 0) {
       for (BackendServer server : servers) {
         open += new OldWorkers(socket).connectionsTo(server.state());
       }
     }
-    return OptionalLong.of(open);
+    return new Traffic(OptionalLong.of(open), BackendParser.totalSessions(paths(servers), table));
   }
 
-  private long sessions(List<BackendServer> servers) throws InterruptedException {
-    String question = "show stat -1 4 -1";
+  private long sessions(List<BackendServer> servers, ResponseTable table) {
     return servers.stream().mapToLong(BackendServer::connections).sum()
-        + BackendParser.connectionsOfTrackers(
-            servers.stream().map(this::path).toList(), question, socket.ask(question));
+        + BackendParser.connectionsOfTrackers(paths(servers), table);
   }
 
   @Override
   public Set<BalancerId> siblings() throws InterruptedException {
-    List<BackendServer> servers = fleet().own();
-    String trackers = "show stat -1 4 -1";
-    Set<String> drained =
-        BackendParser.trackers(
-            servers.stream().map(this::path).toList(), trackers, socket.ask(trackers));
+    ResponseTable table = allStatistics();
+    List<BackendServer> servers = fleet(table).own();
+    Set<String> drained = BackendParser.trackers(paths(servers), table);
     String states = "show servers state";
     String place = id.name().substring(backend.length());
     Set<BalancerId> siblings = new TreeSet<>();
@@ -326,11 +344,13 @@ public final class HaproxyBackend implements LoadBalancer {
    * still drains has not been restarted, and marking it down could end its sessions.
    */
   private void restoreState(BackendServer server, AdminState wanted) throws InterruptedException {
+    ResponseTable table = allStatistics();
     boolean drained =
         server.state().ordered() == AdminState.MAINT
-            || (server.state().ordered() == AdminState.DRAIN && sessions(List.of(server)) == 0);
+            || (server.state().ordered() == AdminState.DRAIN
+                && sessions(List.of(server), table) == 0);
     Optional<ServerCheck> check =
-        drained && wanted != AdminState.MAINT ? findCheck(server) : Optional.empty();
+        drained && wanted != AdminState.MAINT ? findCheck(server, table) : Optional.empty();
     if (check.isPresent()) {
       send(
           "set server %1$s state drain; set server %2$s health down; set server %1$s state %3$s"
@@ -354,6 +374,10 @@ public final class HaproxyBackend implements LoadBalancer {
           "HAProxy has server %s in state %s right after it took the order for %s: check who else changes it, then run the same command again"
               .formatted(path(server), found.keyword(), wanted.keyword()));
     }
+  }
+
+  private List<String> paths(List<BackendServer> servers) {
+    return servers.stream().map(this::path).toList();
   }
 
   private String path(BackendServer server) {
@@ -383,11 +407,26 @@ public final class HaproxyBackend implements LoadBalancer {
                 : ""));
   }
 
+  /** The servers of all backends, because those of others may track ours. */
+  private ResponseTable allStatistics() throws InterruptedException {
+    return statistics("-1");
+  }
+
+  private ResponseTable statistics(String proxy) throws InterruptedException {
+    String question = "show stat " + proxy + " 4 -1";
+    return ResponseTable.statistics(question, socket.ask(question));
+  }
+
   private Fleet fleet() throws InterruptedException {
-    List<ServerState> states = states();
-    String question = "show stat " + backend + " 4 -1";
-    List<ServerStatistics> statistics =
-        BackendParser.statistics(backend, question, socket.ask(question));
+    return fleet(states(), statistics(backend));
+  }
+
+  private Fleet fleet(ResponseTable table) throws InterruptedException {
+    return fleet(states(), table);
+  }
+
+  private Fleet fleet(List<ServerState> states, ResponseTable table) {
+    List<ServerStatistics> statistics = BackendParser.statistics(backend, table);
     Fleet fleet = Fleet.of(BackendParser.join(states, statistics), own, self);
     self = fleet.self();
     return fleet;

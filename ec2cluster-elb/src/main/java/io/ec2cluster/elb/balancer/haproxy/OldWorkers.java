@@ -1,6 +1,5 @@
 package io.ec2cluster.elb.balancer.haproxy;
 
-import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Longs;
 import java.io.IOException;
@@ -9,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -75,27 +73,16 @@ record OldWorkers(RuntimeSocket socket) {
    * a drain longer.
    */
   private long ofNewestWorker(ServerState server) throws InterruptedException {
-    List<List<String>> lines =
-        socket
-            .ask("show servers conn")
-            .replaceFirst("^# ", "")
-            .lines()
-            .map(Splitter.on(' ').omitEmptyStrings()::splitToList)
-            .toList();
-    List<String> header = lines.get(0);
-    return lines.stream()
-        .filter(row -> OwnServers.normal(text(header, row, "addr")).equals(server.address()))
-        .filter(row -> number(header, row, "port") == server.port())
-        .mapToLong(row -> number(header, row, "used_cur") + number(header, row, "idle_cur"))
+    String question = "show servers conn";
+    String answer = socket.ask(question);
+    if (!ResponseTable.isTable(answer)) {
+      return 0;
+    }
+    ResponseTable table = ResponseTable.connections(question, answer);
+    return table.rows().stream()
+        .filter(row -> OwnServers.normal(table.text(row, "addr")).equals(server.address()))
+        .filter(row -> table.number(row, "port") == server.port())
+        .mapToLong(row -> table.number(row, "used_cur") + table.number(row, "idle_cur"))
         .sum();
-  }
-
-  private static String text(List<String> header, List<String> row, String column) {
-    int at = header.indexOf(column);
-    return at >= 0 && at < row.size() ? row.get(at) : "";
-  }
-
-  private static long number(List<String> header, List<String> row, String column) {
-    return Optional.ofNullable(Longs.tryParse(text(header, row, column))).orElse(0L);
   }
 }

@@ -39,6 +39,23 @@ final class ResponseTable {
     return read(question, lines.subList(1, lines.size()), blanks::splitToList);
   }
 
+  /**
+   * Parses the servers' connections, without the last column, which has a field for each thread or
+   * none at all.
+   */
+  static ResponseTable connections(String question, String answer) {
+    List<String> lines = lines(question, answer);
+    Splitter blanks = Splitter.on(' ').omitEmptyStrings();
+    long columns =
+        lines.stream()
+            .limit(1)
+            .flatMap(blanks::splitToStream)
+            .skip(1)
+            .takeWhile(name -> !name.startsWith("idle_per_thr"))
+            .count();
+    return read(question, lines, line -> blanks.splitToStream(line).limit(columns).toList());
+  }
+
   /** Parses CSV: a header, and double quotes around fields with commas. */
   static ResponseTable statistics(String question, String answer) {
     return read(question, lines(question, answer), ResponseTable::csv);

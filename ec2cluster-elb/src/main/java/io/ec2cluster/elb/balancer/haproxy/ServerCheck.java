@@ -13,10 +13,9 @@ import java.util.Optional;
  */
 record ServerCheck(String path, boolean passed) {
   /** Empty if nothing is checked, or only another machine or service. */
-  static Optional<ServerCheck> find(RuntimeSocket socket, String path, ServerState server)
+  static Optional<ServerCheck> find(
+      RuntimeSocket socket, ResponseTable table, String path, ServerState server)
       throws InterruptedException {
-    String statistics = "show stat -1 4 -1";
-    ResponseTable table = ResponseTable.statistics(statistics, socket.ask(statistics));
     Optional<Map<String, String>> found = findTracked(table, path);
     if (found.isEmpty()) {
       return Optional.empty();

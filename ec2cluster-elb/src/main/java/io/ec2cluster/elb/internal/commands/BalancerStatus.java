@@ -8,9 +8,11 @@ import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.turn.FleetView;
 import io.ec2cluster.elb.turn.TurnRules;
 import io.ec2cluster.elb.turn.Verdict;
+import io.ec2cluster.elb.turn.ZoneFloor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The present state of one load balancer, and whether this instance may leave it.
@@ -21,21 +23,30 @@ import java.util.Optional;
  * @param view its members, in the form that the rules need
  * @param floor how many must stay in service
  * @param verdict whether this instance may leave
+ * @param zones the floors of its zones, if they have any
  */
 record BalancerStatus(
-    Post post, Ledger ledger, List<Target> targets, FleetView view, long floor, Verdict verdict) {
+    Post post,
+    Ledger ledger,
+    List<Target> targets,
+    FleetView view,
+    long floor,
+    Verdict verdict,
+    List<ZoneFloor> zones) {
   private static BalancerStatus of(Post post, RestartFactory factory, TurnRules rules)
       throws InterruptedException {
     Ledger ledger = post.book().read().ledger();
     FleetReading reading = FleetReading.of(post.balancer());
-    FleetView view = reading.view(ledger, factory.fleet(), factory.now(), false);
+    FleetView view =
+        post.zones().locate(reading.view(ledger, factory.fleet(), factory.now(), false), ledger);
     return new BalancerStatus(
         post,
         ledger,
         reading.targets(),
         view,
         rules.quorum().floor(view.size(ledger)),
-        rules.mayLeave(post.balancer().self(), ledger, view));
+        rules.mayLeave(post.balancer().self(), ledger, view),
+        rules.zoneFloors(ledger, view));
   }
 
   /** The state of each load balancer, in order. */
@@ -64,12 +75,13 @@ record BalancerStatus(
 
   String description() {
     List<String> out = ledger.out().stream().map(Entry::id).toList();
-    return "%s has %d of %d in service, the floor is %d%s"
+    return "%s has %d of %d in service, the floor is %d%s%s"
         .formatted(
             post.balancer().id(),
             view.inService(ledger),
             view.size(ledger),
             floor,
-            out.isEmpty() ? "" : ", out: " + String.join(", ", out));
+            out.isEmpty() ? "" : ", out: " + String.join(", ", out),
+            zones.stream().map(zone -> "; " + zone.description()).collect(Collectors.joining()));
   }
 }

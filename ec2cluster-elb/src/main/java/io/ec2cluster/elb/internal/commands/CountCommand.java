@@ -4,6 +4,7 @@ import io.ec2cluster.TextTable;
 import io.ec2cluster.elb.balancer.BalancerId;
 import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.ledger.Entry;
+import io.ec2cluster.elb.turn.ZoneFloor;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class CountCommand {
    * @param floor how many must stay in service
    * @param mayLeave whether this instance may leave it now
    * @param why the reason if it may not
+   * @param zones the floors of its zones, if they have any
    */
   public record Balancer(
       String loadBalancer,
@@ -44,7 +46,8 @@ public final class CountCommand {
       long floor,
       boolean mayLeave,
       Optional<String> why,
-      List<Row> instances) {}
+      List<Row> instances,
+      List<ZoneFloor> zones) {}
 
   /**
    * One membership of an instance.
@@ -83,7 +86,8 @@ public final class CountCommand {
         standing.floor(),
         standing.mayLeave(),
         standing.verdict().reason(),
-        rows(standing));
+        rows(standing),
+        standing.zones());
   }
 
   private static List<Row> rows(BalancerStatus standing) {
@@ -126,6 +130,7 @@ public final class CountCommand {
                   balancer.inService(),
                   balancer.fleet(),
                   balancer.floor()));
+      balancer.zones().forEach(zone -> text.append(zone.description()).append('\n'));
       append(text, balancer.instances());
       balancer.why().ifPresent(why -> text.append("not now: ").append(why).append('\n'));
       text.append('\n');

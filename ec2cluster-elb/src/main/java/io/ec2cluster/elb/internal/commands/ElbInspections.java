@@ -9,6 +9,7 @@ import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.restart.Intent;
 import io.ec2cluster.elb.restart.Post;
+import io.ec2cluster.elb.turn.ZoneFloor;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.RunnableProgram;
@@ -66,6 +67,22 @@ public final class ElbInspections {
           () ->
               RunnableProgram.look("elb.health", context.render(settings.health().get(0)), machine);
       all.add(new Inspection("program health", "", look));
+    }
+    if (!settings.rollback().isEmpty()) {
+      all.add(
+          new Inspection(
+              "program rollback",
+              "",
+              () -> RunnableProgram.look("elb.rollback", settings.rollback().get(0), machine)));
+    }
+    if (settings.zoneQuorum().isPresent()) {
+      all.add(
+          Inspection.of(
+              "zones",
+              "check elb.zones",
+              this::knownPosts,
+              BALANCERS + " and " + COORDINATION,
+              posts -> () -> zones(posts)));
     }
     all.add(
         Inspection.ofWrites(
@@ -127,6 +144,21 @@ public final class ElbInspections {
         atLeast == 0
             ? "no Auto Scaling group and no tags give the fleet's size, so the load balancers' targets are counted"
             : atLeast + " instances by its Auto Scaling group or tags");
+  }
+
+  private Finding zones(List<Post> posts) throws InterruptedException {
+    List<ZoneFloor> zones =
+        BalancerStatus.of(posts, factory, factory.rules(false)).stream()
+            .flatMap(status -> status.zones().stream())
+            .toList();
+    return zones.stream()
+        .flatMap(zone -> zone.findRefusal().stream())
+        .findFirst()
+        .map(why -> Finding.problem(why, "check elb.zone-quorum"))
+        .orElseGet(
+            () ->
+                Finding.ok(
+                    zones.stream().map(ZoneFloor::description).collect(Collectors.joining("; "))));
   }
 
   private Finding standby() throws InterruptedException {

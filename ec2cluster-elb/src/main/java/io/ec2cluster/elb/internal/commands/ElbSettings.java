@@ -1,6 +1,8 @@
 package io.ec2cluster.elb.internal.commands;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
@@ -63,7 +65,25 @@ public record ElbSettings(
             value =
                 "what keeps the Auto Scaling group from replacing this instance while it is out: none, or the group's standby",
             defaultValue = "none")
-        AutoScaling autoScaling) {
+        AutoScaling autoScaling,
+    @Setting(
+            "the part of each zone's instances that stays in service; default: zones have no floor")
+        Optional<Fraction> zoneQuorum,
+    @Setting(
+            "the instances of each zone, as 'elb count' names them; default: on AWS's load balancers, their Availability Zones")
+        Map<String, List<String>> zones,
+    @Setting(
+            value = "how long a roll watches the canary, and at its end all instances",
+            defaultValue = "30s")
+        Duration watch,
+    @Setting(
+            "argument vector that brings back the previous release before the service is restarted, may name {{service}}; default: a failed roll only stops")
+        List<String> rollback,
+    @Setting(
+            value =
+                "whether HAProxy's server goes to maint while sticky clients keep it busy; if not, the drain waits for them to pause",
+            defaultValue = "true")
+        boolean moveStickyClients) {
   /** How an instance that is out is kept from being replaced. */
   public enum AutoScaling {
     NONE,
@@ -85,6 +105,8 @@ public record ElbSettings(
     supportedDomains = List.copyOf(supportedDomains);
     fleetTags = ImmutableMap.copyOf(fleetTags);
     health = List.copyOf(health);
+    rollback = List.copyOf(rollback);
+    zones = ImmutableMap.copyOf(Maps.transformValues(zones, List::copyOf));
     serviceManager = List.copyOf(serviceManager);
     List<InvalidSettingException> found = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -112,7 +134,15 @@ public record ElbSettings(
               "service-manager",
               "found nothing, expected supervisor, systemd, or an argument vector"));
     }
-    checkQuorum(quorum, minInstances, found);
+    checkQuorum("", quorum, minInstances, found);
+    zoneQuorum.ifPresent(share -> checkQuorum("zone-", share, 1, found));
+    checkZones(zones, found);
+    checkWatch(watch, found);
+    if (!rollback.isEmpty() && rollback.get(0).isBlank()) {
+      found.add(
+          new InvalidSettingException(
+              "rollback", "found an empty name, expected a program and its arguments"));
+    }
     checkPositive("waiting", waiting, found);
     checkPositive("poll", poll, found);
     checkPositive("register-timeout", registerTimeout, found);
@@ -127,14 +157,15 @@ public record ElbSettings(
 
   /** The message of {@link Quorum} begins with the key. */
   private static void checkQuorum(
-      Fraction quorum, int minInstances, List<InvalidSettingException> found) {
+      String prefix, Fraction quorum, int minInstances, List<InvalidSettingException> found) {
     try {
       new Quorum(quorum, minInstances).floor(1);
     } catch (IllegalArgumentException wrong) {
       String message = String.valueOf(wrong.getMessage());
       int colon = message.indexOf(": ");
       found.add(
-          new InvalidSettingException(message.substring(0, colon), message.substring(colon + 2)));
+          new InvalidSettingException(
+              prefix + message.substring(0, colon), message.substring(colon + 2)));
     }
   }
 
@@ -144,6 +175,26 @@ public record ElbSettings(
       found.add(
           new InvalidSettingException(
               key, "found " + value.toMillis() + "ms, expected more than 0s"));
+    }
+  }
+
+  static void checkWatch(Duration watch, List<InvalidSettingException> found) {
+    if (watch.isNegative()) {
+      found.add(
+          new InvalidSettingException(
+              "watch", "found " + watch.toMillis() + "ms, expected 0s or more"));
+    }
+  }
+
+  private static void checkZones(
+      Map<String, List<String>> zones, List<InvalidSettingException> found) {
+    Set<String> seen = new HashSet<>();
+    for (String instance : Iterables.concat(zones.values())) {
+      if (!seen.add(instance)) {
+        found.add(
+            new InvalidSettingException(
+                "zones", "found '" + instance + "' twice, expected it in one zone"));
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -8,9 +9,13 @@ import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Whether the service is healthy, according to the user's program if there is one. */
 final class HealthCheck {
+  private static final int ATTEMPTS = 3;
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
   private final List<String> program;
   private final Duration timeout;
   private final Commands commands;
@@ -53,13 +58,28 @@ final class HealthCheck {
                     result.lastWords(1)));
       }
       step.progress(limit.words("the service is not healthy yet: " + result.lastWords(1)));
-      step.time().sleep(Duration.ofMillis(500));
+      step.time().sleep(PAUSE);
     }
   }
 
   /** Whether the service is healthy now. */
   boolean isHealthy() throws InterruptedException {
     return probe().succeeded();
+  }
+
+  /** Why the service is not healthy; empty if one of a few attempts passes. */
+  Optional<String> findFault(Time time) throws InterruptedException {
+    CommandResult result = probe();
+    for (int attempt = 1; attempt < ATTEMPTS && !result.succeeded(); attempt++) {
+      time.sleep(PAUSE);
+      result = probe();
+    }
+    return result.succeeded()
+        ? Optional.empty()
+        : Optional.of(
+            "'%s' exits with code %d %s"
+                .formatted(String.join(" ", program), result.exitCode(), result.lastWords(1))
+                .strip());
   }
 
   private CommandResult probe() throws InterruptedException {

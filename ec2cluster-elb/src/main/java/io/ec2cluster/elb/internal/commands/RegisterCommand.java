@@ -75,6 +75,7 @@ public final class RegisterCommand {
   private static void awaitHealth(RestartFactory factory, CourseRun run, StepContext step)
       throws InterruptedException {
     if (run.advance(step, Move.Register.class::isInstance) instanceof Move.Register) {
+      run.awaitEarlierRemoval(step);
       factory.health().await(step);
     }
   }

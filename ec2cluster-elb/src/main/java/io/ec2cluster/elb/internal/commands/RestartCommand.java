@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -27,6 +28,10 @@ import java.util.stream.Collectors;
  * what was taken out is put back.
  */
 public final class RestartCommand {
+  // A roll recognises these beginnings of messages, also those of earlier versions.
+  static final String NO_TURN = "no turn within ";
+  static final String HELD = "nothing was done: the flag file ";
+
   private final RestartFactory factory;
   private final Work work;
   private final List<Post> posts;
@@ -52,7 +57,10 @@ public final class RestartCommand {
       @Setting(
               value = "without coordination: nobody else restarts at the same time",
               defaultValue = "false")
-          boolean alone) {
+          boolean alone,
+      @Setting(
+              "set by 'elb roll': its id, under which this instance notes the change for a rollback")
+          Optional<String> roll) {
     /** What happens to an instance whose service does not come back. */
     public enum OnFailure {
       KEEP_OUT,
@@ -99,7 +107,11 @@ public final class RestartCommand {
     if (flagged.isPresent()) {
       return nothing(context, flagged.get());
     }
-    return plan(factory, factory.service(), options);
+    return plan(
+        factory,
+        factory.service(),
+        options,
+        posts -> RollShare.of(context, factory, posts, options.roll()));
   }
 
   /** Plans a restart by the application itself, which must learn that its task has not run. */
@@ -115,15 +127,20 @@ public final class RestartCommand {
                     "the flag file "
                         + file
                         + " is there, so the task was not run. Remove it to continue"));
-    return plan(factory, task, options);
+    return plan(factory, task, options, posts -> ReleaseChange.NONE);
   }
 
-  private static Plan plan(RestartFactory factory, ServiceManager manager, RestartOptions options)
+  static Plan plan(
+      RestartFactory factory,
+      ServiceManager manager,
+      RestartOptions options,
+      Function<List<Post>, ReleaseChange> release)
       throws InterruptedException {
-    ServiceRestart work =
-        new ServiceRestart(manager, factory.health(), factory.shutdown(), options);
-    work.require();
+    manager.require(options.service());
     List<Post> posts = factory.posts(options.loadBalancer());
+    Work work =
+        new ServiceRestart(
+            manager, factory.health(), factory.shutdown(), options, release.apply(posts));
     Plan plan = new RestartCommand(factory, work, posts, options.allowZero()).plan();
     factory.warnOfOthers(posts, options.loadBalancer().isPresent());
     return plan;
@@ -144,9 +161,7 @@ public final class RestartCommand {
 
   /** An empty plan, with a note that says why. */
   static Plan nothing(OperationContext context, Path flagged) {
-    context
-        .progress()
-        .note("nothing was done: the flag file " + flagged + " is there. Remove it to continue");
+    context.progress().note(HELD + flagged + " is there. Remove it to continue");
     return Plan.empty();
   }
 
@@ -160,7 +175,7 @@ public final class RestartCommand {
     steps.add(
         Step.named("take a turn")
             .description(turnText())
-            .action(step -> runUntil(step, Move.Deregister.class)));
+            .action(step -> prepareUntil(step, Move.Deregister.class)));
     steps.add(
         Step.named("leave the load balancers")
             .description(
@@ -178,7 +193,7 @@ public final class RestartCommand {
     steps.add(
         Step.named("drain")
             .description("Wait until no requests are left, as long as each load balancer allows")
-            .action(step -> runUntil(step, Move.Restart.class)));
+            .action(step -> prepareUntil(step, Move.Restart.class)));
     steps.add(
         Step.named(work.name())
             .description(work.description())
@@ -244,6 +259,23 @@ public final class RestartCommand {
     throw new RefusedException(message);
   }
 
+  /** Runs moves that leave the service untouched, so that a roll can still call them off. */
+  private void prepareUntil(StepContext step, Class<? extends Move> next)
+      throws InterruptedException {
+    Move move =
+        run.advance(
+            step,
+            coming ->
+                next.isInstance(coming) || (coming instanceof Move.Pause && work.isCancelled()));
+    if (move instanceof Move.Stop stop) {
+      conclude(stop.outcome());
+    } else if (!next.isInstance(move) || work.isCancelled()) {
+      // A finalizer has too little time to wait for AWS's health checks.
+      new RestartRollback(factory, posts, run, work).run(step);
+      refuse("the roll has stopped: nothing was restarted here");
+    }
+  }
+
   private void runUntil(StepContext step, Class<? extends Move> next) throws InterruptedException {
     Move move = run.advance(step, next::isInstance);
     if (move instanceof Move.Stop stop) {
@@ -258,7 +290,7 @@ public final class RestartCommand {
       case REFUSED -> throw new RefusedException(run.words().orElse("the floor lets nobody leave"));
       case NO_TURN ->
           throw new DeadlineException(
-              "no turn within "
+              NO_TURN
                   + TimeLimit.rounded(factory.settings().waiting())
                   + " (elb: wait). Nothing was taken out; 'ec2cluster elb count' shows who is out"
                   + run.words().map(message -> ". " + message).orElse(""));
@@ -295,6 +327,11 @@ public final class RestartCommand {
 
     /** Whether the instance is put back afterwards, if all goes well. */
     boolean comesBack();
+
+    /** Whether the work is no longer wanted. */
+    default boolean isCancelled() {
+      return false;
+    }
 
     /** Does the work. Returns false if the instance must be kept out. */
     boolean run(StepContext step) throws InterruptedException;

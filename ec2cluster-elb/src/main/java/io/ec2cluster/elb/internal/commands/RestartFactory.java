@@ -10,6 +10,7 @@ import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.elb.balancer.BalancerId;
 import io.ec2cluster.elb.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.roll.RollJournal;
 import io.ec2cluster.elb.ledger.LedgerBook;
 import io.ec2cluster.elb.restart.CourseRun;
 import io.ec2cluster.elb.restart.Draining;
@@ -103,6 +104,10 @@ public final class RestartFactory {
     return new RollBook(records(), first.roll(), table.get().longestValue());
   }
 
+  RollJournal journal(BalancerId first) {
+    return new RollJournal(records(), first.rollJournal());
+  }
+
   /** What a run of a course needs. */
   CourseRun.Parts parts(List<Post> posts, boolean allowZero) {
     return new CourseRun.Parts(
@@ -112,7 +117,7 @@ public final class RestartFactory {
         balancers.fleet(),
         balancers.standby(),
         entersStandby(),
-        new Draining(settings.drainTimeout(), context.time()),
+        new Draining(settings.drainTimeout(), settings.moveStickyClients(), context.time()),
         context.time(),
         context.random());
   }
@@ -166,7 +171,7 @@ public final class RestartFactory {
   }
 
   TurnRules rules(boolean allowZero) {
-    return new TurnRules(settings.floor(), allowZero);
+    return new TurnRules(settings.floor(), allowZero, settings.zoneQuorum());
   }
 
   /**
@@ -244,8 +249,10 @@ public final class RestartFactory {
   }
 
   private Post post(LoadBalancer balancer) {
-    return new Post(
-        balancer, new LedgerBook(records(), balancer.id().ledger(), table.get().longestValue()));
+    LedgerBook book = new LedgerBook(records(), balancer.id().ledger(), table.get().longestValue());
+    return settings.zoneQuorum().isPresent()
+        ? new Post(balancer, book, new FleetZones(balancer, settings.zones()))
+        : new Post(balancer, book);
   }
 
   private RecordStore records() {

@@ -1,25 +1,29 @@
 package io.ec2cluster.elb.internal.commands;
 
+import com.google.common.collect.Sets;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.roll.RollJournal;
 import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.roll.RollBook;
 import io.ec2cluster.elb.roll.RollRecord;
-import io.ec2cluster.elb.roll.Rolling;
 import io.ec2cluster.host.OtherNode;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * {@code elb roll}: each instance runs {@code elb restart} on itself, first one alone, then several
@@ -29,13 +33,13 @@ import java.util.Optional;
 public final class RollCommand {
   private final OperationContext context;
   private final Options options;
-  private final List<String> command;
 
   /** The options of {@code elb roll}. */
   public record Options(
       @Setting(value = "the service, as its manager knows it on each instance", positional = true)
           String service,
-      @Setting("who is restarted first, alone: an instance; default: the first by name")
+      @Setting(
+              "who is restarted first, alone: an instance; default: the first by name that is in service")
           Optional<String> canary,
       @Setting("how many at the same time; default: as many as the floor lets be out")
           Optional<Integer> parallel,
@@ -50,7 +54,15 @@ public final class RollCommand {
       @Setting(
               value = "forget a roll that was left unfinished, and begin with all",
               defaultValue = "false")
-          boolean anew) {
+          boolean anew,
+      @Setting(
+              "how long the canary, and at the end all instances, must stay healthy; default: elb.watch")
+          Optional<Duration> watch,
+      @Setting(
+              value =
+                  "undo a roll that was left unfinished: run elb.rollback on the instances that it has changed",
+              defaultValue = "false")
+          boolean rollback) {
     /** Refuses impossible values. */
     public Options {
       List<InvalidSettingException> found = new ArrayList<>();
@@ -68,6 +80,12 @@ public final class RollCommand {
         found.add(
             new InvalidSettingException("anew", "found beside --resume, expected one of the two"));
       }
+      if (rollback && (resume || anew)) {
+        found.add(
+            new InvalidSettingException(
+                "rollback", "found beside --resume or --anew, expected one of the three"));
+      }
+      watch.ifPresent(given -> ElbSettings.checkWatch(given, found));
       InvalidSettingException.throwAll(found);
     }
   }
@@ -75,7 +93,6 @@ public final class RollCommand {
   private RollCommand(OperationContext context, Options options) {
     this.context = context;
     this.options = options;
-    this.command = List.of("elb", "restart", options.service());
   }
 
   /** Plans {@code elb roll}. */
@@ -89,105 +106,195 @@ public final class RollCommand {
     RestartFactory factory = new RestartFactory(context, false);
     List<Post> posts = factory.posts(Optional.empty());
     RollBook book = factory.roll(posts.get(0).balancer().id());
-    RollRecord record = record(book.read(), factory.now());
-    RollFleet fleet = RollFleet.of(context, factory, posts, record.failed());
-    int leavers = fleet.maxConcurrent();
-    int parallel = Math.min(options.parallel().orElse(leavers), fleet.size());
-    List<String> order = fleet.order(record, options.canary());
-    Map<String, Member> members = fleet.members(order);
-    Duration timeout = fleet.instanceTimeout();
+    RollJournal journal = factory.journal(posts.get(0).balancer().id());
+    ElbSettings settings = factory.settings();
+    Optional<RollRecord> earlier = book.read();
+    // An earlier version may have begun another roll and left the journal as it was.
+    Optional<RollJournal.State> noted =
+        journal
+            .read()
+            .filter(state -> earlier.isPresent() && earlier.get().begun() == state.begun());
+    RollRecord record = record(earlier, noted, factory.now());
+    RollJournal.State state = state(record, noted, factory);
+
+    Set<String> unfinished = new LinkedHashSet<>();
+    earlier.ifPresent(left -> unfinished.addAll(left.failed()));
+    noted.ifPresent(left -> unfinished.addAll(left.pending()));
+    RollFleet fleet = RollFleet.of(context, factory, posts, Sets.union(unfinished, record.done()));
+    if (!record.failed().isEmpty()) {
+      // What stopped the roll may have caught up with others since.
+      for (String instance : Sets.intersection(record.done(), fleet.failing())) {
+        record = record.withFailed(instance);
+      }
+    }
+    int parallel = Math.min(options.parallel().orElse(fleet.maxConcurrent()), fleet.size());
+    List<String> order = fleet.order(record, unfinished, options.canary());
     book.requireRoom(fleet.completed(record));
     factory.warnOfOthers(posts, false);
-    Rolling rolling =
-        new Rolling(
-            book,
-            record,
-            instance -> restart(Optional.ofNullable(members.get(instance)).orElseThrow(), timeout));
 
+    RollRemote remote =
+        new RollRemote(
+            context,
+            options.service(),
+            state.id(),
+            fleet.members(state.rollsBack() ? List.of() : order),
+            fleet.instanceTimeout());
+    HealthWatch health =
+        new HealthWatch(
+            posts, remote::findFault, settings.poll(), settings.registerTimeout(), context.time());
+    RollRun run =
+        new RollRun(book, journal, record, state, remote, health, parallel, context.time());
     Plan.Builder plan = Plan.builder();
     plan.step(
         Step.named("write down the roll")
             .description(
-                "Of %s on %d instances, %d of them done"
-                    .formatted(options.service(), fleet.size(), record.done().size()))
-            .action(step -> book.write(record)));
-    if (!order.isEmpty()) {
-      String first = order.get(0);
-      plan.step(
-          Step.named("restart " + first)
-              .description("Run on " + members.get(first) + ": " + String.join(" ", command))
-              .action(step -> canary(rolling, book, first, step)));
+                "Of %s on %d instances, %d of them done. %s"
+                    .formatted(
+                        options.service(),
+                        fleet.size(),
+                        record.done().size(),
+                        state.id().isPresent()
+                            ? "A bad release is rolled back by each instance's elb.rollback"
+                            : "Without elb.rollback, a bad release is only stopped"))
+            .action(step -> run.begin()));
+    if (state.rollsBack()) {
+      return plan.step(rollback(run, FleetRollback.touched(record, state))).build();
     }
-    if (order.size() > 1) {
-      List<String> others = order.subList(1, order.size());
-      plan.step(
+    // A roll that ended while it watched its canary needs no second one.
+    boolean hasCanary =
+        unfinished.isEmpty()
+            && options.canary().isEmpty()
+            && record.done().stream().anyMatch(fleet::serves);
+    return plan.steps(restarts(run, remote, order, hasCanary, parallel))
+        .step(
+            Step.named("end the roll")
+                .description("Remove what was written down")
+                .action(step -> run.end()))
+        .build();
+  }
+
+  private List<Step> restarts(
+      RollRun run, RollRemote remote, List<String> order, boolean hasCanary, int parallel) {
+    List<Step> steps = new ArrayList<>();
+    List<String> others = order.stream().skip(hasCanary ? 0 : 1).toList();
+    if (others.size() < order.size()) {
+      steps.add(
+          Step.named("restart " + order.get(0))
+              .description(remote.describeRestart(order.get(0)))
+              .action(step -> run.restartCanary(order, step)));
+    }
+    if (!others.isEmpty()) {
+      watch("watch the canary", run, 1).ifPresent(steps::add);
+      steps.add(
           Step.named("restart the others")
               .description(
                   "%d at the same time, until %d have failed: %s"
                       .formatted(parallel, options.maxFailures(), String.join(", ", others)))
-              .action(step -> rolling.restart(others, parallel, options.maxFailures(), step)));
+              .action(step -> run.restartOthers(others, options.maxFailures(), step)));
     }
-    plan.step(
-        Step.named("end the roll")
-            .description("Remove what was written down")
-            .action(step -> book.end()));
-    return plan.build();
+    watch("watch the fleet", run, options.maxFailures()).ifPresent(steps::add);
+    return steps;
   }
 
-  /** The record with which this roll begins: a new one, or the unfinished one that it resumes. */
-  private RollRecord record(Optional<RollRecord> earlier, long now) {
+  private Optional<Step> watch(String name, RollRun run, int failures) {
+    Duration duration = options.watch().orElse(context.settings(ElbSettings.class).watch());
+    return duration.isZero()
+        ? Optional.empty()
+        : Optional.of(
+            Step.named(name)
+                .description(
+                    "Stop unless every restarted instance stays healthy for "
+                        + TimeLimit.rounded(duration))
+                .action(step -> run.watchRestarted(duration, failures, step)));
+  }
+
+  private Step rollback(RollRun run, Set<String> touched) {
+    return Step.named("roll back")
+        .description(
+            "Run 'elb rollback %s' where the roll has changed something, among %s"
+                .formatted(options.service(), touched))
+        .action(
+            step -> {
+              String summary = run.rollBack(step);
+              // Whoever asked for the release must not take it for deployed.
+              if (options.resume()) {
+                throw new EnvironmentException(
+                    "the release had been stopped, and its rollback is now complete; " + summary);
+              }
+            });
+  }
+
+  private boolean continues() {
+    return options.resume() || options.rollback();
+  }
+
+  private RollJournal.State state(
+      RollRecord record, Optional<RollJournal.State> noted, RestartFactory factory) {
+    if (!continues()) {
+      if (factory.settings().rollback().isEmpty()) {
+        return RollJournal.State.begin(record.begun(), Optional.empty());
+      }
+      return RollJournal.State.begin(
+          record.begun(), Optional.of(HexFormat.of().toHexDigits(context.random().nextLong())));
+    }
+    RollJournal.State state =
+        noted.orElse(RollJournal.State.begin(record.begun(), Optional.empty()));
+    if (options.rollback() && state.id().isEmpty()) {
+      throw new UsageException(
+          "--rollback: this roll was begun without elb.rollback. Bring back the previous release on %s yourself, then roll with --anew"
+              .formatted(FleetRollback.touched(record, state)));
+    }
+    return options.rollback() || state.rollsBack()
+        ? state.rollingBack(factory.now())
+        : state.stoppedAt(0);
+  }
+
+  /** The record with which this roll begins: a new one, or the unfinished one that it continues. */
+  private RollRecord record(
+      Optional<RollRecord> earlier, Optional<RollJournal.State> noted, long now) {
     String self = context.cloud().metadata().instanceId();
-    if (options.resume()) {
+    if (continues()) {
       return taken(earlier).takenOverBy(self);
     }
     if (earlier.isPresent() && !options.anew()) {
       RollRecord left = earlier.get();
       throw new RefusedException(
-          ("a roll of '%s', begun on %s at %s, is under way or was left unfinished: %d done, "
-                  + "failed: %s. If it is no longer running, --resume continues it and --anew forgets "
-                  + "it")
+          "a roll of '%s', begun on %s at %s, is under way or was left unfinished: %d done, failed: %s. If it is no longer running, %s and --anew forgets it"
               .formatted(
                   left.service(),
                   left.by(),
                   Instant.ofEpochSecond(left.begun()),
                   left.done().size(),
-                  left.failed().isEmpty() ? "none" : String.join(", ", left.failed())));
+                  left.failed().isEmpty() ? "none" : String.join(", ", left.failed()),
+                  noted
+                      .filter(state -> state.id().isPresent())
+                      .map(
+                          state ->
+                              state.rollsBack()
+                                  ? "--rollback completes its rollback"
+                                  : "--resume continues it, --rollback undoes it")
+                      .orElse("--resume continues it")));
     }
     return RollRecord.begin(options.service(), self, now);
   }
 
   private RollRecord taken(Optional<RollRecord> earlier) {
+    String option = options.resume() ? "--resume" : "--rollback";
     RollRecord left =
         earlier.orElseThrow(
             () ->
                 new UsageException(
-                    "--resume: no roll was left unfinished; run it without --resume"));
+                    option
+                        + ": no roll was left unfinished; "
+                        + (options.resume()
+                            ? "run it without --resume"
+                            : "to undo a finished one, run 'ec2cluster elb rollback %s' on each instance"
+                                .formatted(options.service()))));
     if (!left.service().equals(options.service())) {
       throw new UsageException(
-          "--resume: the roll that was left unfinished is of '%s', not of '%s'"
-              .formatted(left.service(), options.service()));
+          "%s: the roll that was left unfinished is of '%s', not of '%s'"
+              .formatted(option, left.service(), options.service()));
     }
     return left;
-  }
-
-  /**
-   * Restarts the first instance alone. If it refuses, nothing was touched anywhere, and the record
-   * is removed as if the roll had not begun.
-   */
-  private static void canary(Rolling rolling, RollBook book, String first, StepContext step)
-      throws InterruptedException {
-    try {
-      rolling.restart(List.of(first), 1, 1, step);
-    } catch (UsageException | RefusedException refused) {
-      if (rolling.record().done().isEmpty()) {
-        book.end();
-      }
-      throw refused;
-    }
-  }
-
-  private void restart(Member member, Duration timeout) throws InterruptedException {
-    OtherNode node = OtherNode.of(context, member);
-    node.require(node.run(command, timeout), command);
   }
 }

@@ -8,9 +8,12 @@ import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.roll.RollRecord;
+import io.ec2cluster.elb.turn.Verdict;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +27,11 @@ import java.util.TreeSet;
  * may take.
  */
 final class RollFleet {
-  /** Time for the start of the command there, and for the service manager's own limit. */
-  private static final Duration TIMEOUT_MARGIN = Duration.ofMinutes(12);
+  /**
+   * Time for the start of the command there, and for the limits of rollback command and service
+   * manager.
+   */
+  private static final Duration TIMEOUT_MARGIN = Duration.ofMinutes(22);
 
   private final RestartFactory factory;
   private final List<BalancerStatus> standings;
@@ -79,22 +85,65 @@ final class RollFleet {
     return new RollRecord(record.service(), record.by(), record.begun(), instances, Set.of());
   }
 
+  /** The instances that fail a load balancer's check. */
+  Set<String> failing() {
+    Set<String> failing = new TreeSet<>();
+    for (BalancerStatus standing : standings) {
+      standing.targets().stream()
+          .filter(standing.post().balancer()::isFailing)
+          .forEach(target -> failing.add(target.instance()));
+    }
+    return failing;
+  }
+
+  boolean serves(String instance) {
+    return standings.stream().anyMatch(standing -> standing.view().inService().contains(instance));
+  }
+
   /**
-   * Instances that failed before, then the canary, then the rest by name, without those that are
-   * done.
+   * The instances that are not done. First come those that an earlier roll left unfinished, then
+   * the canary, then those that are down, because they make room for the rest. By default the
+   * canary is one that gets requests and may leave.
    */
-  List<String> order(RollRecord record, Optional<String> canary) {
+  List<String> order(RollRecord record, Set<String> unfinished, Optional<String> canary) {
     if (canary.isPresent() && !instances.contains(canary.get())) {
       throw new UsageException(
           "--canary: no instance '%s' takes part: %s"
               .formatted(canary.get(), KnownNames.of(instances).behind(canary.get())));
     }
-    Set<String> order = new LinkedHashSet<>(record.failed());
-    canary.ifPresent(order::add);
-    order.addAll(instances);
+    Set<String> order = new LinkedHashSet<>(unfinished);
+    canary
+        .or(
+            () ->
+                instances.stream()
+                    .filter(id -> !record.done().contains(id) && serves(id) && mayLeave(id))
+                    .findFirst())
+        .ifPresent(order::add);
+    order.addAll(failing());
+    order.addAll(acrossZones());
     order.retainAll(instances);
     order.removeAll(record.done());
     return List.copyOf(order);
+  }
+
+  private boolean mayLeave(String instance) {
+    return standings.stream()
+        .allMatch(
+            standing ->
+                factory.rules(false).mayLeave(instance, standing.ledger(), standing.view())
+                    instanceof Verdict.Go);
+  }
+
+  /** By name, but with the zones taking turns, so that restarts do not all wait for one zone. */
+  private List<String> acrossZones() {
+    Map<String, String> zones = standings.get(0).view().zones();
+    Map<String, Integer> counts = new HashMap<>();
+    Map<String, Integer> turns = new HashMap<>();
+    instances.forEach(
+        id -> turns.put(id, counts.merge(zones.getOrDefault(id, ""), 1, Integer::sum)));
+    return instances.stream()
+        .sorted(Comparator.comparing(id -> turns.getOrDefault(id, 0)))
+        .toList();
   }
 
   /**
@@ -106,11 +155,26 @@ final class RollFleet {
     long least = Integer.MAX_VALUE;
     for (BalancerStatus standing : standings) {
       long size = standing.view().size(standing.ledger());
-      Optional<String> refusal = factory.settings().floor().findRefusal(size, false);
+      Optional<String> refusal =
+          factory
+              .settings()
+              .floor()
+              .findRefusal(size, false)
+              .or(
+                  () ->
+                      standing.zones().stream()
+                          .flatMap(zone -> zone.findRefusal().stream())
+                          .findFirst());
       if (refusal.isPresent()) {
         throw new RefusedException(standing.post().balancer().id() + ": " + refusal.get());
       }
       least = Math.min(least, factory.settings().floor().mayBeOut(size));
+      if (!standing.zones().isEmpty()) {
+        least =
+            Math.min(
+                least,
+                standing.zones().stream().mapToLong(zone -> zone.fleet() - zone.floor()).sum());
+      }
     }
     return (int) least;
   }
@@ -118,15 +182,15 @@ final class RollFleet {
   /**
    * Where each instance is reached, according to the configuration.
    *
-   * @throws RefusedException if this is not known for one of them
+   * @throws RefusedException if this is not known for one of those wanted
    */
   Map<String, Member> members(List<String> wanted) throws InterruptedException {
     Map<String, String> hosts = new TreeMap<>();
     if (factory.settings().reach() == ElbSettings.Reach.INSTANCE) {
-      wanted.forEach(instance -> hosts.put(instance, instance));
+      instances.forEach(instance -> hosts.put(instance, instance));
     } else {
       for (BalancerStatus standing : standings) {
-        hosts.putAll(standing.post().balancer().addresses(Set.copyOf(wanted)));
+        hosts.putAll(standing.post().balancer().addresses(instances));
       }
     }
     List<String> nowhere = wanted.stream().filter(one -> !hosts.containsKey(one)).toList();

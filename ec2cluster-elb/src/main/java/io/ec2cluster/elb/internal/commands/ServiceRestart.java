@@ -11,6 +11,7 @@ final class ServiceRestart implements RestartCommand.Work {
   private final ServiceManager manager;
   private final HealthCheck health;
   private final Shutdown shutdown;
+  private final ReleaseChange release;
   private final RestartCommand.RestartOptions options;
   private Optional<EnvironmentException> failure = Optional.empty();
   private boolean cutShort;
@@ -19,16 +20,18 @@ final class ServiceRestart implements RestartCommand.Work {
       ServiceManager manager,
       HealthCheck health,
       Shutdown shutdown,
-      RestartCommand.RestartOptions options) {
+      RestartCommand.RestartOptions options,
+      ReleaseChange release) {
+    this.release = release;
     this.manager = manager;
     this.health = health;
     this.shutdown = shutdown;
     this.options = options;
   }
 
-  /** Refuses an unknown service. */
-  void require() throws InterruptedException {
-    manager.require(options.service());
+  @Override
+  public boolean isCancelled() {
+    return release.isCancelled();
   }
 
   @Override
@@ -38,8 +41,9 @@ final class ServiceRestart implements RestartCommand.Work {
 
   @Override
   public String description() {
-    return "Restart %s by %s, and wait until %s"
-        .formatted(options.service(), manager.name(), health.description());
+    return release.description()
+        + "Restart %s by %s, and wait until %s"
+            .formatted(options.service(), manager.name(), health.description());
   }
 
   @Override
@@ -50,6 +54,7 @@ final class ServiceRestart implements RestartCommand.Work {
   @Override
   public boolean run(StepContext step) throws InterruptedException {
     try {
+      release.beforeRestart();
       manager.restart(options.service());
       health.await(step);
     } catch (EnvironmentException failed) {
@@ -112,6 +117,7 @@ final class ServiceRestart implements RestartCommand.Work {
               .formatted(failure.get().getMessage()),
           failure.get());
     }
+    release.completed();
   }
 
   @Override
@@ -122,5 +128,6 @@ final class ServiceRestart implements RestartCommand.Work {
               .formatted(failure.get().getMessage()),
           failure.get());
     }
+    release.completed();
   }
 }

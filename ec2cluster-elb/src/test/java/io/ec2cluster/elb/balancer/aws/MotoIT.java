@@ -171,6 +171,7 @@ class MotoIT {
       assertThat(balancers.own()).extracting(LoadBalancer::id).containsExactly(one.id());
       assertThat(one.drainDelay()).isEqualTo(drainDelay);
       assertThat(one.terminated(new HashSet<>(ids))).isEmpty();
+      assertThat(one.zones(new HashSet<>(ids))).containsOnlyKeys(ids).containsValue(REGION + "a");
       assertThat(one.addresses(new HashSet<>(ids))).containsOnlyKeys(ids);
 
       Target own =

@@ -37,7 +37,7 @@ class AnswersFuzzTest {
 
             """),
         EnvironmentException.class,
-        text -> BackendParser.statistics("web", "show stat", text));
+        text -> BackendParser.statistics("web", ResponseTable.statistics("show stat", text)));
   }
 
   @Test

@@ -156,6 +156,6 @@ class BackendParserTest {
   }
 
   private static List<ServerStatistics> statistics(String answer) {
-    return BackendParser.statistics("web", "show stat web 4 -1", answer);
+    return BackendParser.statistics("web", ResponseTable.statistics("show stat web 4 -1", answer));
   }
 }

@@ -42,6 +42,7 @@ class HaproxyRestartIT {
   private final HttpBackEnd first = HttpBackEnd.start("web1", "127.0.0.1");
   private final HttpBackEnd second = HttpBackEnd.start("web2", "127.0.0.2");
   private final Path folder;
+  private int drainSeconds = 8;
 
   HaproxyRestartIT(@TempDir Path folder) throws IOException {
     this.folder = folder;
@@ -134,6 +135,32 @@ class HaproxyRestartIT {
   }
 
   @Test
+  void stickyRequestsAreNotCutByShutdownSessions() throws Exception {
+    assertRefusedWithoutHarm(start("on-marked-down shutdown-sessions", ""), "on-marked-down");
+  }
+
+  @Test
+  @Tag("full")
+  void stickyRequestsAreNotCutByOptionPersist() throws Exception {
+    assertRefusedWithoutHarm(start("", "    option persist\n"), "option persist");
+  }
+
+  private void assertRefusedWithoutHarm(RealHaproxy haproxy, String option) throws Exception {
+    drainSeconds = 4;
+    CompletableFuture<String> slow = slowRequest();
+    Elb elb = elb(haproxy);
+
+    CompletableFuture<Report> restart =
+        CompletableFuture.supplyAsync(() -> elb.whileOut(first::close));
+    await(() -> !sticky("/").get().equals("web1") || restart.isDone());
+
+    assertThat(restart.get().message()).contains("nothing was restarted", option);
+    assertThat(haproxy.ask("show stat")).doesNotContain("DRAIN", "MAINT");
+    first.letGo();
+    assertThat(slow.get()).isEqualTo("web1");
+  }
+
+  @Test
   void abandonedDrainEndsNoSession() throws Exception {
     RealHaproxy haproxy = start("check inter 1h on-marked-down shutdown-sessions", "");
     LoadBalancer balancer = balancer(haproxy, "web", "web1");
@@ -196,9 +223,9 @@ class HaproxyRestartIT {
             state-dir: state
             dns: {zone: example.com}
             elb: {load-balancers: ["%s"], quorum: 1/2, poll: 100ms, flag-file: flag,
-                  drain-timeout: 8s, register-timeout: 300ms}
+                  drain-timeout: %ds, register-timeout: 300ms}
             """
-                .formatted(haproxy.id("web")));
+                .formatted(haproxy.id("web"), drainSeconds));
     Ec2Cluster cluster =
         Ec2Cluster.builder()
             .configuration(file)

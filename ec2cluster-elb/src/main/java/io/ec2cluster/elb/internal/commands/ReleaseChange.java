@@ -1,0 +1,22 @@
+package io.ec2cluster.elb.internal.commands;
+
+/** What a roll or a rollback adds to the restart of an instance. */
+interface ReleaseChange {
+  ReleaseChange NONE = new ReleaseChange() {};
+
+  /** Precedes the description of the restart. */
+  default String description() {
+    return "";
+  }
+
+  /** Whether the restart is no longer wanted. Asked until the service is touched. */
+  default boolean isCancelled() {
+    return false;
+  }
+
+  /** Called once the instance is drained. A failure counts as one of the restart. */
+  default void beforeRestart() throws InterruptedException {}
+
+  /** Called when the restart has succeeded. */
+  default void completed() {}
+}

@@ -1,0 +1,126 @@
+package io.ec2cluster.elb.internal.commands;
+
+import io.ec2cluster.Outcome;
+import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The commands that a roll runs on the instances. Safe for use by several threads. */
+final class RollRemote {
+  private static final List<String> HEALTH = List.of("elb", "health");
+  private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(4);
+
+  private final OperationContext context;
+  private final String service;
+  private final Optional<String> roll;
+  private final Map<String, Member> members;
+  private final Duration timeout;
+  private final Set<String> broken = ConcurrentHashMap.newKeySet();
+  private final Set<String> held = ConcurrentHashMap.newKeySet();
+  private final Set<String> withoutProbe = ConcurrentHashMap.newKeySet();
+
+  RollRemote(
+      OperationContext context,
+      String service,
+      Optional<String> roll,
+      Map<String, Member> members,
+      Duration timeout) {
+    this.context = context;
+    this.service = service;
+    this.roll = roll;
+    this.members = Map.copyOf(members);
+    this.timeout = timeout;
+  }
+
+  /**
+   * Whether the instance itself reported that its last command failed. A refusal or a lost
+   * connection says nothing about a release.
+   */
+  boolean isBroken(String instance) {
+    return broken.contains(instance);
+  }
+
+  /** Whether a flag file has kept the instance from being restarted. */
+  boolean isHeld(String instance) {
+    return held.contains(instance);
+  }
+
+  boolean reaches(String instance) {
+    return members.containsKey(instance);
+  }
+
+  String describeRestart(String instance) {
+    return "Run on " + members.get(instance) + ": " + String.join(" ", command("restart"));
+  }
+
+  void restart(String instance) throws InterruptedException {
+    CommandResult result = change(instance, command("restart"));
+    // The exit code is 0 in that case too.
+    if (says(result, RestartCommand.HELD)) {
+      held.add(instance);
+    }
+  }
+
+  void rollBack(String instance) throws InterruptedException {
+    change(instance, command("rollback"));
+  }
+
+  /** Why the instance's health command fails; empty if it passes, or there is none. */
+  Optional<String> findFault(String instance) throws InterruptedException {
+    if (context.settings(ElbSettings.class).health().isEmpty() || withoutProbe.contains(instance)) {
+      return Optional.empty();
+    }
+    OtherNode node = node(instance);
+    CommandResult result = node.run(HEALTH, HEALTH_TIMEOUT);
+    if (result.exitCode() == HealthCommand.UNHEALTHY) {
+      return Optional.of(result.output().strip());
+    }
+    if (result.exitCode() == Outcome.BAD_USAGE.exitCode()) {
+      withoutProbe.add(instance);
+      context
+          .progress()
+          .note(
+              "Warning: only the load balancers watch %s, which has an earlier ec2cluster or no elb.health"
+                  .formatted(instance));
+    } else {
+      node.require(result, HEALTH);
+    }
+    return Optional.empty();
+  }
+
+  private List<String> command(String name) {
+    List<String> command = new ArrayList<>(List.of("elb", name, service));
+    roll.ifPresent(id -> command.addAll(List.of("--roll", id)));
+    return command;
+  }
+
+  private CommandResult change(String instance, List<String> command) throws InterruptedException {
+    broken.remove(instance);
+    OtherNode node = node(instance);
+    CommandResult result = node.run(command, timeout);
+    boolean notBack =
+        result.exitCode() == Outcome.NOT_REACHED.exitCode()
+            && !says(result, RestartCommand.NO_TURN);
+    if (notBack || result.exitCode() == Outcome.ENVIRONMENT_FAILED.exitCode()) {
+      broken.add(instance);
+    }
+    node.require(result, command);
+    return result;
+  }
+
+  private OtherNode node(String instance) {
+    return OtherNode.of(context, Optional.ofNullable(members.get(instance)).orElseThrow());
+  }
+
+  private static boolean says(CommandResult result, String text) {
+    return result.output().contains(text) || result.errors().contains(text);
+  }
+}

@@ -1,0 +1,191 @@
+package io.ec2cluster.elb.internal.commands;
+
+import com.google.common.collect.Sets;
+import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.Time;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.roll.RollJournal;
+import io.ec2cluster.elb.roll.RollBook;
+import io.ec2cluster.elb.roll.RollRecord;
+import io.ec2cluster.elb.roll.Rolling;
+import io.ec2cluster.spi.Action;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Carries out the steps of a roll, and decides what follows a failure. For use by one thread. */
+final class RollRun implements Rolling.Guard {
+  private final RollBook book;
+  private final RollJournal journal;
+  private final RollRemote remote;
+  private final HealthWatch health;
+  private final Rolling rolling;
+  private final Time time;
+  private final RollJournal.State initial;
+  private final boolean fresh;
+  private final int parallel;
+  private final Map<String, String> fallen = new TreeMap<>();
+  private boolean ended;
+
+  RollRun(
+      RollBook book,
+      RollJournal journal,
+      RollRecord record,
+      RollJournal.State state,
+      RollRemote remote,
+      HealthWatch health,
+      int parallel,
+      Time time) {
+    this.book = book;
+    this.journal = journal;
+    this.remote = remote;
+    this.health = health;
+    this.parallel = parallel;
+    this.time = time;
+    this.initial = state;
+    this.fresh = FleetRollback.touched(record, state).isEmpty();
+    this.rolling = new Rolling(book, record, remote::restart, this);
+  }
+
+  /** Writes both records, which stops any other process that works on this roll. */
+  void begin() throws InterruptedException {
+    book.write(rolling.record());
+    journal.write(initial);
+  }
+
+  void end() throws InterruptedException {
+    book.end();
+    ended = true;
+    journal.end();
+  }
+
+  /**
+   * Restarts the first instance that no flag file holds, alone. If it refuses, nothing was touched
+   * anywhere, and the roll ends as if it had not begun.
+   */
+  void restartCanary(List<String> order, StepContext step) throws InterruptedException {
+    guarded(
+        1,
+        step,
+        unused -> {
+          try {
+            for (String instance : order) {
+              rolling.restart(List.of(instance), 1, 1, step);
+              if (!remote.isHeld(instance)) {
+                return;
+              }
+            }
+          } catch (UsageException | RefusedException refused) {
+            if (fresh && rolling.record().done().isEmpty()) {
+              end();
+            }
+            throw refused;
+          }
+        });
+  }
+
+  void restartOthers(List<String> others, int failures, StepContext step)
+      throws InterruptedException {
+    List<String> left =
+        others.stream().filter(id -> !rolling.record().done().contains(id)).toList();
+    guarded(failures, step, unused -> rolling.restart(left, parallel, failures, step));
+  }
+
+  void watchRestarted(Duration duration, int failures, StepContext step)
+      throws InterruptedException {
+    guarded(failures, step, unused -> rolling.watch(duration, step));
+  }
+
+  /** Rolls back and ends the roll. Returns a summary. */
+  String rollBack(StepContext step) throws InterruptedException {
+    journal.write(journal.state().rollingBack(time.now().getEpochSecond()));
+    try {
+      List<String> back =
+          new FleetRollback(book, journal, rolling.record(), remote, health).run(parallel, step);
+      return "rolled back: " + (back.isEmpty() ? "none" : String.join(", ", back));
+    } catch (InterruptedException | Ec2ClusterException unfinished) {
+      step.note("the rollback is unfinished: continue it with " + command("--rollback"));
+      throw unfinished;
+    }
+  }
+
+  /** Rolls back if the action fails and this many instances have shown the release to be bad. */
+  private void guarded(int failures, StepContext step, Action action) throws InterruptedException {
+    try {
+      action.run(step);
+    } catch (InterruptedException | InterruptedOperationException interrupted) {
+      noteWayOn(step);
+      throw interrupted;
+    } catch (Ec2ClusterException failure) {
+      List<String> faults = faults();
+      if (initial.id().isEmpty() || faults.size() < failures) {
+        noteWayOn(step);
+        throw failure;
+      }
+      String why = "the release was stopped, because " + String.join(" and ", faults);
+      step.progress(why);
+      throw new EnvironmentException(why + "; " + rollBack(step), failure);
+    }
+  }
+
+  private List<String> faults() {
+    List<String> faults = new ArrayList<>();
+    fallen.forEach((id, why) -> faults.add("%s did not stay healthy (%s)".formatted(id, why)));
+    rolling.record().failed().stream()
+        .filter(remote::isBroken)
+        .forEach(id -> faults.add("the restart failed on " + id));
+    return faults;
+  }
+
+  private void noteWayOn(StepContext step) {
+    if (!ended) {
+      step.note(
+          "nothing was rolled back from here. While the roll is unfinished, %s continues it, %s"
+              .formatted(
+                  command("--resume"),
+                  initial.id().isPresent()
+                      ? command("--rollback") + " undoes it"
+                      : command("--anew") + " restarts all instances, as another release needs"));
+    }
+  }
+
+  private String command(String option) {
+    return "'ec2cluster elb roll %s %s'".formatted(rolling.record().service(), option);
+  }
+
+  @Override
+  public void begins(String instance) throws InterruptedException {
+    journal.write(journal.state().with(instance));
+  }
+
+  @Override
+  public void ended(String instance) throws InterruptedException {
+    // Even if this restart was called off, an earlier run's may have changed the instance.
+    if (!initial.pending().contains(instance) || rolling.record().done().contains(instance)) {
+      journal.write(journal.state().without(instance));
+    }
+  }
+
+  @Override
+  public void stops() throws InterruptedException {
+    journal.write(journal.state().stoppedAt(time.now().getEpochSecond()));
+  }
+
+  @Override
+  public Map<String, String> watch(Set<String> done, Duration duration, StepContext step)
+      throws InterruptedException {
+    Map<String, String> found =
+        health.watch(
+            Sets.filter(done, id -> remote.reaches(id) && !remote.isHeld(id)), duration, step);
+    fallen.putAll(found);
+    return found;
+  }
+}

@@ -1,0 +1,66 @@
+package io.ec2cluster.elb.internal.commands;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.elb.internal.roll.RollJournal;
+import io.ec2cluster.elb.restart.Post;
+import io.ec2cluster.spi.OperationContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * This instance's part in a roll. It learns from the journal that the roll has stopped, because
+ * ending {@code ssh} does not end the command behind it.
+ *
+ * @param journal that of the roll which waits for this restart, if there is one
+ * @param note empty if the roll has no rollback
+ */
+record RollShare(Optional<RollJournal> journal, Optional<ReleaseNote> note)
+    implements ReleaseChange {
+  /** A restart that begins this long after the stop is a user's, not a late one of the roll. */
+  private static final Duration LATEST_START = Duration.ofMinutes(1);
+
+  static RollShare of(
+      OperationContext context, RestartFactory factory, List<Post> posts, Optional<String> roll) {
+    if (roll.isPresent()) {
+      RollbackCommand.requireCommand(factory.settings());
+    }
+    Optional<ReleaseNote> note = roll.map(id -> new ReleaseNote(context, roll));
+    for (Post post : posts) {
+      RollJournal journal = factory.journal(post.balancer().id());
+      if (journal
+          .read()
+          .filter(state -> state.id().equals(roll))
+          .filter(state -> roll.isPresent() || awaits(state, post.balancer().self(), factory.now()))
+          .isPresent()) {
+        return new RollShare(Optional.of(journal), note);
+      }
+    }
+    if (roll.isPresent()) {
+      throw new RefusedException(
+          "--roll: found no roll %s under way in this instance's load balancers: nothing was restarted. It has ended, or elb.load-balancers differs between the instances"
+              .formatted(roll.get()));
+    }
+    return new RollShare(Optional.empty(), note);
+  }
+
+  private static boolean awaits(RollJournal.State state, String self, long now) {
+    return state.pending().contains(self)
+        && (state.stopped() == 0 || now - state.stopped() < LATEST_START.toSeconds());
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return journal.flatMap(RollJournal::read).filter(state -> state.stopped() > 0).isPresent();
+  }
+
+  @Override
+  public void beforeRestart() {
+    note.ifPresent(own -> own.write(ReleaseNote.Stage.CHANGING));
+  }
+
+  @Override
+  public void completed() {
+    note.ifPresent(own -> own.write(ReleaseNote.Stage.CHANGED));
+  }
+}

@@ -1,0 +1,220 @@
+package io.ec2cluster.elb.internal.demo;
+
+import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
+import io.ec2cluster.demo.DemoCluster;
+import io.ec2cluster.demo.DemoNode;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The files and processes of the demo's services and of their HAProxy. */
+final class DemoFleet {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final String HAPROXY_FILE = "haproxy.cfg";
+
+  /** Marks the process of a service with its node's directory. */
+  private static final String MARK = "-Dec2cluster.demo=";
+
+  private final OperationContext context;
+  private final DemoCluster cluster;
+  private final Path haproxy;
+
+  DemoFleet(OperationContext context, DemoCluster cluster, Path haproxy) {
+    this.context = context;
+    this.cluster = cluster;
+    this.haproxy = haproxy;
+  }
+
+  String name(DemoNode node) {
+    return "web" + (cluster.nodes().indexOf(node) + 1);
+  }
+
+  /** Starts the services with a release, then HAProxy. Returns the address for clients. */
+  InetSocketAddress start(String release) throws InterruptedException {
+    // Stands in for ssh, which gets the host, "ec2cluster" and the arguments.
+    write(file("remote.sh"), "host=$1\nshift 2\nexec sh \"${0%/*}/$host.sh\" \"$@\"\n");
+    for (DemoNode node : cluster.nodes()) {
+      configure(node);
+      write(node.directory().resolve("release"), release);
+      run(restart(node));
+    }
+    for (DemoNode node : cluster.nodes()) {
+      context
+          .progress()
+          .await(name(node) + " to answer", START_TIMEOUT, () -> ask(node).succeeded());
+    }
+    InetSocketAddress front =
+        new InetSocketAddress(cluster.nodes().get(0).address(), cluster.freePort());
+    write(file(HAPROXY_FILE), haproxyConfiguration(front));
+    run(List.of(haproxy.toString(), "-D", "-f", file(HAPROXY_FILE).toString()));
+    return front;
+  }
+
+  /** Puts a release on every node's disk. It runs after the next restart. */
+  void stage(String release, String previous) {
+    for (DemoNode node : cluster.nodes()) {
+      write(node.directory().resolve("previous"), previous);
+      write(node.directory().resolve("release"), release);
+    }
+  }
+
+  /** Asks a service directly. */
+  Clients.Result ask(DemoNode node) {
+    return Clients.request(new InetSocketAddress(node.address(), node.port()));
+  }
+
+  /** Ends a node's commands and its service, and HAProxy. */
+  static void kill(DemoNode node, Time time) throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(time, STOP_TIMEOUT, "");
+    for (List<ProcessHandle> left = processes(node); !left.isEmpty(); left = processes(node)) {
+      if (limit.isOver()) {
+        throw new EnvironmentException(
+            "processes %s of %s are still there after SIGKILL: stop the demo again"
+                .formatted(left, node.id()));
+      }
+      left.forEach(ProcessHandle::destroyForcibly);
+      time.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private static List<ProcessHandle> processes(DemoNode node) {
+    return ProcessHandle.allProcesses().filter(process -> belongsTo(node, process)).toList();
+  }
+
+  private static boolean belongsTo(DemoNode node, ProcessHandle process) {
+    List<String> arguments = List.of(process.info().arguments().orElse(new String[0]));
+    return Stream.of(
+            List.of(MARK + node.directory()),
+            restart(node).subList(1, 3),
+            List.of("--config", node.configFile().toString()),
+            List.of("-D", "-f", node.directory().resolveSibling(HAPROXY_FILE).toString()))
+        .anyMatch(words -> Collections.indexOfSubList(arguments, words) >= 0);
+  }
+
+  private static List<String> restart(DemoNode node) {
+    return List.of("sh", "-e", node.directory().resolve("restart.sh").toString());
+  }
+
+  private void configure(DemoNode node) {
+    Path directory = node.directory();
+    cluster.configure(
+        node,
+        ImmutableMap.of(
+            "load-balancers",
+            List.of("haproxy/web@" + file("haproxy.sock")),
+            "service-manager",
+            restart(node),
+            "rollback",
+            List.of("cp", directory + "/previous", directory + "/release"),
+            "poll",
+            "200ms",
+            "register-timeout",
+            "30s",
+            "flag-file",
+            directory + "/hold"));
+    write(
+        node.configFile(),
+        "remote: [sh, '%s']\n".formatted(file("remote.sh").toString().replace("'", "''")),
+        StandardOpenOption.APPEND);
+    write(file(node.address() + ".sh"), "exec " + cluster.commandLine(node) + " \"$@\"\n");
+    write(
+        directory.resolve("restart.sh"),
+        """
+        cd "${0%%/*}"
+        [ ! -e pid ] || kill -KILL "$(cat pid)" || true
+        %s </dev/null >>service.log 2>&1 &
+        echo $! >pid
+        """
+            .formatted(
+                service(node).stream().map(DemoFleet::quote).collect(Collectors.joining(" "))));
+  }
+
+  private List<String> service(DemoNode node) {
+    Path classes =
+        Path.of(
+            URI.create(
+                WebService.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+    return List.of(
+        Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+        MARK + node.directory(),
+        "-Xmx32m",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-XX:-UsePerfData",
+        "-cp",
+        classes.toString(),
+        WebService.class.getName(),
+        name(node),
+        node.address(),
+        Integer.toString(node.port()),
+        "release");
+  }
+
+  private String haproxyConfiguration(InetSocketAddress front) {
+    return """
+        global
+            maxconn 200
+            stats socket %s mode 600 level admin
+        listen web
+            bind %s:%d
+            mode http
+            balance roundrobin
+            # Retries would hide a restart that refuses connections.
+            retries 0
+            timeout connect 5s
+            timeout client 30s
+            timeout server 30s
+            timeout check 5s
+            option httpchk GET /health
+            default-server check inter 100ms fall 2 rise 2
+        """
+            .formatted(
+                quote(file("haproxy.sock").toString()), front.getHostString(), front.getPort())
+        + cluster.nodes().stream()
+            .map(node -> "    server " + name(node) + " " + node.endpoint() + "\n")
+            .collect(Collectors.joining());
+  }
+
+  private Path file(String name) {
+    return cluster.directory().resolve(name);
+  }
+
+  private void run(List<String> command) throws InterruptedException {
+    CommandResult result = context.commands().run(Command.of(command));
+    if (!result.succeeded()) {
+      throw new EnvironmentException(
+          "'%s' exited with code %d: %s"
+              .formatted(String.join(" ", command), result.exitCode(), result.lastWords(5)));
+    }
+  }
+
+  private static void write(Path file, String text, StandardOpenOption... options) {
+    try {
+      Files.writeString(file, text, options);
+    } catch (IOException failure) {
+      throw OwnedFiles.failed("writing", file, failure);
+    }
+  }
+
+  /** Quotes a word for the shell, and for HAProxy, which has the same rules. */
+  private static String quote(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+}

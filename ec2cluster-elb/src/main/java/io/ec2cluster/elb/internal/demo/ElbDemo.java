@@ -1,0 +1,51 @@
+package io.ec2cluster.elb.internal.demo;
+
+import io.ec2cluster.demo.DemoCluster;
+import io.ec2cluster.demo.DemoNode;
+import io.ec2cluster.demo.DemoPlay;
+import io.ec2cluster.demo.DemoShow;
+import io.ec2cluster.host.Machine;
+import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The demonstration: a good and a bad release of real services behind a real HAProxy. */
+public final class ElbDemo implements DemoPlay {
+  private static final int NODES = 3;
+  private final Machine machine;
+  private final Map<String, String> environment;
+
+  /** The demonstration on a machine, whose environment variables may say where caches are. */
+  public ElbDemo(Machine machine, Map<String, String> environment) {
+    this.machine = machine;
+    this.environment = Map.copyOf(environment);
+  }
+
+  @Override
+  public String id() {
+    return "elb";
+  }
+
+  @Override
+  public String summary() {
+    return "three real services behind HAProxy get a good release under load, then a bad one that is rolled back";
+  }
+
+  @Override
+  public int nodes() {
+    return NODES;
+  }
+
+  @Override
+  public Function<DemoCluster, DemoShow> prepare(OperationContext context, boolean fetch)
+      throws InterruptedException {
+    Path haproxy = new HaproxyPackage().find(context, machine, environment, fetch);
+    return cluster -> new DemoScenario(context, cluster, new DemoFleet(context, cluster, haproxy));
+  }
+
+  @Override
+  public void stop(OperationContext context, DemoNode node) throws InterruptedException {
+    DemoFleet.kill(node, context.time());
+  }
+}

@@ -1,0 +1,60 @@
+package io.ec2cluster.elb.internal.demo;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The demo's service, which answers with its name and release. It runs in a process of its own,
+ * with nothing but the JDK.
+ */
+public final class WebService {
+  /** This release starts well and breaks under load, as one with a leak does. */
+  static final String BAD_RELEASE = "v3";
+
+  static final int REQUESTS_UNTIL_BROKEN = 150;
+
+  /** Long enough that a restart without a drain would always cut requests. */
+  private static final Duration WORK = Duration.ofMillis(100);
+
+  private final String name;
+  private final String release;
+  private final AtomicInteger served = new AtomicInteger();
+
+  private WebService(String name, String release) {
+    this.name = name;
+    this.release = release;
+  }
+
+  /** Takes the name, the address, the port and the file that names the release. */
+  public static void main(String[] arguments) throws IOException {
+    WebService service =
+        new WebService(arguments[0], Files.readString(Path.of(arguments[3])).strip());
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(arguments[1], Integer.parseInt(arguments[2])), 0);
+    server.createContext("/", service::answer);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.start();
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    if (!exchange.getRequestURI().getPath().equals("/health")) {
+      LockSupport.parkNanos(WORK.toNanos());
+      served.incrementAndGet();
+    }
+    boolean broken = release.equals(BAD_RELEASE) && served.get() > REQUESTS_UNTIL_BROKEN;
+    byte[] body = (name + " " + release + "\n").getBytes(StandardCharsets.UTF_8);
+    try (exchange) {
+      exchange.sendResponseHeaders(broken ? 500 : 200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.ec2cluster.elb.restart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.coordination.RecordStore;
+import io.ec2cluster.elb.balancer.Membership;
+import io.ec2cluster.elb.balancer.Target;
+import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.ledger.Ledger;
+import io.ec2cluster.elb.ledger.LedgerBook;
+import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.FakeRecordTable;
+import io.ec2cluster.testing.FakeTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HealthWatchTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Membership CANARY = Membership.of("i-1", 80);
+  private final FakeTime time = new FakeTime();
+  private final FakeBalancer balancer = new FakeBalancer("web");
+  private final LedgerBook book =
+      new LedgerBook(
+          new RecordStore(new FakeRecordTable(), time, new Random(1)),
+          balancer.id().ledger(),
+          1000);
+  private HealthWatch.Probe probe = instance -> Optional.empty();
+
+  @Test
+  void failureInTheLastSecondsCounts() throws InterruptedException {
+    failsBetween(58, 60);
+
+    assertThat(watch()).containsOnlyKeys("i-1");
+  }
+
+  @Test
+  void answerFromBeforeTheRestartEndedDoesNotCountAndShortensNothing() throws InterruptedException {
+    failsBetween(0, 11);
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed()).isGreaterThanOrEqualTo(MINUTE.plusSeconds(10));
+  }
+
+  @Test
+  void canaryThatSomebodyElseRestartsNeitherFailsNorPasses() throws InterruptedException {
+    failsBetween(0, 1000);
+    book.write(book.read(), Ledger.empty().takeTurn("i-1", 1, 1));
+
+    assertThatThrownBy(this::watch).isInstanceOf(DeadlineException.class);
+  }
+
+  @Test
+  void canaryThatCannotBeAskedNeitherFailsNorPasses() {
+    balancer.add("i-1", 80);
+    probe =
+        instance -> {
+          throw new EnvironmentException("no route");
+        };
+
+    assertThatThrownBy(this::watch)
+        .isInstanceOf(DeadlineException.class)
+        .hasMessageContaining("no route");
+  }
+
+  private void failsBetween(int from, int to) {
+    balancer.alsoListed =
+        () -> {
+          long now = time.elapsed().toSeconds();
+          return List.of(
+              new Target(
+                  "i-1",
+                  CANARY,
+                  from <= now && now < to ? Target.State.OUT_OF_SERVICE : Target.State.IN_SERVICE,
+                  ""));
+        };
+  }
+
+  private Map<String, String> watch() throws InterruptedException {
+    return new HealthWatch(
+            List.of(new Post(balancer, book)),
+            probe,
+            Duration.ofSeconds(5),
+            MINUTE.multipliedBy(5),
+            time)
+        .watch(Set.of("i-1"), MINUTE, FakeOperationContext.builder().build().progress());
+  }
+}
