@@ -1,5 +1,7 @@
 package io.ec2cluster.cli;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.cli.internal.completion.Shell;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandSpecs;
@@ -8,6 +10,7 @@ import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.tls.CertificateOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +101,7 @@ final class CommandTree {
     branches.add(AgentCommand.branch(core));
     branches.addAll(coordinationCommands());
     branches.addAll(migrationCommands());
+    branches.addAll(certificateCommands());
     DemoCommand.branch(core).ifPresent(branches::add);
     branches.add(new LazyCommand(COMPLETION, COMPLETION_SUMMARY, this::completionCommand));
     core.catalog().entries().forEach(entry -> branches.add(engine(entry.module())));
@@ -151,6 +155,27 @@ final class CommandTree {
                         .toList(),
                     operation -> new OperationCommand(core, Optional.of(module.id()), operation)))
         .orElseGet(List::of);
+  }
+
+  /** The authority is the same for every engine. A renewal applies to the configured one. */
+  private List<LazyCommand> certificateCommands() {
+    for (EngineCatalog.Entry entry : core.catalog().entries()) {
+      List<Operation<?>> operations =
+          entry.module().operations().stream()
+              .filter(one -> one.id().startsWith("certificates "))
+              .toList();
+      if (!operations.isEmpty()) {
+        return LazyCommand.of(
+            operations,
+            operation ->
+                new OperationCommand(
+                    core,
+                    Optional.of(entry.module().id())
+                        .filter(any -> operation.id().equals(CertificateOperations.AUTHORITY)),
+                    operation));
+      }
+    }
+    return List.of();
   }
 
   /** The commands of the first engine that can migrate. They apply to the configured engine. */

@@ -93,6 +93,9 @@ final class ManualExamples {
               "coordination",
               of("ec2cluster coordination create", "Create the shared table; once per account."))
           .putAll(
+              "certificates",
+              of("ec2cluster certificates authority", "Print what clients should trust."))
+          .putAll(
               "migrate",
               of("ec2cluster migrate status", "Show the progress, and what would stop a switch."),
               of("ec2cluster migrate switch", "Let this cluster take over from the source."))

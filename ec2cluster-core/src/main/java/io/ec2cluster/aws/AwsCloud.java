@@ -24,12 +24,14 @@ import io.ec2cluster.spi.Fencing;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Presence;
 import io.ec2cluster.spi.RemoteShell;
+import io.ec2cluster.spi.SharedSecret;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -62,6 +64,7 @@ public final class AwsCloud implements Cloud {
   private final SsmCommands remoteCommands;
   private final RemoteShell shell;
   private final SsmParameters parameters;
+  private final Map<PasswordReference, SharedSecret> secrets = new ConcurrentHashMap<>();
 
   private AwsCloud(Builder builder) {
     settings = builder.settings;
@@ -156,6 +159,19 @@ public final class AwsCloud implements Cloud {
   @Override
   public Optional<Secret> secret(PasswordReference reference) {
     return parameters.find(reference);
+  }
+
+  /**
+   * Needs {@code secretsmanager:GetSecretValue} and {@code PutSecretValue}, and {@code
+   * CreateSecret} if the secret is missing.
+   */
+  @Override
+  public SharedSecret sharedSecret(PasswordReference reference) {
+    return secrets.computeIfAbsent(
+        reference,
+        any ->
+            AwsLibraries.<SharedSecret>using(
+                () -> new SecretsManagerSecret(reference, clients, retry)));
   }
 
   /**

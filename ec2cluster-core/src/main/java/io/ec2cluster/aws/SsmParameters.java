@@ -1,19 +1,14 @@
 package io.ec2cluster.aws;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
-import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.metadata.InstanceMetadata;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.GetParameterRequest;
 import software.amazon.awssdk.services.ssm.model.ParameterNotFoundException;
@@ -28,8 +23,6 @@ final class SsmParameters {
       Pattern.compile(
           "arn:[a-z-]{1,20}:secretsmanager:([a-z0-9-]{1,30}):([0-9]{12}):secret:([^:]{1,512})-[A-Za-z0-9]{6}(|:AWSPREVIOUS)");
 
-  private static final Duration LIMIT = Duration.ofSeconds(8);
-
   private final Supplier<SsmClient> client;
   private final AwsRetry retry;
   private final Supplier<InstanceMetadata> metadata;
@@ -40,24 +33,8 @@ final class SsmParameters {
     this.retry = retry;
   }
 
-  /** A thread that reads a socket ignores interrupts, and a takeover must not wait for it. */
   Optional<Secret> find(PasswordReference reference) {
-    FutureTask<Optional<Secret>> answer = new FutureTask<>(() -> read(reference));
-    Thread thread = new Thread(answer, "reading " + reference);
-    thread.setDaemon(true);
-    thread.start();
-    try {
-      return answer.get();
-    } catch (InterruptedException interrupted) {
-      answer.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException(
-          "interrupted while reading " + reference, interrupted);
-    } catch (ExecutionException failed) {
-      throw failed.getCause() instanceof RuntimeException known
-          ? known
-          : new IllegalStateException("reading " + reference + " failed", failed);
-    }
+    return SecretRequest.send("reading " + reference, () -> read(reference));
   }
 
   private Optional<Secret> read(PasswordReference reference) {
@@ -70,17 +47,14 @@ final class SsmParameters {
     try {
       return Optional.ofNullable(
               retry
-                  .runWithin(LIMIT, call, left -> ssm.getParameter(request(name, left)))
+                  .runWithin(
+                      SecretRequest.LIMIT, call, left -> ssm.getParameter(request(name, left)))
                   .parameter()
                   .value())
           .map(Secret::of);
     } catch (EnvironmentException failed) {
       if (failed.getCause() instanceof ParameterNotFoundException) {
         return Optional.empty();
-      }
-      if (failed.getCause() instanceof AwsServiceException answer
-          && !AwsFailure.isTransient(answer)) {
-        throw new UsageException(String.valueOf(failed.getMessage()), failed);
       }
       throw failed;
     }

@@ -72,7 +72,9 @@ public record ClusterSettings(
             "where the configuration that all members share is stored: s3://BUCKET/PREFIX, or a folder")
         Optional<String> clusterConfig,
     @Setting("file with the shared configuration that counts while that store is empty")
-        Optional<Path> clusterConfigInitial) {
+        Optional<Path> clusterConfigInitial,
+    @Setting("gives the cluster its own certificate authority, and each node a certificate")
+        Optional<CertificateSettings> certificates) {
   private static final Pattern LABEL =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
@@ -261,6 +263,60 @@ public record ClusterSettings(
         failoverLag,
         backup,
         Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Settings without a certificate authority. */
+  public ClusterSettings(
+      Optional<String> cluster,
+      Optional<String> engine,
+      CloudKind cloud,
+      Optional<Path> localDir,
+      Optional<Path> stateDir,
+      TemplateSyntax templateSyntax,
+      Duration roleDeadline,
+      Aws aws,
+      Dns dns,
+      Coordination coordination,
+      Hooks hooks,
+      List<ScheduledJob> schedule,
+      ScheduleForm scheduleAs,
+      List<String> remote,
+      List<String> remoteProgram,
+      RejoinPolicy rejoin,
+      Synchronous synchronous,
+      AgentSettings agent,
+      FailoverPolicy failover,
+      Duration failoverAfter,
+      DataSize failoverLag,
+      BackupSettings backup,
+      Optional<String> clusterConfig,
+      Optional<Path> clusterConfigInitial) {
+    this(
+        cluster,
+        engine,
+        cloud,
+        localDir,
+        stateDir,
+        templateSyntax,
+        roleDeadline,
+        aws,
+        dns,
+        coordination,
+        hooks,
+        schedule,
+        scheduleAs,
+        remote,
+        remoteProgram,
+        rejoin,
+        synchronous,
+        agent,
+        failover,
+        failoverAfter,
+        failoverLag,
+        backup,
+        clusterConfig,
+        clusterConfigInitial,
         Optional.empty());
   }
 
@@ -671,6 +727,36 @@ public record ClusterSettings(
     return copy(stateDir, coordination, hooks, schedule, scheduleAs, agent, failover, newBackup);
   }
 
+  /** A copy with a certificate authority. */
+  public ClusterSettings with(CertificateSettings newCertificates) {
+    return new ClusterSettings(
+        cluster,
+        engine,
+        cloud,
+        localDir,
+        stateDir,
+        templateSyntax,
+        roleDeadline,
+        aws,
+        dns,
+        coordination,
+        hooks,
+        schedule,
+        scheduleAs,
+        remote,
+        remoteProgram,
+        rejoin,
+        synchronous,
+        agent,
+        failover,
+        failoverAfter,
+        failoverLag,
+        backup,
+        clusterConfig,
+        clusterConfigInitial,
+        Optional.of(newCertificates));
+  }
+
   /** A copy with jobs that run on the primary. */
   public ClusterSettings withSchedule(List<ScheduledJob> jobs, ScheduleForm form) {
     return copy(stateDir, coordination, hooks, jobs, form);
@@ -718,6 +804,7 @@ public record ClusterSettings(
         failoverLag,
         newBackup,
         clusterConfig,
-        clusterConfigInitial);
+        clusterConfigInitial,
+        certificates);
   }
 }

@@ -3,13 +3,11 @@ package io.ec2cluster.local;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.config.TextFile;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
@@ -22,8 +20,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Presence;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import io.ec2cluster.spi.SharedSecret;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +38,6 @@ import java.util.function.Supplier;
  * <p>Safe for use by several threads and any number of processes of the machine.
  */
 public final class LocalCloud implements Cloud {
-  private static final int LARGEST_SECRET = 1 << 16;
 
   private final LocalDirectory instances;
   private final LocalHostedZone zone;
@@ -164,19 +160,17 @@ public final class LocalCloud implements Cloud {
   /** Reads the file {@code ssm/NAME} or {@code secretsmanager/NAME}, which the user writes. */
   @Override
   public Optional<Secret> secret(PasswordReference reference) {
+    return sharedSecret(reference).find();
+  }
+
+  @Override
+  public SharedSecret sharedSecret(PasswordReference reference) {
     Path file =
         instances
             .path()
             .resolveSibling(reference.isInSecretsManager() ? "secretsmanager" : "ssm")
             .resolve(CharMatcher.is('/').trimLeadingFrom(reference.name()));
-    try {
-      return Optional.of(Secret.of(TextFile.read(file, LARGEST_SECRET)));
-    } catch (NoSuchFileException missing) {
-      return Optional.empty();
-    } catch (IOException unreadable) {
-      throw new EnvironmentException(
-          "cannot read " + file + ": " + TextFile.reason(unreadable), unreadable);
-    }
+    return new SecretFile(file);
   }
 
   /** Checks that the directory is writable. */

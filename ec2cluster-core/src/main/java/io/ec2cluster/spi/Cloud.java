@@ -125,6 +125,16 @@ public interface Cloud extends AutoCloseable {
   }
 
   /**
+   * A secret that the nodes may write once. Sends no request yet.
+   *
+   * @throws io.ec2cluster.UsageException if the back end keeps none
+   */
+  default SharedSecret sharedSecret(PasswordReference reference) {
+    throw new UsageException(
+        "the back end '" + id() + "' keeps no secrets; expected one that does: aws or local");
+  }
+
+  /**
    * What {@code doctor} checks in this back end in addition to metadata, zone and records, which it
    * checks in every back end. Empty by default.
    */

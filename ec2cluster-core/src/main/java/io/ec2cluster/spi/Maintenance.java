@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.role.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** What {@code reload} and {@code restart} need from an engine on this node. */
@@ -120,5 +121,10 @@ public interface Maintenance {
   /** Like {@link #slots}, but asks a member over the network. */
   default List<Slot> slotsOf(Member primary) {
     return List.of();
+  }
+
+  /** The server's certificate from the cluster's authority, if it has one. None by default. */
+  default Optional<ServerCertificate> certificate() {
+    return Optional.empty();
   }
 }

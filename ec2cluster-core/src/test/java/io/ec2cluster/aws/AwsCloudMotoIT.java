@@ -14,16 +14,14 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.SharedSecret;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Tag;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.ParameterType;
 
@@ -122,34 +121,12 @@ class AwsCloudMotoIT {
   }
 
   @Test
-  void passwordsAreReadFromParameterStoreAndThroughItFromSecretsManager(MotoServer moto)
-      throws Exception {
+  void passwordsAreReadFromParameterStoreAndThroughItFromSecretsManager() {
     clients
         .regional("SSM", SsmClient.builder())
         .putParameter(
             request -> request.name("/db/app").type(ParameterType.SECURE_STRING).value("s3cret"));
-    // No module has a client of Secrets Manager. moto finds service and region in the credential's
-    // scope.
-    HttpRequest create =
-        HttpRequest.newBuilder(URI.create(moto.environment(REGION).get("AWS_ENDPOINT_URL")))
-            .header(
-                "Authorization",
-                "AWS4-HMAC-SHA256 Credential=test/20260101/"
-                    + REGION
-                    + "/secretsmanager/aws4_request, SignedHeaders=host, Signature=0")
-            .header("X-Amz-Target", "secretsmanager.CreateSecret")
-            .header("Content-Type", "application/x-amz-json-1.1")
-            .POST(
-                HttpRequest.BodyPublishers.ofString(
-                    "{\"Name\": \"db/app\", \"SecretString\": \"other\"}"))
-            .build();
-    assertThat(
-            HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .build()
-                .send(create, HttpResponse.BodyHandlers.ofString())
-                .statusCode())
-        .isEqualTo(200);
+    secretsManager().createSecret(request -> request.name("db/app").secretString("other"));
 
     assertThat(cloud.secret(PasswordReference.parse("ssm:/db/app"))).contains(Secret.of("s3cret"));
     String arn = "secretsmanager:arn:aws:secretsmanager:" + REGION + ":%s:secret:db/app-AbC123";
@@ -160,6 +137,28 @@ class AwsCloudMotoIT {
         .contains(Secret.of("other"));
     assertThat(cloud.secret(PasswordReference.parse("ssm:/db/none"))).isEmpty();
     assertThat(cloud.secret(PasswordReference.parse("secretsmanager:none"))).isEmpty();
+  }
+
+  private SecretsManagerClient secretsManager() {
+    return clients.regional("Secrets Manager", SecretsManagerClient.builder());
+  }
+
+  @Test
+  void firstProposalWinsInAMissingSecretAnEmptyOneAndOneOfAnotherRegion() {
+    secretsManager().createSecret(request -> request.name(self + "/empty"));
+    String abroad =
+        clients
+            .regional("Secrets Manager", SecretsManagerClient.builder(), "us-east-2", "test")
+            .createSecret(request -> request.name(self + "/abroad"))
+            .arn();
+
+    for (String id : List.of(self + "/missing", self + "/empty", abroad)) {
+      SharedSecret secret = cloud.sharedSecret(PasswordReference.parse("secretsmanager:" + id));
+      assertThat(secret.find()).as(id).isEmpty();
+      secret.propose(Secret.of("first"));
+      secret.propose(Secret.of("second"));
+      assertThat(secret.find()).as(id).contains(Secret.of("first"));
+    }
   }
 
   @Test

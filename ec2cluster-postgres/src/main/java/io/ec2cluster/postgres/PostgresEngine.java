@@ -17,6 +17,7 @@ import io.ec2cluster.postgres.internal.migration.MigrationOperations;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
+import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
 import io.ec2cluster.role.Role;
@@ -28,7 +29,9 @@ import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.tls.CertificateOperations;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -82,6 +85,8 @@ public final class PostgresEngine implements RoleEngine {
         List.of(
             RoleDemo.operation(new PostgresDemo(machine, System.getenv())),
             PasswordRotations.operation((context, none) -> refreshPasswords(context)),
+            CertificateOperations.authority(),
+            CertificateOperations.renew(context -> new ClusterCertificate(server(context)).find()),
             new Change<>(
                 "slots prune",
                 "Drop the replication slots of members that are gone",
@@ -96,10 +101,15 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public List<Task> tasks(OperationContext context) {
-    return List.of(
+    List<Task> tasks = new ArrayList<>();
+    tasks.add(
         Task.of("slots prune", new SlotsPruneOptions(SLOT_GRACE), PRUNE_INTERVAL)
-            .whileIn(Role.PRIMARY),
-        PasswordRotations.task());
+            .whileIn(Role.PRIMARY));
+    tasks.add(PasswordRotations.task());
+    if (ClusterCertificate.isWanted(context.settings(), context.settings(PostgresSettings.class))) {
+      tasks.add(CertificateOperations.task());
+    }
+    return tasks;
   }
 
   @Override
@@ -125,7 +135,11 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public List<String> warnings(ClusterSettings cluster, Record own) {
-    return Durability.warnings(((PostgresSettings) own).settings(), cluster.synchronous());
+    PostgresSettings settings = (PostgresSettings) own;
+    return Stream.concat(
+            Durability.warnings(settings.settings(), cluster.synchronous()).stream(),
+            ClusterCertificate.warnings(cluster, settings).stream())
+        .toList();
   }
 
   @Override

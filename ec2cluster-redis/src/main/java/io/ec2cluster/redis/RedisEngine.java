@@ -11,11 +11,12 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.ReservedConnection;
-import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
+import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.RedisChangeEffects;
 import io.ec2cluster.redis.internal.server.RedisSharedKeys;
+import io.ec2cluster.redis.internal.server.RenewedContext;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.PasswordRefresh;
 import io.ec2cluster.spi.Backups;
@@ -25,8 +26,11 @@ import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.tls.CertificateOperations;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -68,12 +72,20 @@ public final class RedisEngine implements RoleEngine {
   public List<Operation<?>> operations() {
     return List.of(
         RoleDemo.operation(new RedisDemo(machine, System.getenv())),
-        PasswordRotations.operation((context, none) -> refreshPasswords(context)));
+        PasswordRotations.operation((context, none) -> refreshPasswords(context)),
+        CertificateOperations.authority(),
+        CertificateOperations.renew(
+            context ->
+                new ClusterCertificate(
+                        RedisNode.server(context, context.settings(RedisSettings.class), machine))
+                    .find()));
   }
 
   @Override
   public List<Task> tasks(OperationContext context) {
-    return List.of(PasswordRotations.task());
+    return ClusterCertificate.isWanted(context.settings(), context.settings(RedisSettings.class))
+        ? List.of(PasswordRotations.task(), CertificateOperations.task())
+        : List.of(PasswordRotations.task());
   }
 
   private Plan refreshPasswords(OperationContext context) {
@@ -83,7 +95,13 @@ public final class RedisEngine implements RoleEngine {
 
   @Override
   public List<String> warnings(ClusterSettings cluster, Record own) {
-    return WriteSafety.warnings((RedisSettings) own);
+    RedisSettings settings = (RedisSettings) own;
+    return Stream.concat(
+            WriteSafety.warnings(settings).stream(),
+            CertificateOperations.overriddenBy(
+                "redis.tls-cert-file", settings.tlsCertFile().isPresent(), cluster)
+                .stream())
+        .toList();
   }
 
   @Override
@@ -141,7 +159,11 @@ public final class RedisEngine implements RoleEngine {
             context, Suppliers.memoize(() -> RedisNode.server(context, settings, machine))));
   }
 
-  private SSLContext tls(OperationContext context, RedisSettings settings) {
-    return new Tls(settings, RedisNode.server(context, settings, machine).conf()).ofListener();
+  private Supplier<SSLContext> tls(OperationContext context, RedisSettings settings) {
+    Server server = RedisNode.server(context, settings, machine);
+    RenewedContext renewed = new RenewedContext(server, () -> server.tls().ofListener());
+    // Unusable files show at the agent's start, and not at the first client.
+    SSLContext unused = renewed.get();
+    return renewed;
   }
 }

@@ -8,11 +8,11 @@ import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.doctor.ListeningPort;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.redis.internal.backup.SnapshotBackups;
-import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.connection.TlsInspection;
 import io.ec2cluster.redis.internal.format.RedisLayout;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
+import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.Server;
@@ -45,16 +45,22 @@ final class RedisInspections {
   List<Inspection> all() {
     List<Inspection> all = new ArrayList<>(ofServer());
     all.add(Inspection.of("settings", "", server, PROGRAM, here -> () -> settings(here)));
-    if (context.settings(RedisSettings.class).tls()) {
+    if (ClusterCertificate.isWanted(context.settings(), context.settings(RedisSettings.class))) {
+      all.add(
+          Inspection.of(
+              "certificates",
+              "check certificates.authority",
+              server,
+              PROGRAM,
+              here -> new ClusterCertificate(here).find().orElseThrow()::finding));
+    } else if (context.settings(RedisSettings.class).tls()) {
       all.add(
           Inspection.of(
               "certificates",
               TlsInspection.FIX,
               server,
               PROGRAM,
-              here ->
-                  new TlsInspection(new Tls(here.settings(), here.conf()), context.time().now())
-                      ::inspect));
+              here -> new TlsInspection(here.tls(), context.time().now())::inspect));
     }
     if (context.settings().backup().to().isPresent()) {
       all.add(

@@ -11,6 +11,7 @@ import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
 import io.ec2cluster.redis.internal.server.ClientCommand;
+import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.LayoutFinder;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
@@ -64,7 +65,13 @@ final class RedisNode implements EngineNode {
 
   /** Makes the server of this node and finds its layout now. */
   static Server server(OperationContext context, RedisSettings settings, Machine machine) {
-    return new Server(context, settings, machine, new LayoutFinder(settings, machine).find());
+    return new Server(
+        context,
+        settings,
+        machine,
+        new LayoutFinder(
+                settings, machine, ClusterCertificate.usesTls(context.settings(), settings))
+            .find());
   }
 
   @Override

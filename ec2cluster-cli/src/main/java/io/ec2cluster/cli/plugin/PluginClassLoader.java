@@ -34,7 +34,8 @@ final class PluginClassLoader extends URLClassLoader {
           "io.ec2cluster.role",
           "io.ec2cluster.script",
           "io.ec2cluster.spi",
-          "io.ec2cluster.testing");
+          "io.ec2cluster.testing",
+          "io.ec2cluster.tls");
 
   private static final Set<String> SHARED_LIBRARIES =
       ImmutableSet.of(

@@ -19,6 +19,7 @@ import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Presence;
 import io.ec2cluster.spi.RemoteShell;
+import io.ec2cluster.spi.SharedSecret;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -198,6 +199,11 @@ public final class RoutedCloud implements Cloud {
   @Override
   public List<Inspection> inspections() {
     return backEnd.inspections();
+  }
+
+  @Override
+  public SharedSecret sharedSecret(PasswordReference reference) {
+    return backEnd.sharedSecret(reference);
   }
 
   @Override

@@ -30,10 +30,12 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Rejoining;
+import io.ec2cluster.spi.ServerCertificate;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -103,6 +105,12 @@ final class InitPlan {
       throw new RefusedException(refuse.reason());
     }
     Plan.Builder plan = Plan.builder();
+    if (context.settings().certificates().isPresent()) {
+      node.maintenance()
+          .flatMap(Maintenance::certificate)
+          .map(ServerCertificate::provision)
+          .ifPresent(plan::step);
+    }
     if (verdict instanceof Verdict.Follow follow) {
       decide(new Decision.Lost(follow.primary()));
       planReplica(plan);

@@ -24,14 +24,24 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
   /** What the groups of commands are about, which their operations do not declare. */
   private static final ImmutableMap<String, String> TOPICS =
       ImmutableMap.of(
-          "lease", "The role record, which says who is the primary",
-          "failover", "Automatic failover; alone, the same as 'failover show'",
-          "pool", "The replicas that clients are sent to",
-          "data", "Old data that was moved aside",
-          "volumes", "The EBS volumes of former nodes",
-          "backup", "The cluster's backups",
-          "coordination", "The DynamoDB table",
-          "migrate", "Upgrade to a new major version, or move in from another Postgres");
+          "lease",
+          "The role record, which says who is the primary",
+          "failover",
+          "Automatic failover; alone, the same as 'failover show'",
+          "pool",
+          "The replicas that clients are sent to",
+          "data",
+          "Old data that was moved aside",
+          "volumes",
+          "The EBS volumes of former nodes",
+          "backup",
+          "The cluster's backups",
+          "certificates",
+          "The cluster's own certificate authority",
+          "coordination",
+          "The DynamoDB table",
+          "migrate",
+          "Upgrade to a new major version, or move in from another Postgres");
 
   /** A command of the program itself, without its own options. */
   public static LazyCommand leaf(String name, String summary, Action action) {

@@ -50,6 +50,7 @@ public final class AwsLibraries {
           "dynamodb",
           "ec2",
           "s3",
+          "secretsmanager",
           "ssm",
           "sts",
           "autoscaling",

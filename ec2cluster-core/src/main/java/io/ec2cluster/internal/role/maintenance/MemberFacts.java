@@ -22,6 +22,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.ServerCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +56,8 @@ public record MemberFacts(
     List<String> slots,
     List<String> unapplied,
     List<String> overridden,
-    Optional<Shared> shared) {
+    Optional<Shared> shared,
+    ServerCertificate.Health certificate) {
   private static final int HASH_LENGTH = 6;
   private static final int KEY_LENGTH = 16;
   private static final int LONGEST_FAILURE = 500;
@@ -127,7 +129,8 @@ public record MemberFacts(
             .flatMap(engine -> engine.overridden().stream())
             .sorted()
             .toList(),
-        NodeCopy.state(context).map(copy -> Shared.of(copy, context.settings().cloud())));
+        NodeCopy.state(context).map(copy -> Shared.of(copy, context.settings().cloud())),
+        MemberCertificates.own(context, node));
   }
 
   /** A package has replaced the file (proc(5), /proc/pid/exe). */
@@ -199,7 +202,11 @@ public record MemberFacts(
                     new Shared(
                         Optional.ofNullable(Longs.tryParse(version)),
                         Optional.ofNullable(fields.get("config-failure")),
-                        Optional.ofNullable(fields.get("config-initial")))));
+                        Optional.ofNullable(fields.get("config-initial")))),
+        new ServerCertificate.Health(
+            Optional.ofNullable(fields.get("tls-issuer")),
+            QueryString.words(fields, "tls-trusted"),
+            Optional.ofNullable(fields.get("tls-problem"))));
   }
 
   String text() {
@@ -210,6 +217,11 @@ public record MemberFacts(
           own.failure().ifPresent(why -> fields.put("config-failure", why));
           own.initial().ifPresent(text -> fields.put("config-initial", text));
         });
+    certificate.issuer().ifPresent(issuer -> fields.put("tls-issuer", issuer));
+    certificate.problem().ifPresent(problem -> fields.put("tls-problem", problem));
+    if (!certificate.trusted().isEmpty()) {
+      fields.put("tls-trusted", String.join(" ", certificate.trusted()));
+    }
     if (!slots.isEmpty()) {
       fields.put("slots", String.join(" ", slots));
     }

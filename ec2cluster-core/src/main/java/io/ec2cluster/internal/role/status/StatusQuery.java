@@ -9,6 +9,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.role.maintenance.MemberCertificates;
 import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
@@ -127,6 +128,7 @@ public final class StatusQuery {
                 obstacle(probe, view).stream(),
                 backups.problems().stream(),
                 MemberFacts.problems(facts).stream(),
+                MemberCertificates.problems(context, node, self, facts).stream(),
                 StorageStatus.problem(lease, context.time().now()).stream(),
                 FailoverReadiness.problem(context, view.record()).stream())
             .flatMap(found -> found)

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Outcome;
+import io.ec2cluster.spi.ServerCertificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The records of planned work, as other versions and other writers may leave them. */
@@ -42,7 +44,8 @@ class StoredFormatsTest {
             List.of(),
             List.of(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            ServerCertificate.Health.NONE);
     MemberFacts fresh = MemberFacts.parse("version=15.9&settings=jit%3Daa%26work_mem%3Dbb");
     assertThat(MemberFacts.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
         .containsExactly(
@@ -84,6 +87,26 @@ class StoredFormatsTest {
   }
 
   @Test
+  void membersWithoutTheOthersAuthorityAreProblems() {
+    Function<String, ServerCertificate.Health> stored =
+        text -> MemberFacts.parse(MemberFacts.parse(text).text()).certificate();
+    ServerCertificate.Health first = stored.apply("tls-issuer=a&tls-trusted=a+b");
+
+    assertThat(
+            MemberCertificates.problems(
+                Map.of("i-1", first, "i-2", stored.apply("tls-issuer=b&tls-trusted=a+b"))))
+        .isEmpty();
+    for (String other : List.of("", "tls-issuer=c&tls-trusted=a+c")) {
+      assertThat(MemberCertificates.problems(Map.of("i-1", first, "i-2", stored.apply(other))))
+          .singleElement()
+          .asString()
+          .startsWith("i-2: it has no certificate from the authority of i-1");
+    }
+    assertThat(MemberCertificates.problems(Map.of("i-1", stored.apply("tls-problem=why"))))
+        .containsExactly("i-1: why");
+  }
+
+  @Test
   void aMemberThatRunsWithOtherSettingsThanItsFileIsNamed() {
     MemberFacts facts =
         new MemberFacts(
@@ -94,7 +117,8 @@ class StoredFormatsTest {
             List.of(),
             List.of("hba", "jit"),
             List.of("work_mem"),
-            Optional.empty());
+            Optional.empty(),
+            ServerCertificate.Health.NONE);
 
     assertThat(MemberFacts.notices(Map.of("i-1", MemberFacts.parse(facts.text()))))
         .satisfiesExactly(

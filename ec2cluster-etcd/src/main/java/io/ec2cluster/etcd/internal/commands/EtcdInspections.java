@@ -1,5 +1,7 @@
 package io.ec2cluster.etcd.internal.commands;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.doctor.DiskSpace;
@@ -16,6 +18,7 @@ import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
+import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
@@ -92,6 +95,14 @@ public final class EtcdInspections {
               factory::address,
               "metadata",
               address -> () -> certificates(settings.tls().get())));
+    }
+    ClusterCertificate issued = new ClusterCertificate(context);
+    if (issued.isWanted()) {
+      all.add(
+          new Inspection(
+              "certificates",
+              "check certificates.authority",
+              () -> issued.find().orElseThrow().finding()));
     }
     if (settings.zone().isPresent()) {
       all.add(new Inspection("zone of records", "check etcd.zone", this::zone));

@@ -10,6 +10,7 @@ import io.ec2cluster.etcd.records.RecordsOwner;
 import io.ec2cluster.etcd.records.RecordsReport;
 import io.ec2cluster.etcd.records.RecordsZone;
 import io.ec2cluster.spi.OperationContext;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -72,5 +73,10 @@ public final class DnsRecords {
   /** The present state of the records. */
   public RecordsReport report(Optional<Published> published) {
     return RecordsReport.of(names, owner, zone, published);
+  }
+
+  /** The names that lead to a member: that of the cluster, and those directly below it. */
+  List<String> hostNames() {
+    return List.of(names.top().text(), "*." + names.top().text());
   }
 }

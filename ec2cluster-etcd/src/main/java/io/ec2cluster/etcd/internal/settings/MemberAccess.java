@@ -20,11 +20,13 @@ public final class MemberAccess {
   private final Time time;
   private final Consumer<String> reporter;
   private final EtcdSettings settings;
+  private final ClusterCertificate certificate;
 
   public MemberAccess(OperationContext context, EtcdSettings settings) {
     this.time = context.time();
     this.reporter = message -> context.progress().progress(message);
     this.settings = settings;
+    this.certificate = new ClusterCertificate(context);
   }
 
   /**
@@ -42,7 +44,10 @@ public final class MemberAccess {
    * @throws UsageException if certificates or keys cannot be used
    */
   public Clients open(Optional<String> self) {
-    GatewayLink link = settings.tls().map(tls -> link(tls, self)).orElseGet(this::plain);
+    GatewayLink link =
+        certificate.isWanted()
+            ? GatewayLink.over(new TrustingContext(certificate.authorities()))
+            : settings.tls().map(tls -> link(tls, self)).orElseGet(this::plain);
     Optional<GatewayLogin.User> user =
         settings.auth().map(auth -> new GatewayLogin.User(auth.user(), auth.password()));
     GatewayLogin login = GatewayLogin.of(user, time, reporter);
@@ -52,10 +57,10 @@ public final class MemberAccess {
 
   /** The context with which a member calls another's peer port; empty without TLS. */
   public Supplier<Optional<SSLContext>> peerContext() {
-    if (settings.tls().isEmpty()) {
+    if (!certificate.usesTls()) {
       return Optional::empty;
     }
-    TlsSettings tls = settings.tls().get();
+    TlsSettings tls = certificate.tls().orElseThrow();
     TlsSettings peer =
         new TlsSettings(
             tls.peerCert().orElse(tls.cert()),

@@ -6,6 +6,7 @@ import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -43,9 +44,20 @@ public final class ReplicationConnection implements AutoCloseable {
    * @param user role with the REPLICATION attribute
    * @param password the role's password, if it has one
    * @param sslmode libpq's sslmode
+   * @param sslrootcert the authorities by which the server is verified; else the driver's default
    */
   public record Address(
-      String host, int port, String user, Optional<Secret> password, Optional<String> sslmode) {
+      String host,
+      int port,
+      String user,
+      Optional<Secret> password,
+      Optional<String> sslmode,
+      Optional<Path> sslrootcert) {
+    public Address(
+        String host, int port, String user, Optional<Secret> password, Optional<String> sslmode) {
+      this(host, port, user, password, sslmode, Optional.empty());
+    }
+
     @Override
     public String toString() {
       return host + ":" + port;

@@ -105,6 +105,9 @@ public final class ServerConnection implements AutoCloseable {
     PGProperty.USER.set(properties, address.user());
     address.password().ifPresent(secret -> PGProperty.PASSWORD.set(properties, secret.reveal()));
     address.sslmode().ifPresent(mode -> PGProperty.SSL_MODE.set(properties, mode));
+    address
+        .sslrootcert()
+        .ifPresent(file -> PGProperty.SSL_ROOT_CERT.set(properties, file.toString()));
     PGProperty.CONNECT_TIMEOUT.set(properties, seconds);
     PGProperty.LOGIN_TIMEOUT.set(properties, seconds);
     PGProperty.SOCKET_TIMEOUT.set(properties, seconds);

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.format.Conninfo;
+import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ final class SourceConninfo {
       parameters.put("passfile", server.layout().passFile().toString());
     }
     server.settings().sslmode().ifPresent(mode -> parameters.put("sslmode", mode));
+    new ClusterCertificate(server)
+        .rootCertificate()
+        .ifPresent(file -> parameters.put("sslrootcert", file.toString()));
     return new Conninfo(parameters);
   }
 }

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.format.RecoverySettings;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
+import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.PrimaryLocation;
@@ -171,6 +172,9 @@ public final class StandbyConfig {
       parameters.put("passfile", server.layout().passFile().toString());
     }
     server.settings().sslmode().ifPresent(mode -> parameters.put("sslmode", mode));
+    new ClusterCertificate(server)
+        .rootCertificate()
+        .ifPresent(file -> parameters.put("sslrootcert", file.toString()));
     parameters.put("application_name", server.instanceId());
     parameters.put("connect_timeout", CONNECT_SECONDS);
     if (several) {

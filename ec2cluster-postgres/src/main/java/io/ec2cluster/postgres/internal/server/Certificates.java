@@ -7,6 +7,7 @@ import io.ec2cluster.doctor.CertificatePair;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.tls.NodeCertificate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,6 +53,7 @@ public final class Certificates {
     // Documentation, "Connections and Authentication", "SSL".
     settings.putAll(Map.of("ssl_cert_file", "server.crt", "ssl_key_file", "server.key"));
     settings.putAll(server.config().userValues());
+    settings.putAll(new ClusterCertificate(server).settings());
     settings.putAll(server.settings().settings());
   }
 
@@ -71,6 +73,12 @@ public final class Certificates {
 
   /** A running server would go on with the old files, and not start again. */
   public void requireUsable() throws InterruptedException {
+    ClusterCertificate issued = new ClusterCertificate(server);
+    if (issued.find().isPresent() && Files.notExists(issued.folder().pair())) {
+      // A reload gets the certificate first, and comes here again.
+      return;
+    }
+
     requireReadable();
     for (Path key : files("ssl_key_file")) {
       requirePrivate(key);
@@ -158,6 +166,13 @@ public final class Certificates {
 
   /** For {@code doctor}: the certificates that have expired, or soon will. */
   public Finding finding() {
+    return new ClusterCertificate(server)
+        .find()
+        .map(NodeCertificate::finding)
+        .orElseGet(this::findingOfFiles);
+  }
+
+  private Finding findingOfFiles() {
     List<String> endings = new ArrayList<>();
     for (Path file : files("ssl_cert_file", "ssl_ca_file")) {
       try (InputStream text =

@@ -182,7 +182,8 @@ public final class Server {
         port,
         as.map(PassFile.Login::user).orElse(settings.replicationUser()),
         as.map(PassFile.Login::password),
-        settings.sslmode());
+        settings.sslmode(),
+        new ClusterCertificate(this).rootCertificate());
   }
 
   /** Connects once. */

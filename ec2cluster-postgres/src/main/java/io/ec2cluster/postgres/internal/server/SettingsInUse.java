@@ -100,6 +100,7 @@ public final class SettingsInUse {
   /** The settings of both roles that the configuration asks for. */
   public Map<String, String> configured() {
     Map<String, String> values = server.serverSettings().of(server.config().userValues());
+    values.putAll(new ClusterCertificate(server).settings());
     values.putAll(server.sizedSettings());
     values.putAll(new ArchiveCommands(server).serverSettings());
     return values;

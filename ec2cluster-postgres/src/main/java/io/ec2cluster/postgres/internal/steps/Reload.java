@@ -22,6 +22,7 @@ import io.ec2cluster.postgres.internal.replication.ReplicationNeeds;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Certificates;
+import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
@@ -35,8 +36,10 @@ import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Reply;
+import io.ec2cluster.spi.ServerCertificate;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.tls.NodeCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -177,6 +180,11 @@ public final class Reload implements Maintenance {
   @Override
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
     server.inUse().use(SettingsInUse.Source.RELOADED);
+    Optional<NodeCertificate> certificate = new ClusterCertificate(server).find();
+    if (certificate.isPresent()) {
+      certificate.get().renewIfPossible(step);
+      new Certificates(server).requireUsable();
+    }
     Map<Path, String> before = new LinkedHashMap<>();
     Stream.of(server.config().owned(), server.layout().passFile())
         .filter(Files::exists)
@@ -333,5 +341,10 @@ public final class Reload implements Maintenance {
   @Override
   public List<Slot> slotsOf(Member primary) {
     return new ForeignSlots(server).of(primary);
+  }
+
+  @Override
+  public Optional<ServerCertificate> certificate() {
+    return new ClusterCertificate(server).find().map(ServerCertificate.class::cast);
   }
 }

@@ -8,6 +8,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
+import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerControl;
 import io.ec2cluster.postgres.internal.server.ServerSettings;
@@ -86,6 +87,7 @@ public final class StartSteps {
   }
 
   private void startAsWritten(StepContext step) throws InterruptedException {
+    new ClusterCertificate(server).provide(step);
     WalReserve reserve = new WalReserve(server);
     Optional<String> full = reserve.release(step);
     try {

@@ -5,6 +5,9 @@ import io.ec2cluster.config.TextFile;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
+import io.ec2cluster.tls.CertificateFolder;
+import io.ec2cluster.tls.ClusterAuthority;
+import io.ec2cluster.tls.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,23 +17,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -51,20 +50,41 @@ public final class Tls {
 
   private final RedisSettings settings;
   private final RedisConf conf;
+  private final Optional<Issued> issued;
+
+  /** The files from the cluster's authority, which a new node does not have yet. */
+  public record Issued(CertificateFolder folder, ClusterAuthority authority) {
+    /**
+     * The certificates of this node's own server are trusted as they are, so that the agent can
+     * watch it and give it a new one even if they have expired.
+     */
+    private List<X509Certificate> trusted() {
+      List<X509Certificate> kept =
+          Stream.of(folder.authorities(), folder.pair(), folder.pending())
+              .flatMap(file -> new Pem(OwnedFiles.read(file)).certificates().stream())
+              .toList();
+      return kept.isEmpty() ? authority.certificates() : kept;
+    }
+
+    private boolean hasPair() {
+      Pem pair = new Pem(OwnedFiles.read(folder.pair()));
+      return pair.key().isPresent() && !pair.certificates().isEmpty();
+    }
+  }
 
   public Tls(RedisSettings settings, RedisConf conf) {
+    this(settings, conf, Optional.empty());
+  }
+
+  public Tls(RedisSettings settings, RedisConf conf, Optional<Issued> issued) {
+    this.issued = issued;
     this.settings = settings;
     this.conf = conf;
   }
 
-  /** The factory for TLS sockets; empty if connections do not use TLS. */
-  public Optional<SSLSocketFactory> sockets() {
-    return settings.tls() ? Optional.of(context().getSocketFactory()) : Optional.empty();
-  }
-
   /** The TLS options for redis-cli; empty if connections do not use TLS. */
   public List<String> ofClient() {
-    if (!settings.tls()) {
+    if (!settings.tls() && issued.isEmpty()) {
       return List.of();
     }
     List<String> arguments = new ArrayList<>(List.of("--tls"));
@@ -84,12 +104,15 @@ public final class Tls {
     return context();
   }
 
-  private SSLContext context() {
+  /** For connections to servers. Reads the files. */
+  public SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(own(certificate(), key()), new char[0]);
+      keys.init(
+          issued.stream().allMatch(Issued::hasPair) ? own(certificate(), key()) : empty(),
+          new char[0]);
       context.init(keys.getKeyManagers(), trust().getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException unusable) {
@@ -100,8 +123,10 @@ public final class Tls {
   private TrustManagerFactory trust() throws IOException, GeneralSecurityException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    if (authorities().isPresent()) {
-      trust.init(trusted(authorities().get()));
+    if (issued.isPresent()) {
+      trust.init(trusted(issued.get().trusted()));
+    } else if (authorities().isPresent()) {
+      trust.init(trusted(certificates(authorities().get())));
     } else {
       // The machine's own authorities.
       trust.init((KeyStore) null);
@@ -111,17 +136,21 @@ public final class Tls {
 
   /** The authorities whose certificates are trusted; empty for the machine's own authorities. */
   Optional<Path> authorities() {
-    return file(settings.tlsCaFile(), "tls-ca-cert-file");
+    return file(
+        issued.map(files -> files.folder().authorities()).or(settings::tlsCaFile),
+        "tls-ca-cert-file");
   }
 
   /** The server's certificate, with the chain that leads to the authority. */
   Optional<Path> certificate() {
-    return file(settings.tlsCertFile(), "tls-cert-file");
+    return file(
+        issued.map(files -> files.folder().pair()).or(settings::tlsCertFile), "tls-cert-file");
   }
 
   /** The private key of the certificate. */
   Optional<Path> key() {
-    return file(settings.tlsKeyFile(), "tls-key-file");
+    return file(
+        issued.map(files -> files.folder().pair()).or(settings::tlsKeyFile), "tls-key-file");
   }
 
   /**
@@ -189,10 +218,11 @@ public final class Tls {
                 .map(file -> conf.rights().readable(file, directive)));
   }
 
-  private static KeyStore trusted(Path file) throws IOException, GeneralSecurityException {
+  private static KeyStore trusted(Collection<? extends Certificate> certificates)
+      throws IOException, GeneralSecurityException {
     KeyStore store = empty();
     int number = 0;
-    for (Certificate certificate : certificates(file)) {
+    for (Certificate certificate : certificates) {
       store.setCertificateEntry("authority" + number++, certificate);
     }
     return store;
@@ -216,6 +246,13 @@ public final class Tls {
 
   private static Collection<? extends Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
+    // The library stumbles over a key in the same file.
+    try (InputStream in = pem(file)) {
+      Pem both = new Pem(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
+      if (both.key().isPresent() && !both.certificates().isEmpty()) {
+        return both.certificates();
+      }
+    }
     try (InputStream in = pem(file)) {
       Collection<? extends Certificate> found =
           CertificateFactory.getInstance("X.509").generateCertificates(in);
@@ -236,36 +273,10 @@ public final class Tls {
   }
 
   private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    String text = text(file);
-    String body = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
-    PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decoded(file, body));
-    for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
-      Optional<PrivateKey> key = find(algorithm, encoded);
-      if (key.isPresent()) {
-        return key.get();
-      }
-    }
-    throw new GeneralSecurityException(file + " holds no private key in the form PKCS #8");
-  }
-
-  /**
-   * The key's file holds its algorithm, but the library must be told, so each algorithm is tried.
-   */
-  private static Optional<PrivateKey> find(String algorithm, PKCS8EncodedKeySpec encoded)
-      throws GeneralSecurityException {
-    try {
-      return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(encoded));
-    } catch (InvalidKeySpecException another) {
-      return Optional.empty();
-    }
-  }
-
-  private static byte[] decoded(Path file, String body) throws GeneralSecurityException {
-    try {
-      return Base64.getDecoder().decode(body);
-    } catch (IllegalArgumentException noBase64) {
-      throw new GeneralSecurityException(file + " is no PEM file", noBase64);
-    }
+    return new Pem(text(file))
+        .key()
+        .orElseThrow(
+            () -> new GeneralSecurityException(file + " holds no private key in the form PKCS #8"));
   }
 
   private static String text(Path file) throws IOException {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * The check of {@code doctor} for the certificates that ec2cluster and the server use. Host names
@@ -28,7 +29,7 @@ public final class TlsInspection {
 
   public Finding inspect() {
     // Loads the files as for a connection to a server.
-    boolean unused = tls.sockets().isPresent();
+    SSLContext unused = tls.context();
     Optional<Path> certificate = tls.certificate();
     Optional<Path> key = tls.key();
     return certificate.isPresent() && key.isPresent()

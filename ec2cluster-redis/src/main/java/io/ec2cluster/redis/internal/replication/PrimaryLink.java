@@ -46,7 +46,7 @@ public final class PrimaryLink {
       throw new DeadlineException(
           late.getMessage()
               + " (redis.start-timeout"
-              + (server.settings().tls()
+              + (server.usesTls()
                   ? "; asked over TLS, which a server without it leaves unanswered: redis.tls"
                   : "")
               + "); "

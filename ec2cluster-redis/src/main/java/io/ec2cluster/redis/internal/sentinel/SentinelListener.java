@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ public final class SentinelListener implements AutoCloseable {
   private final TopologyReader reader;
   private final SubscriberDismissal dismissal;
   private final Optional<Secret> password;
-  private final Optional<SSLContext> tls;
+  private final Optional<Supplier<SSLContext>> tls;
   private final Subscription changes;
   private final Thread thread = new Thread(this::run, "ec2cluster-sentinel");
 
@@ -59,7 +60,7 @@ public final class SentinelListener implements AutoCloseable {
   private SentinelListener(
       OperationContext context,
       RedisSettings.Sentinel settings,
-      Optional<SSLContext> tls,
+      Optional<Supplier<SSLContext>> tls,
       ClusterView view)
       throws IOException {
     this.reader = new TopologyReader(context, settings, view);
@@ -91,7 +92,7 @@ public final class SentinelListener implements AutoCloseable {
   public static SentinelListener open(
       OperationContext context,
       RedisSettings.Sentinel settings,
-      Optional<SSLContext> tls,
+      Optional<Supplier<SSLContext>> tls,
       ClusterView view) {
     try {
       SentinelListener listener = new SentinelListener(context, settings, tls, view);
@@ -160,7 +161,8 @@ public final class SentinelListener implements AutoCloseable {
       // Finds subscribers whose machines are gone, and keeps firewalls from forgetting the others.
       channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
-      ClientConnection link = new ClientConnection(channel, tls.map(SSLContext::createSSLEngine));
+      ClientConnection link =
+          new ClientConnection(channel, tls.map(context -> context.get().createSSLEngine()));
       sessions.put(
           channel.configureBlocking(false).register(selector, SelectionKey.OP_READ),
           new SentinelCommands(link, password, topology, this::hasRoomForSubscriber));

@@ -1,6 +1,5 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.redis.internal.connection.Tls;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +25,7 @@ public final class ClientCommand {
                 server.serverSettings().ownHost(),
                 "-p",
                 String.valueOf(server.layout().port())));
-    arguments.addAll(new Tls(server.settings(), server.conf()).ofClient());
+    arguments.addAll(server.tls().ofClient());
     if (!server.settings().adminUser().equals("default")) {
       arguments.addAll(List.of("--user", server.settings().adminUser()));
     }

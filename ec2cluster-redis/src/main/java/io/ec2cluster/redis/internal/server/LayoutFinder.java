@@ -37,8 +37,14 @@ public final class LayoutFinder {
 
   private final RedisSettings settings;
   private final Machine machine;
+  private final boolean tls;
 
   public LayoutFinder(RedisSettings settings, Machine machine) {
+    this(settings, machine, settings.tls());
+  }
+
+  public LayoutFinder(RedisSettings settings, Machine machine, boolean tls) {
+    this.tls = tls;
     this.settings = settings;
     this.machine = machine;
   }
@@ -195,7 +201,7 @@ public final class LayoutFinder {
   private int port(RedisConf conf) {
     return settings
         .port()
-        .or(() -> conf.value(settings.tls() ? "tls-port" : "port").flatMap(LayoutFinder::number))
+        .or(() -> conf.value(tls ? "tls-port" : "port").flatMap(LayoutFinder::number))
         .filter(port -> port > 0)
         .orElse(DEFAULT_PORT);
   }

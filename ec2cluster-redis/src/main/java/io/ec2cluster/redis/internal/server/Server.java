@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.RecordSet;
@@ -26,7 +27,9 @@ import io.ec2cluster.redis.internal.format.ShutdownRecord;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Reply;
+import io.ec2cluster.tls.ClusterAuthority;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
@@ -37,7 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /**
  * The server on this node: its layout and the parts that work on it. Each operation makes its own.
@@ -60,11 +64,7 @@ public final class Server {
   private final Credentials access;
   private final SettingsInUse inUse = new SettingsInUse(this);
 
-  /**
-   * Made once, so that the files are read only once and later handshakes are short (RFC 8446, 2.2).
-   */
-  private final Supplier<Optional<SSLSocketFactory>> tls;
-
+  private final Supplier<SSLContext> tlsContext;
   private final Predicate<Path> writable;
   private final Supplier<List<Member>> pool =
       Suppliers.memoizeWithExpiration(this::readPool, 30, TimeUnit.SECONDS);
@@ -99,7 +99,7 @@ public final class Server {
         new ServerProcesses(layout.directory(), layout.program(), pidFile(), files.rights());
     this.passwords = new Passwords(context);
     this.access = new Credentials(settings, machine, passwords, login::find);
-    this.tls = Suppliers.memoize(() -> new Tls(settings, conf()).sockets());
+    this.tlsContext = new RenewedContext(this, () -> tls().context());
   }
 
   public OperationContext context() {
@@ -232,7 +232,7 @@ public final class Server {
   private ServerConnection openNew() throws ServerException {
     String host = serverSettings().ownHost();
     try {
-      return openOwn(host);
+      return openOwn(address(host, layout.port()));
     } catch (ServerException failure) {
       if (failure.kind() != Kind.SILENT
           || host.equals(LOOPBACK)
@@ -240,13 +240,29 @@ public final class Server {
           || new SaveDetector(this).process().isPresent()) {
         throw failure;
       }
-      return openOwn(LOOPBACK);
+      return openOwn(atLoopback(failure));
     }
   }
 
+  /**
+   * A server that does not listen at the node's address yet has none of our settings, such as TLS.
+   */
+  private Address atLoopback(ServerException atOwnAddress) {
+    boolean plain =
+        usesTls()
+            && Throwables.getCausalChain(atOwnAddress).stream()
+                .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed())))
+                .anyMatch(ConnectException.class::isInstance)
+            && serverSettings().ownValue("tls-port").isEmpty();
+    return plain
+        ? new Address(
+            LOOPBACK, layout.port(), settings.adminUser(), access.password(), Optional.empty())
+        : address(LOOPBACK, layout.port());
+  }
+
   /** Checks the process id, so that another server is never stopped or changed by mistake. */
-  private ServerConnection openOwn(String host) throws ServerException {
-    ServerConnection connection = open(host, layout.port());
+  private ServerConnection openOwn(Address address) throws ServerException {
+    ServerConnection connection = ServerConnection.open(address, settings.connectTimeout());
     boolean own = false;
     try {
       long pid = connection.info().number("process_id");
@@ -256,7 +272,7 @@ public final class Server {
             Kind.FOREIGN,
             ("another server, process %s, listens at %s:%s, and not that of %s: stop it, or set "
                     + "redis.port")
-                .formatted(pid, host, layout.port(), layout.directory()));
+                .formatted(pid, address.host(), layout.port(), layout.directory()));
       }
       return connection;
     } finally {
@@ -276,7 +292,26 @@ public final class Server {
   }
 
   public Address address(String host, int port) {
-    return new Address(host, port, settings.adminUser(), access.password(), tls.get());
+    return new Address(
+        host,
+        port,
+        settings.adminUser(),
+        access.password(),
+        usesTls() ? Optional.of(tlsContext.get().getSocketFactory()) : Optional.empty());
+  }
+
+  public boolean usesTls() {
+    return ClusterCertificate.usesTls(context.settings(), settings);
+  }
+
+  public Tls tls() {
+    ClusterCertificate certificate = new ClusterCertificate(this);
+    return new Tls(
+        settings,
+        conf(),
+        certificate
+            .find()
+            .map(any -> new Tls.Issued(certificate.folder(), new ClusterAuthority(context))));
   }
 
   /**
@@ -379,6 +414,7 @@ public final class Server {
     }
     conf.directives().forEach(this::requireOwnName);
     new PersistenceFiles(layout.directory(), conf).requirePlainNames();
+    new ClusterCertificate(this).requireNoSwitch();
     // These read the files now. Later, a bad file would be found only after the role was claimed.
     access.requirePasswords();
     address(LOOPBACK, layout.port());

@@ -14,6 +14,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.tls.NodeCertificate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,10 @@ public final class ServerControl {
 
   private void startAsWritten(StepContext step) throws InterruptedException {
     server.makePlaces();
+    Optional<NodeCertificate> certificate = new ClusterCertificate(server).find();
+    if (certificate.isPresent()) {
+      certificate.get().provide(step);
+    }
     new MissingData(server).beforeStart();
     long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
     if (zeros > 0) {

@@ -62,13 +62,14 @@ public final class ServerSettings {
         .ifPresent(p -> values.put("requirepass", p.reveal()));
     values.put("bind", String.join(" ", listenAddresses()));
     String port = String.valueOf(server.layout().port());
-    if (settings.tls()) {
-      values.put("port", "0");
-      values.put("tls-port", port);
-      values.put("tls-replication", "yes");
+    if (server.usesTls()) {
       settings.tlsCaFile().ifPresent(file -> values.put("tls-ca-cert-file", file.toString()));
       settings.tlsCertFile().ifPresent(file -> values.put("tls-cert-file", file.toString()));
       settings.tlsKeyFile().ifPresent(file -> values.put("tls-key-file", file.toString()));
+      values.putAll(new ClusterCertificate(server).settings());
+      values.put("port", "0");
+      values.put("tls-port", port);
+      values.put("tls-replication", "yes");
     } else {
       values.put("port", port);
     }

@@ -301,7 +301,9 @@ public final class SettingsInUse {
             server.localAddress().orElse(""),
             server.serverSettings().ownHost(),
             server.layout().port(),
-            server.settings().tls());
+            new ClusterCertificate(server).find().isPresent()
+                ? "cluster"
+                : server.settings().tls());
   }
 
   private WorkingSettings note() {

@@ -10,6 +10,7 @@ import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.MemoryLimit;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
+import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
@@ -21,11 +22,14 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.ServerCertificate;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.tls.NodeCertificate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -92,6 +96,10 @@ public final class Reload implements Maintenance {
   @Override
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
     server.inUse().use(SettingsInUse.Source.RELOADED);
+    Optional<NodeCertificate> certificate = new ClusterCertificate(server).find();
+    if (certificate.isPresent()) {
+      certificate.get().renewIfPossible(step);
+    }
     try (ServerConnection connection = server.open()) {
       Map<String, String> before = differing(connection);
       RuntimeConfig running = new RuntimeConfig(connection);
@@ -145,5 +153,10 @@ public final class Reload implements Maintenance {
   public List<Caveat> caveatsOf(Member member) {
     return new WriteSafety(server)
         .of(member).stream().map(text -> new Caveat(text, false)).toList();
+  }
+
+  @Override
+  public Optional<ServerCertificate> certificate() {
+    return new ClusterCertificate(server).find().map(ServerCertificate.class::cast);
   }
 }
