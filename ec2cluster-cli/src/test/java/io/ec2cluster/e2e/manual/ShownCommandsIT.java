@@ -520,6 +520,13 @@ class ShownCommandsIT {
       assertThat(instances(rds)).contains("cluster1s02");
       anywhere.type(RDS, "ec2cluster rds modify-instance cluster1m01 db.r6g.xlarge");
       assertThat(anywhere.type(RDS, "ec2cluster rds status").output()).contains("db.r6g.xlarge");
+      assertThat(anywhere.type(RDS, "ec2cluster rds run --dry-run").output())
+          .contains("the schedule asks for");
+      assertThat(anywhere.type(RDS, "ec2cluster rds run --once").errors())
+          .contains("the schedule asks for");
+      Terminal.terminate(
+          anywhere.serve(
+              UNITS + "rds.service", "/usr/bin/ec2cluster rds run", "the schedule asks for"));
     }
   }
 
