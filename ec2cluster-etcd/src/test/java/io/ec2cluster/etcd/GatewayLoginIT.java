@@ -40,6 +40,8 @@ class GatewayLoginIT {
   private volatile boolean denying;
   private volatile int valid = 1;
   private volatile boolean losing;
+  private volatile boolean learner;
+  private volatile String hanging = "";
   private volatile String password = PASSWORD;
 
   GatewayLoginIT() throws IOException {
@@ -51,6 +53,9 @@ class GatewayLoginIT {
     server.createContext(
         "/v3/",
         exchange -> {
+          if (hanging.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            return;
+          }
           try (exchange) {
             answer(exchange);
           }
@@ -72,6 +77,8 @@ class GatewayLoginIT {
     if (path.equals("auth/authenticate")) {
       if (losing) {
         losing = false;
+      } else if (learner) {
+        send(exchange, 400, error("rpc not supported for learner", 9));
       } else if (!body.contains("\"" + password + "\"")) {
         send(exchange, 400, error("authentication failed, invalid user ID or password", 3));
       } else {
@@ -139,6 +146,35 @@ class GatewayLoginIT {
             "cluster/member/promote token-1",
             "auth/authenticate none",
             "cluster/member/promote token-2");
+  }
+
+  @Test
+  void aTokenThatALearnerDoesNotKnowIsReplacedAtTheNextVoter() throws InterruptedException {
+    EtcdApi api = root();
+    api.confirm();
+    learner = true;
+    valid = 2;
+    assertThatThrownBy(api::status).isInstanceOf(EtcdRefusal.class);
+    learner = false;
+    valid = 1;
+    calls.clear();
+
+    api.confirm();
+
+    assertThat(calls).contains("auth/authenticate none");
+  }
+
+  @Test
+  void aTokenFromBeforeARestoreIsGivenUpWhenItsCallHangs() throws InterruptedException {
+    EtcdApi api = root();
+    api.confirm();
+    hanging = "token-1";
+    valid = 2;
+    assertThatThrownBy(api::confirm).isInstanceOf(EtcdSilence.class);
+
+    api.confirm();
+
+    assertThat(calls).endsWith("kv/range token-2");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.api;
 
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.internal.http.SingleRequest;
 import java.io.IOException;
@@ -64,14 +65,27 @@ final class GatewayExchange {
     return send(call);
   }
 
-  /** etcd does nothing for a request without a valid login. So even a change may be sent again. */
   private JsonObject send(GatewayCall call) throws InterruptedException {
     Optional<String> token = login.token();
+    try {
+      return sendOrLogIn(token, call);
+    } catch (EnvironmentException failed) {
+      login.onFailed(token, failed);
+      throw failed;
+    }
+  }
+
+  /** etcd does nothing for a request without a valid login. So even a change may be sent again. */
+  private JsonObject sendOrLogIn(Optional<String> token, GatewayCall call)
+      throws InterruptedException {
     try {
       return sendAs(token, call);
     } catch (EtcdRefusal unknown) {
       if (!unknown.asksForLogin()) {
         throw unknown;
+      }
+      if (!call.needsOthers() && reportsNoLeader()) {
+        throw new EtcdSilence(member, call.path(), "it knows no leader, so nobody can log in");
       }
       Optional<String> fresh = login.renew(token, this::authenticate);
       if (fresh.isEmpty()) {
@@ -82,6 +96,15 @@ final class GatewayExchange {
     }
   }
 
+  /** Without a leader, a login would only wait for its time-out. */
+  private boolean reportsNoLeader() throws InterruptedException {
+    try {
+      return login.userName().isPresent() && metrics().contains("\netcd_server_has_leader 0\n");
+    } catch (EtcdSilence unknown) {
+      return false;
+    }
+  }
+
   private String authenticate(GatewayLogin.User user) throws InterruptedException {
     GatewayCall call = GatewayCall.authenticate(user.name(), user.password().reveal());
     try {
@@ -89,7 +112,9 @@ final class GatewayExchange {
           .find("token")
           .orElseThrow(() -> new EtcdSilence(member, call.path(), "the answer holds no token"));
     } catch (EtcdRefusal denied) {
-      login.reportOnce(String.valueOf(denied.getMessage()));
+      if (!GatewayLogin.isOfLearner(denied)) {
+        login.reportOnce(String.valueOf(denied.getMessage()));
+      }
       throw denied;
     }
   }
@@ -130,7 +155,9 @@ final class GatewayExchange {
       if (mayBeTrailer(failure)) {
         return ask(call);
       }
-      throw new EtcdSilence(member, call.path(), failure);
+      EtcdSilence silence = new EtcdSilence(member, call.path(), failure);
+      login.onFailed(login.token(), silence);
+      throw silence;
     }
   }
 

@@ -1,7 +1,11 @@
 package io.ec2cluster.etcd.api;
 
+import com.google.common.base.Throwables;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.Secret;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -83,7 +87,9 @@ public final class GatewayLogin {
       failure = Optional.empty();
       return token;
     } catch (EtcdRefusal denied) {
-      failure = Optional.of(new Failure(denied, time.nanos()));
+      if (!isOfLearner(denied)) {
+        failure = Optional.of(new Failure(denied, time.nanos()));
+      }
       throw denied;
     }
   }
@@ -98,6 +104,28 @@ public final class GatewayLogin {
           "etcd: auth: user is '%s', and the cluster asks nobody for a user: whoever reaches the client port reads and writes. ec2cluster does not turn it on; 'etcdctl auth enable' does, once there is a user root with the role root"
               .formatted(user.get().name()));
     }
+  }
+
+  /**
+   * Gives up a token that may be why a call failed, so that the next call to a voter gets a new
+   * one. A learner logs nobody in, and knows only the tokens issued since its start (etcd, v3rpc:
+   * isRPCSupportedForLearner). A token from before a restore is never refused: etcd waits for the
+   * log index that it names (etcd, auth/simple_token.go: isValidSimpleToken).
+   */
+  synchronized void onFailed(Optional<String> sent, EnvironmentException failed) {
+    boolean hung =
+        Throwables.getCausalChain(failed).stream()
+            .anyMatch(
+                cause ->
+                    cause instanceof HttpTimeoutException
+                        && !(cause instanceof HttpConnectTimeoutException));
+    if (token.equals(sent) && (hung || isOfLearner(failed))) {
+      token = Optional.empty();
+    }
+  }
+
+  static boolean isOfLearner(EnvironmentException failed) {
+    return String.valueOf(failed.getMessage()).contains("not supported for learner");
   }
 
   /** Reports each message only once. */

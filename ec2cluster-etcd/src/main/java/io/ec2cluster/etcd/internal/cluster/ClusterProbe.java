@@ -47,25 +47,8 @@ public final class ClusterProbe {
       Optional<ClusterView> view = confirm(byCluster.get(cluster), asked, answers, refusals);
       view.ifPresentOrElse(confirmed::add, () -> unconfirmed.addAll(byCluster.get(cluster)));
     }
-    if (confirmed.isEmpty()) {
-      for (String url : List.copyOf(refusals.keySet())) {
-        if (reportsNoLeader(url)) {
-          refusals.remove(url);
-          unconfirmed.add(url);
-        }
-      }
-    }
     unconfirmed.removeAll(refusals.keySet());
     return new ProbeResults(confirmed, unconfirmed, refusals);
-  }
-
-  /** Without a quorum nobody can log in, but the metrics need no login. */
-  private boolean reportsNoLeader(String url) throws InterruptedException {
-    try {
-      return access.at(url).metrics().getOrDefault("etcd_server_has_leader", 1.0) == 0;
-    } catch (EnvironmentException unknown) {
-      return false;
-    }
   }
 
   private void ask(Set<String> urls, Map<String, EtcdStatus> answers, Map<String, String> refusals)
