@@ -41,6 +41,7 @@
     <mustache.version>0.9.14</mustache.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <flyway.version>11.7.2</flyway.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>

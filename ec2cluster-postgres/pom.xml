@@ -44,6 +44,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- The same for Flyway. -->
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-core</artifactId>
+      <version>${flyway.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -55,6 +62,12 @@
       <groupId>io.ec2cluster</groupId>
       <artifactId>ec2cluster-core</artifactId>
       <classifier>contracts</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-database-postgresql</artifactId>
+      <version>${flyway.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -107,6 +120,8 @@
                     <include>META-INF/*</include>
                     <include>META-INF/maven/**</include>
                     <include>META-INF/services/java.sql.Driver</include>
+                    <include>META-INF/services/org.flywaydb.*</include>
+                    <include>io/ec2cluster/postgres/ClusterDataSource*</include>
                     <include>io/ec2cluster/postgres/Driver.class</include>
                     <include>io/ec2cluster/postgres/internal/jdbc/*</include>
                   </includes>

@@ -70,6 +70,11 @@ public final class AgentView implements ClusterView, AutoCloseable {
         .anyMatch(member -> member.instanceId().equals(instanceId));
   }
 
+  /** Whether a member's agent says that its server serves writers or readers. Does not wait. */
+  public boolean serves(String instanceId) {
+    return discovery.tracker().serves(instanceId);
+  }
+
   /** {@inheritDoc} While no agent answers, it is the last one known. */
   @Override
   public Optional<Primary> primary() {

@@ -38,13 +38,14 @@ class SessionRulesTest {
     assertThat(classesWith("\" ?-c \\w+=")).containsOnly("SqlConnectionCounter");
   }
 
-  /** A Session belongs to the application. */
+  /** A Session and a data source, which a ClusterUrl fills, belong to the application. */
   @Test
   void driverLogsInOnlyWhereTheOptionsAreSet() {
     assertThat(
             classesWith(
                 "Driver\\(\\)\\s*\\.connect|DriverManager\\.getConnection|postgresql\\.ds\\."))
-        .containsOnly("Logins", "Session", "SqlConnectionCounter");
+        .containsOnly(
+            "Logins", "Session", "ClusterDataSource", "ClusterUrl", "SqlConnectionCounter");
     assertThat(classesWith("Logins\\.OF_THIS_PROCESS|ServerConnection\\.connect\\("))
         .containsOnly("ServerConnection", "ReplicationConnection", "RemoteSite");
     assertThat(classesWith("PGProperty\\.OPTIONS"))

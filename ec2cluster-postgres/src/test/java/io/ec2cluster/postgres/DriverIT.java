@@ -18,6 +18,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -29,11 +30,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
+import javax.net.ssl.HostnameVerifier;
+import javax.net.ssl.SSLSession;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.util.PSQLException;
 import org.slf4j.Logger;
@@ -69,7 +77,7 @@ class DriverIT {
   void startServers() {
     assertThat(cluster.init(server).outcome()).isEqualTo(Outcome.DONE);
     String certificate =
-        "cd \"$0\" && openssl req -x509 -nodes -subj /CN=db -newkey rsa:2048 -keyout server.key -out server.crt";
+        "cd \"$0\" && openssl req -x509 -nodes -subj /CN=db -addext subjectAltName=DNS:localhost,IP:127.0.0.12 -newkey rsa:2048 -keyout server.key -out server.crt";
     assertThat(
             cluster.program(List.of("sh", "-c", certificate, server.data().toString())).succeeded())
         .isTrue();
@@ -178,6 +186,24 @@ class DriverIT {
   }
 
   @Test
+  @Tag("full")
+  void aFrozenServerLosesItsConnectionsAndAMerelyUnhealthyOneDoesNot() throws Exception {
+    try (SilentRelay toReplica = new SilentRelay(replicas.get(0).host(), cluster.port())) {
+      Member frozen = new Member("i-1", "127.0.0.1", toReplica.port());
+      agents.agree(primary(successor, 2), frozen, successor);
+      Connection reader = connect("&targetServerType=secondary");
+      Connection writer = connect("");
+      toReplica.silence();
+      Future<?> read = blocked("processResults", () -> ask(reader, "SELECT 1"));
+
+      agents.agree(Optional.empty(), frozen, successor);
+
+      assertThat(ask(writer, "SELECT 1, pg_sleep(35)")).isEqualTo("1");
+      assertFails(read, "08007", "has answered no login");
+    }
+  }
+
+  @Test
   void queriesAndLoginsGoOnWhileAllAgentsAreDown() throws SQLException {
     Connection connection = connect("");
 
@@ -282,6 +308,113 @@ class DriverIT {
   }
 
   @Test
+  void aSettingThatPgjdbcRefusesGivesItsOwnError() throws SQLException {
+    for (String setting : List.of("client_encoding = LATIN1", "DateStyle = German")) {
+      Connection connection = connect("");
+
+      assertThatThrownBy(() -> ask(connection, "SET " + setting))
+          .isInstanceOf(PSQLException.class)
+          .hasMessageContaining("parameter was changed");
+    }
+  }
+
+  @Test
+  void verifyFullTakesAHostOfTheUrlOrTheNodesAddressAndNoOtherName() throws Exception {
+    agents.agree(primary(successor, 2), successor, replicas.get(0));
+    agents.answer(first, "primary.example.com", primary(successor, 2), List.of(successor));
+    String verified = "&sslmode=verify-full&sslrootcert=" + server.data().resolve("server.crt");
+
+    DriverManager.getConnection(urlByName(verified)).close();
+    assertThat(ask(connect(verified + "&targetServerType=secondary"), ADDRESS))
+        .isEqualTo("127.0.0.12");
+    assertThatThrownBy(() -> connect(verified)).hasMessageContaining("could not be verified");
+    assertThatThrownBy(
+            () ->
+                DriverManager.getConnection(
+                    urlByName(verified + "&sslhostnameverifier=" + Distrust.class.getName())))
+        .hasMessageContaining("could not be verified");
+  }
+
+  /** An application's own verifier. */
+  public static final class Distrust implements HostnameVerifier {
+    @Override
+    public boolean verify(String host, SSLSession session) {
+      return false;
+    }
+  }
+
+  @Test
+  void thePasswordFileMayNameAHostOfTheUrl(@TempDir Path folder) throws Exception {
+    Path file =
+        Files.writeString(folder.resolve("pgpass"), "localhost:" + relay.port() + ":*:shop:shop");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    System.setProperty("org.postgresql.pgpassfile", file.toString());
+
+    try (Connection connection =
+        DriverManager.getConnection(urlByName("").replace("&password=shop", ""))) {
+      assertThat(ask(connection, "SELECT user")).isEqualTo("shop");
+    } finally {
+      System.clearProperty("org.postgresql.pgpassfile");
+    }
+  }
+
+  @Test
+  void theApplicationsExecutorRunsALoginAndOneThatIsGivenUpIsCancelled() throws Exception {
+    String executor = "&connectExecutor=" + Queueing.class.getName();
+    Future<Connection> login = blocked("logIn", () -> connect(executor));
+
+    Queueing.TASKS.take().run();
+
+    assertThat(ask(login.get(), "SELECT 1")).isEqualTo("1");
+    assertThatThrownBy(() -> connect(executor + "&loginTimeout=1"))
+        .hasFieldOrPropertyWithValue("SQLState", "08001");
+    assertThat((Future<?>) Queueing.TASKS.remove()).isCancelled();
+  }
+
+  /** An application's own executor. */
+  public static final class Queueing implements Executor {
+    static final BlockingQueue<Runnable> TASKS = new LinkedBlockingQueue<>();
+
+    @Override
+    public void execute(Runnable task) {
+      TASKS.add(task);
+    }
+  }
+
+  @Test
+  void flywayTakesTheUrl(@TempDir Path folder) throws Exception {
+    agents.agree(primary(successor, 2), first, successor);
+    Files.writeString(
+        folder.resolve("V1__first.sql"), "CREATE TABLE one AS SELECT $$a;b$$ AS text");
+
+    Flyway.configure()
+        .dataSource(url(""), "shop", "shop")
+        .schemas("flown")
+        .locations("filesystem:" + folder)
+        .load()
+        .migrate();
+
+    assertThat(ask(connect(""), "TABLE flown.one")).isEqualTo("a;b");
+  }
+
+  @Test
+  void aDataSourceFollowsThePrimary() throws Exception {
+    ClusterDataSource source = new ClusterDataSource();
+    source.setUrl(url(""));
+    source.setApplicationName("a&b");
+    Connection old = source.getConnection();
+    relay.silence();
+    Future<?> query = blocked("processResults", () -> ask(old, "SELECT 1"));
+
+    agents.agree(primary(successor, 2), successor);
+
+    assertFails(query, "08007", "the primary is now i-11");
+    try (Connection fresh = source.getConnection()) {
+      assertThat(ask(fresh, "SHOW application_name")).isEqualTo("a&b");
+    }
+  }
+
+  @Test
   void theClientJarNeedsOnlyThreeSmallLibraries() throws Exception {
     List<URL> jars = new ArrayList<>();
     try (Stream<Path> built = Files.list(Path.of("target"))) {
@@ -306,6 +439,10 @@ class DriverIT {
         new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     java.sql.Driver driver =
         ServiceLoader.load(java.sql.Driver.class, alone).findFirst().orElseThrow();
+    assertThat(alone.loadClass(ClusterDataSource.class.getName()).getConstructor().newInstance())
+        .isNotNull();
+    assertThat(alone.getResource("META-INF/services/org.flywaydb.core.extensibility.Plugin"))
+        .isNotNull();
     Class<?> type = alone.loadClass(AgentView.class.getName());
     try (Connection connection = driver.connect(url(""), new Properties());
         AutoCloseable view =
@@ -328,6 +465,10 @@ class DriverIT {
   private String url(String more) {
     return "jdbc:ec2cluster:postgresql://%s/postgres?user=shop&password=shop&sslmode=require&loginTimeout=0%s"
         .formatted(agents.at(first), more);
+  }
+
+  private String urlByName(String more) {
+    return url(more).replace("//127.0.0.1:", "//localhost:");
   }
 
   private Connection connect(String more) throws SQLException {

@@ -3,12 +3,14 @@ package io.ec2cluster.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.postgres.internal.jdbc.SpringDriverName;
+import io.ec2cluster.postgres.internal.jdbc.SpringDefaults;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import javax.naming.spi.NamingManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,7 @@ class DriverTest {
         "postgresql://localhost:80o8/app?password=hush | found 'localhost:80o8'",
         "postgresql://localhost/app?targetServerType=replica | found targetServerType=replica",
         "postgresql://localhost/app?loginTimeout=5s | found loginTimeout=5s",
+        "postgresql://localhost:1/app?connectExecutor=Missing | found connectExecutor=Missing",
         "postgresql://localhost/app?password=hush% | %25"
       })
   void aWrongUrlIsNamedWithoutItsPassword(String rest, String message) {
@@ -67,23 +70,61 @@ class DriverTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
+  @Test
+  void aDataSourceHasWhatItsUrlSaysAndNoDefaultsOfPgjdbc() throws Exception {
+    ClusterDataSource source = new ClusterDataSource();
+    source.setPassword("hush");
+
+    source.setURL(
+        "jdbc:ec2cluster:postgresql://a,[fd00::5]:8009/my%2Fapp?user=app&sslmode=require");
+
+    Object bound = NamingManager.getObjectInstance(source.getReference(), null, null, null);
+    assertThat(List.of(source, (ClusterDataSource) bound))
+        .allSatisfy(
+            one -> {
+              assertThat(one.getURL())
+                  .isEqualTo(
+                      "jdbc:ec2cluster:postgresql://a,[fd00::5]:8009/my%2Fapp?sslmode=require");
+              assertThat(one.getUser()).isEqualTo("app");
+              assertThat(one.getPassword()).isEqualTo("hush");
+            });
+    assertThatThrownBy(() -> source.setUrl("jdbc:postgresql://a/app?password=hush"))
+        .hasMessageContaining("begins with 'jdbc:postgresql://': expected jdbc:ec2cluster:")
+        .hasMessageNotContaining("hush");
+  }
+
+  @Test
+  void aDataSourceTakesNamesWithoutPorts() {
+    ClusterDataSource source = new ClusterDataSource();
+
+    source.setServerNames(new String[] {"a", "b"});
+    source.setDatabaseName("app");
+
+    assertThat(source.getUrl()).isEqualTo("jdbc:ec2cluster:postgresql://a,b/app");
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "jdbc:ec2cluster:postgresql://a/app, io.ec2cluster.postgres.Driver",
-    "jdbc:postgresql://a/app, none",
-    "${MISSING}, none"
+    "spring.datasource, driver-class-name, io.ec2cluster.postgres.Driver",
+    "spring.liquibase, driver-class-name, io.ec2cluster.postgres.Driver",
+    "shop.readers, driver-class-name, io.ec2cluster.postgres.Driver",
+    "spring.datasource, tomcat.test-on-borrow, true",
+    "spring.datasource, tomcat.validation-query, SELECT 1"
   })
-  void springBootIsToldOfTheDriverOnlyForItsUrls(String url, String driver) {
+  void springBootGetsDefaultsOnlyForTheDriversUrls(String section, String key, String value) {
+    assertThat(inSpring(section, key, "jdbc:ec2cluster:postgresql://a/app")).isEqualTo(value);
+    assertThat(inSpring(section, key, "jdbc:postgresql://a/app")).isEqualTo("none");
+    assertThat(inSpring(section, key, "${MISSING}")).isEqualTo("none");
+  }
+
+  private static String inSpring(String section, String key, String url) {
     try (GenericApplicationContext context = new GenericApplicationContext()) {
-      new SpringDriverName().initialize(context);
+      new SpringDefaults().initialize(context);
       context
           .getEnvironment()
           .getPropertySources()
-          .addFirst(new MapPropertySource("own", Map.of("spring.datasource.url", url)));
-
-      assertThat(
-              context.getEnvironment().getProperty("spring.datasource.driver-class-name", "none"))
-          .isEqualTo(driver);
+          .addFirst(new MapPropertySource("own", Map.of(section + ".url", url)));
+      return context.getEnvironment().getProperty(section + "." + key, "none");
     }
   }
 }

@@ -130,6 +130,12 @@ public final class PrimaryTracker {
         .toList();
   }
 
+  /** Whether a member's own agent says that it serves writers or readers. */
+  public synchronized boolean serves(String instanceId) {
+    Topology answer = answers.get(instanceId);
+    return answer != null && (answer.servesWriters() || answer.servesReaders());
+  }
+
   private Stream<Member> whoseAnswer(Predicate<Topology> wanted) {
     return members.values().stream()
         .map(KnownAgent::member)

@@ -7,6 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLState;
 
 /**
  * Makes the calls of one connection. If it is lost, the error says whether something may have been
@@ -27,7 +29,7 @@ final class CallOutcomes {
 
   private final BaseConnection connection;
   private final Session session;
-  private volatile boolean closedByUser;
+  private volatile boolean closedOnPurpose;
 
   /** Lasts, because frameworks report the failure of their rollback in place of the first one. */
   private volatile String verdict = NO_TRANSACTION;
@@ -45,7 +47,7 @@ final class CallOutcomes {
 
   /** From now on the errors are pgjdbc's own. */
   void onClose() {
-    closedByUser = true;
+    closedOnPurpose = true;
   }
 
   /**
@@ -95,7 +97,10 @@ final class CallOutcomes {
     boolean lost =
         (state.startsWith("08") || ConnectionRequest.SERVER_DOWN.contains(state))
             && (session.aborted().isPresent() || connection.isClosed());
-    if (!lost || closedByUser || failed instanceof SQLClientInfoException) {
+    if (lost && session.aborted().isEmpty() && isRefusalOfPgjdbc(failed)) {
+      onClose();
+    }
+    if (!lost || closedOnPurpose || failed instanceof SQLClientInfoException) {
       return failed;
     }
     if (mayHaveCommitted) {
@@ -110,6 +115,17 @@ final class CallOutcomes {
                 session.server(), session.aborted().orElse(failed.getMessage()), advice(found)),
         found,
         failed);
+  }
+
+  /**
+   * pgjdbc closes the connection after a SET of an encoding or a date style that it cannot read
+   * (QueryExecutorImpl.receiveParameterStatus). Neither the network nor the server has failed.
+   */
+  private static boolean isRefusalOfPgjdbc(SQLException failed) {
+    return failed instanceof PSQLException own
+        && PSQLState.CONNECTION_FAILURE.getState().equals(own.getSQLState())
+        && own.getCause() == null
+        && own.getServerErrorMessage() == null;
   }
 
   private static String advice(String state) {

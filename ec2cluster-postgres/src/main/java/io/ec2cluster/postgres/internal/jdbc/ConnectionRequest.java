@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,14 +44,16 @@ final class ConnectionRequest {
   private final FollowedCluster cluster;
   private final AgentView view;
   private final ClusterUrl url;
+  private final Executor executor;
   private final long deadline;
   private String lastAttempt = "";
   private @Nullable SQLException lastFailure;
 
-  ConnectionRequest(FollowedCluster cluster, ClusterUrl url) {
+  ConnectionRequest(FollowedCluster cluster, ClusterUrl url) throws SQLException {
     this.cluster = cluster;
     this.view = cluster.view();
     this.url = url;
+    this.executor = url.loginExecutor();
     this.deadline = System.nanoTime() + url.loginTimeout().toNanos();
   }
 
@@ -101,10 +104,10 @@ final class ConnectionRequest {
   private Optional<Connection> logIn(Server server, Duration turn)
       throws SQLException, InterruptedException {
     long began = System.nanoTime();
-    Session session = cluster.open(server);
+    Session session = cluster.open(server, url);
+    Future<Connection> login = session.logIn(executor);
     boolean taken = false;
     try {
-      Future<Connection> login = session.logIn(url);
       while (!isLate()
           && !hasPassed(turn, began)
           && session.aborted().isEmpty()
@@ -128,6 +131,7 @@ final class ConnectionRequest {
     } finally {
       if (!taken) {
         session.abort("the login was given up");
+        login.cancel(true);
         if (hasPassed(SLOW_FAILURE, began)) {
           cluster.avoid(server);
         }

@@ -14,14 +14,17 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sessions to one cluster. It aborts those to a former primary or a dead server. */
+/** The sessions to one cluster. It aborts those to a former primary or a dead or frozen server. */
 final class FollowedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedCluster.class);
   private static final Duration AVOID_FOR = Duration.ofSeconds(30);
+  private static final String FROZEN =
+      "that server has answered no login for " + LoginProbe.PATIENCE.toSeconds() + " s";
 
   private final AgentView view;
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
   private final Map<Server, ServerProbe> probes = new HashMap<>();
+  private final Map<Server, LoginProbe> logins = new HashMap<>();
   private final Map<Server, Long> avoidedSince = new ConcurrentHashMap<>();
 
   FollowedCluster(String agents) {
@@ -34,8 +37,8 @@ final class FollowedCluster {
   }
 
   /** The caller has to check afterwards that the server still has its role. */
-  Session open(Server server) {
-    Session session = new Session(server);
+  Session open(Server server, ClusterUrl url) {
+    Session session = new Session(server, url);
     sessions.add(session);
     return session;
   }
@@ -68,9 +71,38 @@ final class FollowedCluster {
     return "the primary is now " + primary + ", epoch " + primary.epoch();
   }
 
-  /** Probes the servers whose agents do not answer. For one thread, about once a second. */
+  /** Probes the servers that their agents do not vouch for. For one thread, about once a second. */
   void checkServers() {
     sessions.removeIf(Session::hasEnded);
+    abortIfDead();
+    abortIfFrozen();
+  }
+
+  /** Ends its threads. For the thread that checks the servers. */
+  void close() {
+    logins.values().forEach(LoginProbe::stop);
+    view.close();
+  }
+
+  private void abortIfFrozen() {
+    Map<Server, Session> doubtful = new HashMap<>();
+    sessions.forEach(one -> doubtful.put(one.server(), one));
+    doubtful.keySet().removeIf(server -> view.serves(server.instanceId()));
+    doubtful.forEach((server, one) -> logins.computeIfAbsent(server, any -> new LoginProbe(one)));
+    Map.copyOf(logins)
+        .forEach(
+            (server, probe) -> {
+              if (!doubtful.containsKey(server)) {
+                probe.stop();
+                logins.remove(server);
+              } else if (probe.isFrozen()) {
+                abort(sessions, server::equals, FROZEN);
+                logins.remove(server);
+              }
+            });
+  }
+
+  private void abortIfDead() {
     Map<Server, SocketAddress> doubtful = new HashMap<>();
     sessions.forEach(one -> one.address().ifPresent(at -> doubtful.put(one.server(), at)));
     doubtful.keySet().removeIf(server -> view.reaches(server.instanceId()));

@@ -77,7 +77,7 @@ public final class FollowedClusters {
             LockSupport.parkNanos(TICK.toNanos());
             entry.cluster.checkServers();
           } while (!retire(agents, entry));
-          entry.cluster.view().close();
+          entry.cluster.close();
         });
     return entry;
   }

@@ -9,6 +9,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,10 @@ final class Session {
   /** The state in which Postgres refuses logins while it starts or stops. */
   static final String CANNOT_CONNECT_NOW = "57P03";
 
+  static final Executor NEW_THREAD = task -> spawn("login", task);
+
   private final Server server;
+  private final ClusterUrl url;
   private final TrackedSockets sockets = new TrackedSockets();
 
   /** Weak, so that pgjdbc can still close a connection that the application has lost. */
@@ -31,15 +36,22 @@ final class Session {
   /** Kept from the login, because the name of a terminated instance no longer resolves. */
   private volatile Optional<SocketAddress> address = Optional.empty();
 
-  Session(Server server) {
+  Session(Server server, ClusterUrl url) {
     this.server = server;
+    this.url = url;
+  }
+
+  /** A new session with the same server and login. */
+  Session another() {
+    return new Session(server, url);
   }
 
   /** Runs a task on a new thread, which does not keep the application alive. */
-  static void spawn(String name, Runnable task) {
+  static Thread spawn(String name, Runnable task) {
     Thread thread = new Thread(task, "ec2cluster-jdbc-" + name);
     thread.setDaemon(true);
     thread.start();
+    return thread;
   }
 
   Server server() {
@@ -51,17 +63,21 @@ final class Session {
   }
 
   /** Begins the login. Whoever does not take its result has to {@link #abort} it. */
-  Future<Connection> logIn(ClusterUrl url) {
-    FutureTask<Connection> login = new FutureTask<>(() -> sockets.track(() -> open(url)));
-    spawn("login", login);
+  Future<Connection> logIn(Executor executor) {
+    FutureTask<Connection> login = new FutureTask<>(() -> sockets.track(this::open));
+    try {
+      executor.execute(login);
+    } catch (RuntimeException rejected) {
+      return CompletableFuture.failedFuture(rejected);
+    }
     return login;
   }
 
-  private Connection open(ClusterUrl url) throws SQLException {
+  private Connection open() throws SQLException {
     address = Optional.of(new InetSocketAddress(server.host(), server.port()));
     Connection opened =
         Objects.requireNonNull(
-            new org.postgresql.Driver().connect(url.urlOf(server), url.properties()));
+            new org.postgresql.Driver().connect(url.urlOf(server), url.propertiesOf(server)));
     connection = new WeakReference<>(opened);
     if (aborted.isPresent() || isStandby(opened) == server.isPrimary()) {
       opened.close();
