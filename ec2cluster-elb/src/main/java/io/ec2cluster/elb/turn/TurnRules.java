@@ -98,6 +98,9 @@ public record TurnRules(Quorum quorum, boolean allowZero, Optional<Fraction> zon
    * not hold up the others.
    */
   List<Entry> ahead(String self, Ledger ledger, FleetView fleet) {
+    if (zoneQuorum.isEmpty()) {
+      return ledger.waitingBefore(self);
+    }
     Map<String, Long> room = new HashMap<>();
     zoneFloors(ledger, fleet).forEach(zone -> room.put(zone.zone(), zone.spare()));
     List<Entry> ahead = new ArrayList<>();
