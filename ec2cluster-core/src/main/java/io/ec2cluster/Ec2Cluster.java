@@ -1,7 +1,5 @@
 package io.ec2cluster;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;

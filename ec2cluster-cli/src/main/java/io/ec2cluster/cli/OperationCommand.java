@@ -1,7 +1,5 @@
 package io.ec2cluster.cli;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.UsageException;

@@ -1,7 +1,5 @@
 package io.ec2cluster.role;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;

@@ -1,7 +1,5 @@
 package io.ec2cluster.rds;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;

@@ -1,7 +1,5 @@
 package io.ec2cluster.rds.internal.commands;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;

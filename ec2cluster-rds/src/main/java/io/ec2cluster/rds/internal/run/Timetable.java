@@ -1,7 +1,5 @@
 package io.ec2cluster.rds.internal.run;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;

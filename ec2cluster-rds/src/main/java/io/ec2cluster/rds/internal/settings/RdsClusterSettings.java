@@ -1,7 +1,5 @@
 package io.ec2cluster.rds.internal.settings;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.haproxy.HaproxySettings;
