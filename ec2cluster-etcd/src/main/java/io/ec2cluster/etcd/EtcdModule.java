@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd;
 
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.demo.Demonstration;
 import io.ec2cluster.doctor.Inspection;
@@ -14,6 +15,7 @@ import io.ec2cluster.etcd.internal.commands.SnapshotCommand;
 import io.ec2cluster.etcd.internal.commands.StatusQuery;
 import io.ec2cluster.etcd.internal.commands.UpgradeCommand;
 import io.ec2cluster.etcd.internal.recovery.RecoverCommand;
+import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.Change;
@@ -22,6 +24,7 @@ import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.Service;
+import io.ec2cluster.tls.CertificateOperations;
 import java.util.List;
 
 /** etcd: a group of instances becomes one cluster, and stays one. */
@@ -45,6 +48,12 @@ public final class EtcdModule implements EngineModule {
   @Override
   public boolean coordinates() {
     return true;
+  }
+
+  @Override
+  public List<String> warnings(ClusterSettings cluster, Record own) {
+    return CertificateOperations.overriddenBy(
+        "etcd.tls", ((EtcdSettings) own).tls().isPresent(), cluster);
   }
 
   @Override
@@ -102,6 +111,8 @@ public final class EtcdModule implements EngineModule {
             "show the cluster's health, its members and its problems",
             NoSettings.class,
             StatusQuery::status),
+        CertificateOperations.authority(),
+        CertificateOperations.renew(context -> new ClusterCertificate(context).find()),
         Demonstration.operation(new EtcdDemo(Machine.current(), System.getenv())));
   }
 

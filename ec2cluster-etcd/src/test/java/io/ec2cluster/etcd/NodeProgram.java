@@ -15,6 +15,7 @@ import io.ec2cluster.etcd.internal.commands.UpgradeCommand;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.spi.Query;
+import io.ec2cluster.tls.CertificateOperations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,8 @@ public final class NodeProgram {
                     Etcd.of(cluster)
                         .recover(false, List.of(arguments).subList(3, arguments.length)));
             case "recover-dry" -> print(Etcd.of(cluster).dryRun().recover());
+            case "certificates renew" ->
+                change(cluster, arguments[0], new CertificateOperations.RenewOptions(false));
             case "doctor" -> doctor(cluster);
             default -> ask(cluster, arguments[0]);
           };

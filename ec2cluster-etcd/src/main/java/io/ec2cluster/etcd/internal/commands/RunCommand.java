@@ -94,6 +94,7 @@ public final class RunCommand {
     version.fault().ifPresent(fault -> reporter.accept("etcd %s %s".formatted(version, fault)));
     EtcdProcess.ignoredVariablesNotice(System.getenv().keySet()).ifPresent(reporter);
     ServiceNotice notice = new ServiceNotice(System.getenv(), context.commands(), reporter);
+    CertificateThread certificate = new CertificateThread(context);
     Optional<VersionGate> programs = factory.versionGate();
     EtcdProcess server = programs.isPresent() ? factory.process(programs.get()) : factory.process();
     Node node = factory.node(server);
@@ -114,8 +115,10 @@ public final class RunCommand {
                 reporter.accept(message);
                 notice.status(message);
               });
-      try (snapshots) {
+      try (certificate;
+          snapshots) {
         snapshots.start();
+        certificate.start(node);
         new RunCommand(context, factory, heard, programs, notice).untilInterrupted();
       } finally {
         publication.ifPresent(PublicationThread::close);

@@ -16,6 +16,7 @@ import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.records.RecordsReport;
@@ -85,7 +86,10 @@ public final class StatusQuery {
   public static Query.Answer status(OperationContext context, NoSettings none)
       throws InterruptedException {
     ClusterStatus report =
-        of(context).status(context.settings(EtcdSettings.class).snapshots().isPresent());
+        of(context)
+            .status(
+                context.settings(EtcdSettings.class).snapshots().isPresent(),
+                new ClusterCertificate(context).isWanted());
     return new Query.Answer(report, StatusText.of(report), report.state().exitCode());
   }
 
@@ -146,7 +150,8 @@ public final class StatusQuery {
     return view.leader().equals(member.id()) ? Row.State.LEADER : Row.State.VOTER;
   }
 
-  private ClusterStatus status(boolean takesSnapshots) throws InterruptedException {
+  private ClusterStatus status(boolean takesSnapshots, boolean renewsCertificates)
+      throws InterruptedException {
     Alarms alarms = alarms();
     List<Row> rows = rows(alarms);
     List<String> findings = new ArrayList<>();
@@ -156,6 +161,12 @@ public final class StatusQuery {
     addFullDatabases(rows, findings);
     if (takesSnapshots && own().isPresent()) {
       new SnapshotHealth(access.at(own().get().endpoint())).problem().ifPresent(findings::add);
+    }
+    if (renewsCertificates && own().isPresent()) {
+      findings.addAll(
+          CertificateThread.problems(
+              access.at(own().get().endpoint()),
+              rows.stream().filter(Row::inGroup).map(Row::name).toList()));
     }
     Optional<RecordsReport> published = published();
     published.ifPresent(report -> findings.addAll(report.findings()));

@@ -26,6 +26,7 @@ import io.ec2cluster.etcd.internal.server.EtcdServer;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.server.VersionGate;
+import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
@@ -125,7 +126,7 @@ public final class NodeFactory {
             settings.dataDirectory(),
             address(),
             settings.ports(),
-            settings.tls(),
+            new ClusterCertificate(context).tls(),
             settings.extraArgs());
     return new EtcdProcess(command, programs, nodeFile("process"), files());
   }
@@ -315,7 +316,7 @@ public final class NodeFactory {
 
   private GroupMember member(String name, String host) {
     String authority = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-    String scheme = settings.tls().isPresent() ? "https://" : "http://";
+    String scheme = new ClusterCertificate(context).usesTls() ? "https://" : "http://";
     return new GroupMember(
         name,
         scheme + authority + ":" + settings.ports().peer(),
