@@ -16,5 +16,6 @@ public record LeaveOptions(
         boolean handover,
     @Setting(value = "even if no healthy replica is left in the pool", defaultValue = "false")
         boolean allowEmpty,
-    @Setting("longest wait for the readers; by default the TTL of the replica name")
+    @Setting(
+            "longest wait for the readers, by default until DNS has forgotten this node; and for the pooler's transactions, by default 1m")
         Optional<Duration> deadline) {}

@@ -418,6 +418,11 @@ public interface EngineNode {
     return List.of();
   }
 
+  /** The pooler that the engine can run on each member, also while it is off. None by default. */
+  default Optional<ManagedPooler> managedPooler() {
+    return Optional.empty();
+  }
+
   /** How this cluster is told to send its clients to another one. Empty by default. */
   default Optional<Forwarding> forwarding() {
     return Optional.empty();

@@ -11,6 +11,11 @@ public interface Pooler {
   /** Names it in messages and notes; unique, and the same in each run. */
   String name();
 
+  /** Whether it is a {@link ManagedPooler}, which also serves where it cannot be paused. */
+  default boolean isManaged() {
+    return false;
+  }
+
   /** After this time the agent ends a pause. */
   Duration maxPause();
 

@@ -11,6 +11,7 @@ import io.ec2cluster.postgres.internal.access.ApplicationAccessInspection;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.server.Certificates;
@@ -51,6 +52,9 @@ final class PostgresInspections {
     all.add(check("certificates", here -> () -> new Certificates(here).finding()));
     all.add(check("settings", here -> () -> settings(here)));
     all.add(check("pgbouncer", here -> () -> PgBouncer.finding(here)));
+    if (context.settings(PostgresSettings.class).pooler()) {
+      all.add(check("pooler", here -> () -> BuiltInPooler.finding(here)));
+    }
     if (context.settings().backup().to().isPresent()) {
       all.add(
           Inspection.of(

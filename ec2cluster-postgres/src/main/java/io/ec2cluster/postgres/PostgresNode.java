@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.migration.AgentOrders;
+import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
@@ -47,6 +48,7 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Forwarding;
 import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.ManagedPooler;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Pooler;
@@ -214,6 +216,7 @@ final class PostgresNode implements EngineNode {
             : SettingsInUse.Source.TRIAL);
     if (!inUse.keepsWorking()) {
       new HbaBlock(server.get()).require();
+      BuiltInPooler.require(server.get());
     }
     return role == Role.PRIMARY
         ? Interruptible.ask(() -> preparePrimary(assignment))
@@ -424,7 +427,14 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Pooler> poolers(Set<String> members) {
-    return settings.pgbouncer().isEmpty() ? List.of() : PgBouncer.all(server.get(), members);
+    return settings.pgbouncer().isEmpty() && !settings.pooler()
+        ? List.of()
+        : PgBouncer.all(server.get(), members);
+  }
+
+  @Override
+  public Optional<ManagedPooler> managedPooler() {
+    return Optional.of(new BuiltInPooler(settings, server));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.postgres.internal.format.MemorySettings;
 import io.ec2cluster.postgres.internal.format.SecondRole;
+import io.ec2cluster.postgres.internal.hba.HbaLine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,7 +145,21 @@ public record PostgresSettings(
         Map<String, PgBouncer> pgbouncer,
     @Setting(
             "instead of password-file: where the members' password is kept; a change there is followed")
-        Optional<PasswordReference> password) {
+        Optional<PasswordReference> password,
+    @Setting(
+            value =
+                "whether the agents run a PgBouncer on every member, which leads to the primary",
+            defaultValue = "false")
+        boolean pooler,
+    @Setting(value = "its port, the same on every member", defaultValue = "6432") int poolerPort,
+    @Setting(
+            value =
+                "the most connections that it opens to the primary for one user in one database",
+            defaultValue = "20")
+        int poolerSize) {
+  static final int POOLER_PORT = 6432;
+  static final int POOLER_SIZE = 20;
+
   private static final Set<String> AUTH_METHODS =
       ImmutableSet.of("scram-sha-256", "md5", "trust", "cert");
   private static final Set<String> SSL_MODES =
@@ -261,6 +276,32 @@ public record PostgresSettings(
         .users(users.keySet(), user.orElse("postgres"), replicationUser)
         .databases(databases)
         .require();
+    require(
+        "pooler-port",
+        poolerPort > 0 && poolerPort < 65536,
+        poolerPort + " is no port: expected 1 to 65535");
+    require("pooler-size", poolerSize > 0, "found " + poolerSize + ", expected 1 or more");
+    if (pooler) {
+      require(
+          "pooler",
+          manage,
+          "found manage: false, expected true: the pooler needs rights for the replication user");
+      require(
+          "pooler-port",
+          poolerPort != port.orElse(5432)
+              && pgbouncer.values().stream()
+                  .noneMatch(other -> other.host().isEmpty() && other.port() == poolerPort),
+          "found "
+              + poolerPort
+              + ", expected a port that neither the server nor an entry of postgres.pgbouncer has: choose another, or turn postgres.pooler off");
+      for (String line : hba) {
+        require(
+            "hba",
+            !HbaLine.parse(line).quotesKeyword(),
+            "found a keyword or group in quotes in '%s', which the pooler cannot tell from one without: remove the quotes"
+                .formatted(HbaLine.shown(line)));
+      }
+    }
   }
 
   /** The settings without applications' users, databases and lines of pg_hba.conf. */
@@ -487,6 +528,88 @@ public record PostgresSettings(
         databases,
         pgbouncer,
         Optional.empty());
+  }
+
+  /** The settings without the built-in pooler. */
+  public PostgresSettings(
+      Optional<Path> dataDirectory,
+      Optional<Path> binDirectory,
+      Optional<Path> configDirectory,
+      Optional<Integer> port,
+      Optional<String> user,
+      List<String> start,
+      List<String> stop,
+      String replicationUser,
+      Optional<Path> passwordFile,
+      Optional<String> replicationAuth,
+      List<String> replicationFrom,
+      Optional<String> sslmode,
+      Duration connectTimeout,
+      Duration startTimeout,
+      Duration cloneTimeout,
+      Duration nameTimeout,
+      boolean manage,
+      boolean adoptPackageCluster,
+      DataSize maxLag,
+      boolean initdb,
+      List<String> initdbArgs,
+      List<String> bootstrapCommand,
+      boolean streaming,
+      PrimaryConninfo primaryConninfo,
+      Optional<String> restoreCommand,
+      Optional<Path> recoveryTemplatePrimary,
+      Optional<Path> recoveryTemplateReplica,
+      Optional<Path> recoveryFilename,
+      List<String> listenAddresses,
+      Optional<Path> socketDirectory,
+      Optional<Path> logFile,
+      Map<String, String> settings,
+      List<String> hba,
+      Map<String, User> users,
+      Map<String, Database> databases,
+      Map<String, PgBouncer> pgbouncer,
+      Optional<PasswordReference> password) {
+    this(
+        dataDirectory,
+        binDirectory,
+        configDirectory,
+        port,
+        user,
+        start,
+        stop,
+        replicationUser,
+        passwordFile,
+        replicationAuth,
+        replicationFrom,
+        sslmode,
+        connectTimeout,
+        startTimeout,
+        cloneTimeout,
+        nameTimeout,
+        manage,
+        adoptPackageCluster,
+        maxLag,
+        initdb,
+        initdbArgs,
+        bootstrapCommand,
+        streaming,
+        primaryConninfo,
+        restoreCommand,
+        recoveryTemplatePrimary,
+        recoveryTemplateReplica,
+        recoveryFilename,
+        listenAddresses,
+        socketDirectory,
+        logFile,
+        settings,
+        hba,
+        users,
+        databases,
+        pgbouncer,
+        password,
+        false,
+        POOLER_PORT,
+        POOLER_SIZE);
   }
 
   /**

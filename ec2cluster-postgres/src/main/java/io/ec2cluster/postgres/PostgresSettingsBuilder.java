@@ -50,6 +50,9 @@ public final class PostgresSettingsBuilder {
   private Map<String, PostgresSettings.User> users = Map.of();
   private Map<String, PostgresSettings.Database> databases = Map.of();
   private Map<String, PostgresSettings.PgBouncer> pgbouncer = Map.of();
+  private boolean pooler;
+  private int poolerPort = PostgresSettings.POOLER_PORT;
+  private int poolerSize = PostgresSettings.POOLER_SIZE;
 
   PostgresSettingsBuilder() {}
 
@@ -275,6 +278,24 @@ public final class PostgresSettingsBuilder {
     return this;
   }
 
+  /** Sets {@code pooler}. */
+  public PostgresSettingsBuilder pooler(boolean value) {
+    pooler = value;
+    return this;
+  }
+
+  /** Sets {@code pooler-port}. */
+  public PostgresSettingsBuilder poolerPort(int value) {
+    poolerPort = value;
+    return this;
+  }
+
+  /** Sets {@code pooler-size}. */
+  public PostgresSettingsBuilder poolerSize(int value) {
+    poolerSize = value;
+    return this;
+  }
+
   /** Returns the validated settings. */
   public PostgresSettings build() {
     return new PostgresSettings(
@@ -314,6 +335,9 @@ public final class PostgresSettingsBuilder {
         users,
         databases,
         pgbouncer,
-        password);
+        password,
+        pooler,
+        poolerPort,
+        poolerSize);
   }
 }

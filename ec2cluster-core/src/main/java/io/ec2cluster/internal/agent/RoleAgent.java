@@ -12,6 +12,7 @@ import io.ec2cluster.internal.agent.actions.ForwardingWorker;
 import io.ec2cluster.internal.agent.actions.MaintenanceWorker;
 import io.ec2cluster.internal.agent.actions.NodeActions;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
+import io.ec2cluster.internal.agent.actions.PoolerSupervisor;
 import io.ec2cluster.internal.agent.actions.Succession;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -73,6 +74,7 @@ final class RoleAgent {
   private final Optional<ConfigFollower> config;
   private final MaintenanceWorker work;
   private final Optional<PoolerReconciler> poolers;
+  private final Optional<PoolerSupervisor> ownPooler;
   private final Optional<ForwardingWorker> forwarding;
   private final TaskScheduler tasks;
   private final ActionRunner runner;
@@ -120,8 +122,10 @@ final class RoleAgent {
     this.work = new MaintenanceWorker(engine, samples, config, log);
     this.poolers =
         Optional.of(engine.node())
-            .filter(PoolerPause::isConfigured)
+            .filter(node -> node.managedPooler().isPresent() || PoolerPause.isConfigured(node))
             .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
+    this.ownPooler =
+        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, samples));
     this.forwarding =
         lease
             .flatMap(any -> engine.node().forwarding())
@@ -199,6 +203,8 @@ final class RoleAgent {
     loops.add(new Worker.Loop(engine.id() + " action", runner::round, runner::pause));
     poolers.ifPresent(
         watch -> loops.add(new Worker.Loop(engine.id() + " poolers", watch::round, watch::pause)));
+    ownPooler.ifPresent(
+        one -> loops.add(new Worker.Loop(engine.id() + " pooler", one::round, one::pause)));
     forwarding.ifPresent(
         one -> loops.add(new Worker.Loop(engine.id() + " forwarding", one::round, one::pause)));
     if (Requests.areTaken(settings)) {
@@ -239,6 +245,7 @@ final class RoleAgent {
   void end() {
     outside.end();
     poolers.ifPresent(PoolerReconciler::end);
+    ownPooler.ifPresent(PoolerSupervisor::end);
     observer.ifPresent(ObserveModeLoop::end);
     lease.ifPresent(FailoverLoop::end);
   }

@@ -36,6 +36,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +51,8 @@ import java.util.stream.Collectors;
  * replicas hands its role over first.
  */
 final class LeavePlan {
+  private static final Duration TRANSACTIONS = Duration.ofMinutes(1);
+
   private final OperationContext context;
   private final EngineNode node;
   private final LeaveOptions options;
@@ -155,14 +158,14 @@ final class LeavePlan {
       planPoolLeave(plan, pool.get());
     }
     if (record.state() != RoleState.PUBLISHED) {
-      plan.steps(node.stop());
+      plan.steps(node.stop()).steps(drain(false));
       return;
     }
     Supplier<Assignment> following = () -> RoleSteps.following(context.names(), Leader.of(record));
     if (node.probe().running() != Probe.Running.NO) {
       plan.steps(node.detach(following));
     }
-    plan.steps(node.stop()).steps(node.forget(self, following));
+    plan.steps(node.stop()).steps(drain(record.isFormer(self))).steps(node.forget(self, following));
     if (record.isFormer(self)) {
       plan.step(forgottenByRecord());
     }
@@ -199,6 +202,7 @@ final class LeavePlan {
     Duration cached =
         view.of(self)
             .map(RecordSet::ttl)
+            .map(new PoolLeaveTime(context)::afterRemoval)
             .orElseGet(() -> new PoolLeaveTime(context).cached(context.names().replicaTtl()));
     plan.step(readersGone(Comparators.min(cached, options.deadline().orElse(cached))));
   }
@@ -222,9 +226,7 @@ final class LeavePlan {
         .description(
             wait.isZero()
                 ? "No resolver knows this replica: nothing to wait for"
-                : "Wait "
-                    + Durations.round(wait)
-                    + ", the rest of the record's TTL, until no client finds this replica")
+                : "Wait " + Durations.round(wait) + " until no client finds this replica")
         .check(
             step ->
                 wait.isZero() || node.probe().running() == Probe.Running.NO
@@ -243,9 +245,24 @@ final class LeavePlan {
 
   /** Makes the new primary release what it keeps for this node, a stopped former primary. */
   private void planForget(Plan.Builder plan, RoleSteps steps, Supplier<Assignment> replica) {
-    plan.steps(node.forget(self, replica)).step(forgottenByRecord());
+    plan.steps(drain(true)).steps(node.forget(self, replica)).step(forgottenByRecord());
     steps.become(plan, Role.REPLICA);
     plan.step(noMember());
+  }
+
+  /** The pooler's clients come by the primary name, which may still lead to a former primary. */
+  private List<Step> drain(boolean wasPrimary) {
+    Duration spreading =
+        wasPrimary
+            ? new PoolLeaveTime(context).afterRemoval(context.names().primaryTtl())
+            : Duration.ZERO;
+    return node.managedPooler()
+        .map(
+            pooler ->
+                pooler.drain(
+                    Comparators.min(spreading, options.deadline().orElse(spreading)),
+                    options.deadline().orElse(TRANSACTIONS)))
+        .orElse(List.of());
   }
 
   /** Without this the back end would still count this node as a member, and so as lost. */
@@ -295,7 +312,10 @@ final class LeavePlan {
             Step.named("see that no other member is left")
                 .description("Check once more for replicas of this primary and members of the pool")
                 .action(step -> requireLast()))
+        .steps(drain(false))
         .steps(node.stop())
+        // The agent starts the pooler again for as long as the server runs.
+        .steps(drain(false))
         .step(dissolving())
         .step(noMember());
   }

@@ -51,7 +51,7 @@ public final class ForwardingWorker {
 
   private final ManagedEngine engine;
   private final Samples samples;
-  private final Optional<PoolerReconciler> poolers;
+  private final Optional<PoolerReconciler> reconciler;
   private final AgentLog log;
   private final Time time;
   private final RoleStorage storage;
@@ -63,7 +63,7 @@ public final class ForwardingWorker {
     OperationContext context = engine.context();
     this.engine = engine;
     this.samples = samples;
-    this.poolers = poolers;
+    this.reconciler = poolers;
     this.log = log;
     this.time = context.time();
     this.storage = RoleStorage.of(context);
@@ -92,6 +92,8 @@ public final class ForwardingWorker {
 
   /** The orders up to one that lets the clients go on. */
   private final class Switch {
+    private final Optional<PoolerReconciler> poolers =
+        reconciler.filter(any -> PoolerPause.isConfigured(engine.node()));
     private volatile Order order;
     private Map<String, String> members = Map.of();
 

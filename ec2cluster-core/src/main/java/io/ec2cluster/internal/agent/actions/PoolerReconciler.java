@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent.actions;
 
-import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
@@ -22,7 +21,6 @@ import io.ec2cluster.internal.role.transfer.RoleOffer;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.ClusterAddress;
-import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Pooler;
@@ -34,7 +32,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Keeps the poolers pointed at the primary, and ends a pause whose command is gone or late. It has
@@ -64,7 +61,7 @@ public final class PoolerReconciler {
   private final Time time;
   private final StateFile paused;
   private final StateFile stopped;
-  private final Supplier<EngineNode> node;
+  private final CurrentNode node;
   private final WakeUpSignal changed = new WakeUpSignal();
   private final RoleStorage storage;
   private final ForwardedPrimary forwarded;
@@ -73,6 +70,7 @@ public final class PoolerReconciler {
   private final Set<String> toResume = new HashSet<>();
 
   private volatile Optional<Destination> tried = Optional.empty();
+  private volatile boolean configured;
   private long announced;
   private long next;
 
@@ -100,13 +98,16 @@ public final class PoolerReconciler {
     this.announced = time.nanos();
     this.paused = PoolerPause.note(context);
     this.stopped = PlannedStop.note(context);
-    this.node = Suppliers.memoize(engine::node);
+    this.node = new CurrentNode(engine);
     this.storage = RoleStorage.of(context);
     this.forwarded = new ForwardedPrimary(engine.id(), changed::raise);
   }
 
   /** Called after each sample. */
   public void notice() {
+    if (!configured) {
+      return;
+    }
     Optional<Destination> member = primary().or(this::successor);
     if (member.isPresent() && isNew(member.get())) {
       changed.raise();
@@ -207,11 +208,18 @@ public final class PoolerReconciler {
   }
 
   public void pause() throws InterruptedException {
-    changed.await(successor().filter(this::isNew).isPresent() ? POLL : TICK);
+    changed.await(configured && successor().filter(this::isNew).isPresent() ? POLL : TICK);
   }
 
   public void round() throws InterruptedException {
     boolean pausing = paused.find().isPresent();
+    if (node.refresh()) {
+      next = time.nanos();
+    }
+    configured = PoolerPause.isConfigured(node.get());
+    if (!configured && !pausing) {
+      return;
+    }
     // While this primary hands over, its last samples may be out of date.
     Optional<Destination> primary =
         primary()

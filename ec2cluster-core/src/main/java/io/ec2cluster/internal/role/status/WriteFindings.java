@@ -5,16 +5,19 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.disk.DiskReport;
 import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.disk.Volume;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.util.Parallel;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.ManagedPooler;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.net.InetAddress;
@@ -50,7 +53,37 @@ final class WriteFindings {
     List<Finding> found = new ArrayList<>(ownDisks());
     found.addAll(otherDisks(members));
     primary.ifPresent(record -> found.addAll(node.writeFindings(PoolMembers.of(record.owner()))));
+    node.managedPooler().ifPresent(pooler -> found.addAll(poolers(pooler, members, primary)));
     return found;
+  }
+
+  /** A silent member is a problem of its own. Forwarded clients go to another cluster's primary. */
+  private List<Finding> poolers(
+      ManagedPooler pooler, List<MemberStatus> members, Optional<RoleRecord> primary) {
+    List<Member> asked =
+        members.stream()
+            .filter(member -> !member.answers().equals("no") && member.address().isPresent())
+            .map(member -> new Member(member.instance(), member.address().orElseThrow(), 0))
+            .toList();
+    if (asked.isEmpty() || !PoolerPause.isConfigured(node)) {
+      return List.of();
+    }
+    Optional<Member> destination =
+        primary
+            .filter(any -> RoleStorage.of(context).forwardsTo().isEmpty())
+            .map(record -> PoolMembers.of(record.owner()));
+    return Interruptible.ask(
+            () ->
+                Parallel.forAll(
+                    asked,
+                    asked.size(),
+                    member -> pooler.findings(member, destination),
+                    any -> false,
+                    Duration.ZERO))
+        .stream()
+        .flatMap(List::stream)
+        .sorted(Comparator.comparing(Finding::found))
+        .toList();
   }
 
   /** The findings with one of these verdicts, as {@code status} prints them. */

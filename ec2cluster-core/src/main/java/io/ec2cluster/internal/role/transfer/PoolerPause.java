@@ -91,7 +91,10 @@ public final class PoolerPause {
     }
     Optional<String> lacking = withoutAgent();
     if (lacking.isPresent()) {
-      if (required) {
+      boolean neverPaused =
+          context.settings().failover() != FailoverPolicy.AUTOMATIC
+              && node.poolers(Set.of("localhost")).stream().allMatch(Pooler::isManaged);
+      if (required && !neverPaused) {
         throw new RefusedException(lacking.get() + ". Nothing was stopped");
       }
       context.progress().note("no client is paused: " + lacking.get());

@@ -110,6 +110,8 @@ public final class PostgresSharedKeys {
       Stream.of(
               Stream.of(
                   SharedKey.of("password"),
+                  SharedKey.of("pooler"),
+                  SharedKey.of("pooler-size"),
                   SharedKey.of("hba").withObjection(PostgresSharedKeys::ofHba),
                   SharedKey.of("users", "*", "password"),
                   SharedKey.of("users", "*", "admin"),

@@ -193,6 +193,14 @@ public final class HbaLine {
     };
   }
 
+  /**
+   * Whether quotes make a plain name of a keyword or group. pg_hba_file_rules does not show them.
+   */
+  public boolean quotesKeyword() {
+    return Stream.concat(databases.stream(), users.stream())
+        .anyMatch(name -> name.quoted() && name.text().matches("all|same(user|role|group)|\\+.*"));
+  }
+
   /** The line as it is written into the file. */
   public String text() {
     return text;

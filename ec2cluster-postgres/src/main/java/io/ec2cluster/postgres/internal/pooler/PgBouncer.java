@@ -1,18 +1,23 @@
 package io.ec2cluster.postgres.internal.pooler;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.config.Secret;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.PasswordFile;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -27,8 +32,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +51,9 @@ public final class PgBouncer implements Pooler {
   private static final Duration ROUTINE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LOGINS = Duration.ofSeconds(2);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
   private static final String SHOW = "SHOW DATABASES;\n";
   private static final String SERVERS = "SHOW SERVERS;\n";
   private static final String NO_ADMIN = "admin access needed";
@@ -55,17 +65,82 @@ public final class PgBouncer implements Pooler {
   private final String host;
   private final ResumeNote toResume;
 
+  private final Supplier<Console> login;
+
+  /** Present for the built-in one. All of its databases are ours, and are paused as one. */
+  private final Optional<PoolerFiles> builtIn;
+
   private PgBouncer(Server server, String name, PostgresSettings.PgBouncer settings, String host) {
     this.server = server;
     this.key = "postgres.pgbouncer." + name;
     this.settings = settings;
     this.host = host;
     this.toResume = new ResumeNote(server.context(), "pgbouncer-" + name + "-" + host);
+    this.login =
+        () ->
+            new Console(
+                host,
+                settings.user(),
+                settings
+                    .passwordFile()
+                    .map(file -> PasswordFile.read(key + ".password-file", file)));
+    this.builtIn = Optional.empty();
+  }
+
+  private PgBouncer(Server server, String host, Supplier<Console> login) {
+    PoolerFiles files = new PoolerFiles(server);
+    this.server = server;
+    this.key = "postgres.pooler";
+    this.settings =
+        new PostgresSettings.PgBouncer(
+            Optional.empty(),
+            server.settings().poolerPort(),
+            server.settings().replicationUser(),
+            Optional.empty(),
+            List.of(ServerConnection.DATABASE),
+            Optional.of(files.path(PoolerFiles.DATABASES)),
+            List.of(),
+            DRAIN_TIMEOUT,
+            MAX_PAUSE);
+    this.host = host;
+    this.toResume = new ResumeNote(server.context(), "pooler-" + host);
+    this.login = login;
+    this.builtIn = Optional.of(files);
+  }
+
+  /** This node's built-in one, whose own user needs no password at its socket. */
+  static PgBouncer own(Server server) {
+    String folder = new PoolerFiles(server).folder().toString();
+    return new PgBouncer(
+        server,
+        ownAddress(server),
+        () -> new Console(folder, AccessRule.CONSOLE, Optional.empty()));
+  }
+
+  /** A member's built-in one, asked with the members' login. */
+  static PgBouncer ofMember(Server server, String host) {
+    return new PgBouncer(
+        server,
+        host,
+        () ->
+            server
+                .login()
+                .inUse()
+                .map(member -> new Console(host, member.user(), Optional.of(member.password())))
+                .orElseGet(() -> new Console(host, server.login().user(), Optional.empty())));
+  }
+
+  private static String ownAddress(Server server) {
+    return server.context().cloud().metadata().address().orElse("localhost");
   }
 
   /** The configured ones; of an entry without a host, one for each of these members. */
   public static List<Pooler> all(Server server, Set<String> members) {
     List<Pooler> all = new ArrayList<>();
+    if (server.settings().pooler()) {
+      members.forEach(
+          host -> all.add(host.equals(ownAddress(server)) ? own(server) : ofMember(server, host)));
+    }
     server
         .settings()
         .pgbouncer()
@@ -88,6 +163,9 @@ public final class PgBouncer implements Pooler {
       return Finding.problem("postgres.pgbouncer needs agents", "set failover: automatic");
     }
     for (Pooler pooler : all(server, Set.of(server.serverSettings().ownHost()))) {
+      if (pooler.isManaged()) {
+        continue;
+      }
       PgBouncer bouncer = (PgBouncer) pooler;
       List<List<String>> entries = bouncer.entries();
       if (entries.isEmpty()) {
@@ -120,6 +198,11 @@ public final class PgBouncer implements Pooler {
   }
 
   @Override
+  public boolean isManaged() {
+    return builtIn.isPresent();
+  }
+
+  @Override
   public Duration maxPause() {
     return settings.maxPause();
   }
@@ -127,7 +210,18 @@ public final class PgBouncer implements Pooler {
   /** PAUSE answers when the database has no server connection left. It stays if we give up. */
   @Override
   public void pause() throws InterruptedException {
-    CommandResult result = console(forEach("PAUSE", settings.databases()), settings.drainTimeout());
+    if (isManaged()) {
+      awaitLogins();
+    }
+    CommandResult result =
+        console(
+            isManaged() ? "PAUSE;\n" : forEach("PAUSE", settings.databases()),
+            settings.drainTimeout());
+    if (result.timedOut() && isManaged()) {
+      throw new DeadlineException(
+          "%s still has running transactions after %s, or does not answer: run this again when they have ended"
+              .formatted(name(), TimeLimit.rounded(DRAIN_TIMEOUT)));
+    }
     if (result.timedOut()) {
       throw new DeadlineException(
           "%s still has running transactions after %s (%s.drain-timeout), or does not answer: run this again when they have ended. It needs pool_mode = transaction"
@@ -139,11 +233,51 @@ public final class PgBouncer implements Pooler {
   /** RESUME fails for a database that is not paused, or not known: it then has nothing to do. */
   @Override
   public void resume() throws InterruptedException {
+    if (isManaged()) {
+      resumeAll();
+      return;
+    }
     CommandResult result =
         inSession(mayFail(forEach("RESUME", settings.databases())) + "\\echo :LAST_ERROR_MESSAGE");
     require(result, "RESUME");
     if (result.output().contains(NO_ADMIN)) {
       throw failure(NO_ADMIN, "RESUME");
+    }
+    toResume.delete();
+  }
+
+  /**
+   * PAUSE counts a login to the server that it interrupts as failed. After RESUME, clients would
+   * then be turned away until one has worked (PgBouncer's objects.c, check_fast_fail). So the pools
+   * stop growing first.
+   */
+  private void awaitLogins() throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(server.context().time(), LOGINS, "");
+    CommandResult servers;
+    do {
+      servers = inSession(poolSize(1) + SERVERS);
+      require(servers, "SET");
+    } while (servers.output().contains("|new|") && !limit.isOver());
+  }
+
+  private static String poolSize(int size) {
+    return "SET default_pool_size = " + size + ";\n";
+  }
+
+  /** KILL pauses a single database, whose row then ends with 1 for paused and 0 for disabled. */
+  private void resumeAll() throws InterruptedException {
+    CommandResult result =
+        inSession(poolSize(server.settings().poolerSize()) + mayFail("RESUME;\n") + SHOW);
+    require(result, "RESUME");
+    List<String> killed =
+        result
+            .output()
+            .lines()
+            .filter(row -> row.endsWith("|1|0"))
+            .map(row -> row.substring(0, row.indexOf('|')))
+            .toList();
+    if (!killed.isEmpty()) {
+      require(inSession(mayFail(forEach("RESUME", killed))), "RESUME");
     }
     toResume.delete();
   }
@@ -154,7 +288,7 @@ public final class PgBouncer implements Pooler {
 
   private static String forEach(String command, Collection<String> databases) {
     return databases.stream()
-        .map(database -> command + " " + database + ";\n")
+        .map(database -> command + " " + SqlQuoting.identifier(database) + ";\n")
         .collect(Collectors.joining());
   }
 
@@ -313,7 +447,7 @@ public final class PgBouncer implements Pooler {
     CommandResult result = inSession(SERVERS);
     require(result, "SHOW SERVERS");
     return PooledConnection.inUse(result.output()).stream()
-        .filter(connection -> settings.databases().contains(connection.database()))
+        .filter(connection -> isManaged() || settings.databases().contains(connection.database()))
         .toList();
   }
 
@@ -343,6 +477,9 @@ public final class PgBouncer implements Pooler {
 
   /** Returns whether the file has changed. */
   private boolean write(Path file, Member primary) {
+    if (builtIn.isPresent()) {
+      return builtIn.get().pointAt(primary);
+    }
     String before = OwnedFiles.readVerbatim(file);
     String text =
         new IncludeFile(before).pointedAt(settings.databases(), primary.host(), primary.port());
@@ -351,6 +488,44 @@ public final class PgBouncer implements Pooler {
     }
     server.files().rewrite(file, text);
     return true;
+  }
+
+  /** Makes it read its files, and returns whether it runs. */
+  boolean readFiles() throws InterruptedException {
+    CommandResult result = console("RELOAD;\n", TIMEOUT);
+    require(result, "RELOAD");
+    return result.succeeded();
+  }
+
+  /** Closes the connections to these databases as soon as they are released. */
+  void reconnect(Collection<String> databases) throws InterruptedException {
+    require(console(mayFail(forEach("RECONNECT", databases)), TIMEOUT), "RECONNECT");
+  }
+
+  /** Logs in as a client, and returns whether that has worked. */
+  boolean logIn(String database, String user, Secret password) throws InterruptedException {
+    Console client = new Console(login.get().host(), user, Optional.of(password));
+    return server.programs().run(psql(client, database).withInput("").within(TIMEOUT)).succeeded();
+  }
+
+  /** A pool stays once a client has used it. The console has one too. */
+  boolean hasHadClients() throws InterruptedException {
+    return console("SHOW POOLS;\n", TIMEOUT).output().lines().count() > 1;
+  }
+
+  /** What is wrong with it, as the end of a sentence. */
+  Optional<String> fault(Optional<Member> primary) throws InterruptedException {
+    CommandResult result = console(SHOW, TIMEOUT);
+    if (!result.succeeded()) {
+      return Optional.of(
+          isDown(result)
+              ? "does not run"
+              : "does not answer at port %s (%s)"
+                  .formatted(settings.port(), ErrorText.inOneLine(reason(result))));
+    }
+    return primary
+        .filter(member -> !hasAllAt(entries(result), member))
+        .map(member -> "does not lead to the primary " + member.instanceId());
   }
 
   private Command command(Member primary) {
@@ -372,34 +547,39 @@ public final class PgBouncer implements Pooler {
   }
 
   private Command psql(String input, Duration timeout) {
+    return psql(login.get(), AccessRule.CONSOLE).withInput(input).within(timeout);
+  }
+
+  private Command psql(Console console, String database) {
     Map<String, String> environment = new HashMap<>(SessionOptions.noEnvironment());
     environment.put("PGCONNECT_TIMEOUT", "3");
-    if (settings.passwordFile().isPresent()) {
-      environment.put(
-          "PGPASSWORD",
-          PasswordFile.read(key + ".password-file", settings.passwordFile().get()).reveal());
-    }
+    environment.put("PGDATABASE", database);
+    console.password().ifPresent(password -> environment.put("PGPASSWORD", password.reveal()));
     List<String> arguments =
         List.of(
             "-XqAtw",
             "--set=ON_ERROR_STOP=1",
-            "--host=" + host,
+            "--host=" + console.host(),
             "--port=" + settings.port(),
-            "--username=" + settings.user(),
-            "pgbouncer");
-    return server
-        .programs()
-        .command("psql", arguments)
-        .withEnvironment(environment)
-        .withInput(input)
-        .within(timeout);
+            "--username=" + console.user());
+    return server.programs().command("psql", arguments).withEnvironment(environment);
   }
 
-  /** Only a refused connection proves that it does not run. */
   private void require(CommandResult result, String command) {
-    if (!result.succeeded() && !result.errors().contains("Connection refused")) {
-      throw failure(result.timedOut() ? "no answer" : result.lastWords(2), command);
+    if (!result.succeeded() && !isDown(result)) {
+      throw failure(reason(result), command);
     }
+  }
+
+  /** Only a refused connection or a missing socket proves that it does not run. */
+  private static boolean isDown(CommandResult failed) {
+    String said = failed.errors();
+    return said.contains("Connection refused")
+        || (said.contains(".s.PGSQL.") && said.contains("No such file or directory"));
+  }
+
+  private static String reason(CommandResult failed) {
+    return failed.timedOut() ? "no answer" : failed.lastWords(2);
   }
 
   private EnvironmentException failure(String why, String command) {

@@ -1,0 +1,328 @@
+package io.ec2cluster.e2e.postgres;
+
+import static io.ec2cluster.e2e.postgres.PooledNodes.PASSWORD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.testing.standin.Signals;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The built-in pooler on two nodes. The tests share them, and the later ones change their roles.
+ */
+@Tag("ci")
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PoolerIT {
+  private static final String APP = "app?user=app";
+  private static final String FROM = "&localSocketAddress=";
+
+  private final PooledNodes cluster =
+      new PooledNodes(
+          "host all +app 127.0.5.7/24 reject",
+          "hostssl app +app 127.0.6.0 255.255.255.0 cert",
+          "hostssl app +app 127.0.7.0/24 scram-sha-256 clientcert=verify-ca",
+          "host all far 127.0.8.0/24 scram-sha-256",
+          "host all near,lax 127.0.0.1/32 md5",
+          "host all near samenet reject",
+          "host all lax samenet scram-sha-256",
+          "host all lax,near,guest all trust",
+          "hostssl samerole +app all md5",
+          "host \"ä b\" +app all scram-sha-256",
+          "host all all all reject");
+  private final PostgresNodes nodes = cluster.nodes;
+  private final Node first = cluster.first;
+  private final Node second = cluster.second;
+
+  PoolerIT() throws IOException, InterruptedException {}
+
+  @BeforeAll
+  @Timeout(300)
+  void start() {
+    cluster.start();
+    sql("CREATE DATABASE U&\"\\00e4 b\"");
+    sql(
+        """
+        CREATE ROLE guest LOGIN; CREATE ROLE boss LOGIN SUPERUSER %1$s; CREATE ROLE far LOGIN %1$s;
+        CREATE ROLE near LOGIN %1$s; CREATE ROLE lax LOGIN %1$s; CREATE ROLE blank LOGIN IN ROLE app;
+        CREATE ROLE "a"",b" LOGIN %1$s IN ROLE app; CREATE ROLE app_clone LOGIN %1$s IN ROLE app;
+        SET password_encryption = md5; CREATE ROLE old LOGIN %1$s IN ROLE app
+        """
+            .formatted("PASSWORD '" + PASSWORD + "'"));
+    awaitAdmitted("app?user=old", true);
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    cluster.close();
+  }
+
+  /** Each user first gets in where it can, so that the pooler needs no new login to the server. */
+  @Order(1)
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          app?user=app,                   127.0.4.1, true
+          app?user=app&password=wrong,    127.0.4.1, false
+          app?user=app&sslmode=disable,   127.0.4.1, false
+          app?user=app,                   127.0.5.1, false
+          app?user=app,                   127.0.6.1, false
+          app?user=app,                   127.0.7.1, false
+          postgres?user=app,              127.0.4.1, false
+          pgbouncer?user=app,             127.0.0.1, false
+          pgbouncer?user=pgbouncer,       127.0.0.1, false
+          pgbouncer?user=replicator,      127.0.0.1, false
+          %C3%A4%20b?user=a%22%2Cb,       127.0.4.1, true
+          app?user=app_clone,             127.0.4.1, true
+          app?user=old,                   127.0.4.1, true
+          %C3%A4%20b?user=old,            127.0.4.1, false
+          app?user=blank,                 127.0.4.1, false
+          app?user=boss,                  127.0.4.1, false
+          app?user=guest,                 127.0.4.1, true
+          app?user=near,                  127.0.0.1, true
+          app?user=near,                  127.0.4.1, false
+          app?user=lax,                   127.0.4.1, true
+          app?user=lax&password=wrong,    127.0.4.1, false
+          """)
+  void admitsWhomTheServerAdmits(String login, String address, boolean expected) {
+    assertThat(admits(first, nodes.port(), login + FROM + address))
+        .as("server")
+        .isEqualTo(expected);
+    assertThat(admits(second, cluster.port, login + FROM + address))
+        .as("pooler")
+        .isEqualTo(expected);
+  }
+
+  @Order(2)
+  @Test
+  void theMembersAccountReachesNoDatabase() {
+    String login = "postgres?user=replicator&password=" + PooledNodes.MEMBERS_PASSWORD;
+
+    assertThat(admits(first, nodes.port(), login)).isTrue();
+    assertThat(admits(second, cluster.port, login)).isFalse();
+  }
+
+  @Order(3)
+  @Test
+  void followsThePrimaryWhenItTakesAccessAway() {
+    Map<String, String> changes =
+        Map.of(
+            "locked", "ALTER ROLE locked NOLOGIN",
+            "expired", "ALTER ROLE expired VALID UNTIL 'yesterday'",
+            "limited", "ALTER ROLE limited CONNECTION LIMIT 0",
+            "ousted", "REVOKE app FROM ousted",
+            "barred", "REVOKE CONNECT ON DATABASE app FROM barred",
+            "cleared", "ALTER ROLE cleared PASSWORD NULL",
+            "dropped", "REVOKE CONNECT ON DATABASE app FROM dropped; DROP ROLE dropped");
+    sql("REVOKE CONNECT ON DATABASE app FROM PUBLIC");
+    for (String user : changes.keySet()) {
+      sql(
+          "CREATE ROLE %1$s LOGIN NOINHERIT PASSWORD '%2$s' IN ROLE app; GRANT CONNECT ON DATABASE app TO %1$s"
+              .formatted(user, PASSWORD));
+    }
+    changes.keySet().forEach(user -> awaitAdmitted("app?user=" + user, true));
+    nodes.sql(second, "SELECT pg_wal_replay_pause()");
+
+    sql(String.join(";", changes.values()));
+
+    // Some versions reconnect at each reload, and the server would then refuse in the pooler's
+    // place.
+    for (String user : changes.keySet()) {
+      Eventually.holds(
+          () ->
+              assertThatThrownBy(
+                      () -> cluster.connect(second, cluster.port, "app?user=" + user).close())
+                  .as(user)
+                  .hasMessageMatching("FATAL: (login rejected|no authentication method is found)"));
+    }
+    nodes.sql(second, "SELECT pg_wal_replay_resume()");
+    sql("GRANT CONNECT ON DATABASE app TO PUBLIC");
+    awaitAdmitted("app?user=barred", true);
+  }
+
+  @Order(4)
+  @Test
+  void aClosedDatabaseTakesNoNewClients() {
+    awaitAdmitted("%C3%A4%20b?user=app", true);
+
+    sql("ALTER DATABASE U&\"\\00e4 b\" ALLOW_CONNECTIONS false");
+
+    awaitAdmitted("%C3%A4%20b?user=app&socketTimeout=2", false);
+  }
+
+  @Order(5)
+  @Test
+  void anEditOfTheRulesCountsOnceThePrimaryHasLoadedIt() throws IOException {
+    Path hba = first.data().resolve("pg_hba.conf");
+    String login = APP + FROM + "127.0.5.9";
+    Files.writeString(hba, "host app app 127.0.5.9/32 md5\n" + Files.readString(hba));
+    sql("CREATE ROLE later LOGIN PASSWORD '" + PASSWORD + "' IN ROLE app");
+    awaitAdmitted("app?user=later", true);
+    assertThat(admits(second, cluster.port, login)).isFalse();
+
+    sql("SELECT pg_reload_conf()");
+
+    awaitAdmitted(login, true);
+  }
+
+  @Order(6)
+  @Test
+  void aClientOutlastsANewCertificateAndANewPassword()
+      throws IOException, InterruptedException, SQLException {
+    try (Connection client = cluster.connect(second, cluster.port, APP)) {
+      awaitAdmitted(APP + "&sslmode=verify-ca&sslrootcert=" + cluster.renewCertificate(), true);
+
+      rotate("rotated");
+      awaitAdmitted(APP, false);
+      // The agent's next round takes this up, so its login with the new password is over by then.
+      sql("CREATE ROLE last LOGIN PASSWORD '" + PASSWORD + "' IN ROLE app");
+      awaitAdmitted("app?user=last", true);
+      sql("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE usename = 'app'");
+
+      assertThat(serverOf(client)).isEqualTo(first.address());
+    } finally {
+      rotate(PASSWORD);
+      cluster.awaitServing(first);
+      cluster.awaitServing(second);
+    }
+  }
+
+  private void rotate(String password) throws IOException {
+    cluster.store("app", password);
+    sql("ALTER ROLE app PASSWORD '" + password + "'");
+  }
+
+  @Order(7)
+  @Test
+  void outlivesTheAgentWhichStartsItAgainIfItDies() throws SQLException {
+    try (Connection client = cluster.connect(second, cluster.port, APP)) {
+      cluster.agent(second).process().destroy();
+      cluster.agent(second).process().onExit().join();
+      assertThat(serverOf(client)).isEqualTo(first.address());
+    }
+
+    cluster.pooler(second).orElseThrow().destroyForcibly();
+
+    assertThat(nodes.status(first).expect(10).output())
+        .contains(
+            "the pooler of i-12 does not run",
+            "the pooler of i-11 cannot serve the user 'far'",
+            "the poolers refuse the clients");
+    cluster.startAgent(second);
+    cluster.awaitServing(second);
+    nodes.awaitSuccess(first, "status");
+  }
+
+  @Order(8)
+  @Test
+  @Tag("full")
+  void noTransactionFailsInHandovers() throws IOException, InterruptedException {
+    String write = "BEGIN;\nSELECT txid_current();\nEND;\n";
+    List<Process> loads = new ArrayList<>();
+    for (Node node : List.of(first, second)) {
+      loads.add(cluster.pgbench(node, cluster.port, write, "-c4", "-R40", "-T300"));
+      loads.add(cluster.pgbench(node, cluster.port, write, "--connect", "-R5", "-T300"));
+    }
+
+    for (Node primary : List.of(first, second)) {
+      nodes.run(primary, "handover").expect(0);
+      nodes.awaitSuccess(primary, "failover");
+    }
+
+    for (Process load : loads) {
+      if (load.isAlive()) {
+        Signals.send("ALRM", load.toHandle());
+      }
+      assertThat(PooledNodes.output(load)).doesNotContain("processed: 0\n");
+    }
+  }
+
+  @Order(9)
+  @Test
+  @Tag("full")
+  void aDepartingPrimaryLetsItsClientsFinish() throws SQLException {
+    try (Connection client = cluster.connect(first, cluster.port, APP)) {
+      ToolRun leave = nodes.start(first, "leave", "--handover", "--deadline", "15s");
+      Eventually.holds(() -> assertThat(nodes.primaryAddress()).contains(second.address()));
+      client.setAutoCommit(false);
+      assertThat(serverOf(client)).isEqualTo(second.address());
+      Eventually.holds(
+          () -> assertThat(admits(first, cluster.port, APP + "&socketTimeout=2")).isFalse());
+
+      assertThat(leave.process().isAlive()).isTrue();
+      client.commit();
+
+      assertThat(leave.await().expect(0).steps("done")).contains("drain the pooler");
+    }
+    assertThat(nodes.status(second).output()).doesNotContain("the pooler of i-11");
+    assertThat(cluster.pooler(first)).isEmpty();
+  }
+
+  @Order(10)
+  @Test
+  @Tag("full")
+  void followsATakeoverAndEndsWhenItIsTurnedOff() throws IOException {
+    nodes.awaitSuccess(first, "init");
+    cluster.awaitServing(first);
+    nodes.awaitSuccess(second, "failover");
+
+    nodes.die(second, cluster.agent(second));
+
+    Eventually.holds(() -> assertThat(admits(first, cluster.port, APP)).isTrue());
+    ProcessHandle pooler = cluster.pooler(first).orElseThrow();
+    Path file = first.folder().resolve("config.yaml");
+    Files.writeString(file, Files.readString(file).replace("pooler: true", "pooler: false"));
+    Eventually.holds(() -> assertThat(first.folder().resolve("data.pooler")).doesNotExist());
+    Eventually.holds(() -> assertThat(pooler.info().command()).isEmpty());
+  }
+
+  private void sql(String statements) {
+    nodes.sql(first, statements);
+  }
+
+  private void awaitAdmitted(String login, boolean expected) {
+    Eventually.holds(
+        () -> assertThat(admits(second, cluster.port, login)).as(login).isEqualTo(expected));
+  }
+
+  private boolean admits(Node node, int port, String login) {
+    try (Connection client = cluster.connect(node, port, login)) {
+      return login.startsWith("pgbouncer") || !serverOf(client).isEmpty();
+    } catch (SQLException refused) {
+      return false;
+    }
+  }
+
+  private static String serverOf(Connection client) throws SQLException {
+    try (Statement statement = client.createStatement();
+        ResultSet row = statement.executeQuery("SELECT inet_server_addr()")) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import com.google.common.base.Splitter;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.TimeLimit;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Follows the primary's {@link Access} in a session that stays open. Not thread-safe. */
+final class AccessWatch implements AutoCloseable {
+  /** A smart shutdown of the primary waits for the session. */
+  private static final Duration LIFETIME = Duration.ofMinutes(2);
+
+  // Documentation, "PostgreSQL Error Codes".
+  private static final String NO_PRIVILEGE = "42501";
+  private static final List<String> SERVER_GONE = List.of("08", "57P");
+
+  private final Server server;
+  private final PoolerFiles files;
+  private final AccessQuery query;
+  private Optional<Session> session = Optional.empty();
+  private Optional<Access> access = Optional.empty();
+  private String readFor = "";
+
+  private record Session(Member primary, ServerConnection connection, TimeLimit life) {}
+
+  AccessWatch(Server server) {
+    this.server = server;
+    this.files = new PoolerFiles(server);
+    this.query = new AccessQuery(server);
+  }
+
+  /** Empty while no primary answers there, which others report. */
+  Optional<Access> find(Member primary) throws InterruptedException {
+    try {
+      return read(primary);
+    } catch (SQLException failure) {
+      close();
+      String code = String.valueOf(failure.getSQLState());
+      if (code.equals(NO_PRIVILEGE) && primary.instanceId().equals(server.instanceId())) {
+        query.grant();
+      } else if (SERVER_GONE.stream().noneMatch(code::startsWith)) {
+        throw new EnvironmentException(
+            "the pooler cannot learn from the primary %s whom to let in: %s"
+                .formatted(
+                    primary.instanceId(),
+                    code.equals(NO_PRIVILEGE)
+                        ? "it waits for an agent with postgres.pooler there"
+                        : failure.getMessage()),
+            failure);
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Access> read(Member primary) throws SQLException {
+    if (session.filter(open -> open.primary().equals(primary) && !open.life().isOver()).isEmpty()) {
+      close();
+      session =
+          Optional.of(
+              new Session(
+                  primary,
+                  query.connect(primary),
+                  TimeLimit.of(server.context().time(), LIFETIME, "")));
+    }
+    ServerConnection connection = session.orElseThrow().connection();
+    Optional<AccessQuery.State> state = query.state(connection);
+    if (state.isEmpty()) {
+      return Optional.empty();
+    }
+    String rules = loadedRules(primary, state.get());
+    if (!readFor.equals(state.get().catalogs() + rules)) {
+      access = Optional.of(query.access(connection, rules));
+      readFor = state.get().catalogs() + rules;
+    }
+    return access;
+  }
+
+  /** An edit of pg_hba.conf counts only once the primary has read it, and found no fault. */
+  private String loadedRules(Member primary, AccessQuery.State state) {
+    List<String> kept = Splitter.on('\n').limit(3).splitToList(files.read(PoolerFiles.RULES));
+    boolean known = kept.size() == 3;
+    if (known
+        && kept.get(0).equals(primary.instanceId())
+        && Long.parseLong(kept.get(1)) >= state.loaded()) {
+      return kept.get(2);
+    }
+    if (!known && state.rules().isEmpty()) {
+      throw new EnvironmentException(
+          "the pooler cannot start, because pg_hba.conf of the primary %s has a faulty line: correct it"
+              .formatted(primary.instanceId()));
+    }
+    String rules = state.rules().isEmpty() ? kept.get(2) : state.rules();
+    files.write(PoolerFiles.RULES, primary.instanceId() + "\n" + state.loaded() + "\n" + rules);
+    return rules;
+  }
+
+  @Override
+  public void close() {
+    Optional<Session> open = session;
+    session = Optional.empty();
+    open.ifPresent(one -> one.connection().close());
+  }
+}

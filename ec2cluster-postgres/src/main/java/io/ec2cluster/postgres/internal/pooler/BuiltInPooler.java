@@ -1,0 +1,109 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.ManagedPooler;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The PgBouncer of {@code postgres.pooler}. */
+public final class BuiltInPooler implements ManagedPooler {
+  private final boolean on;
+  private final Supplier<Server> server;
+  private Optional<PoolerUpkeep> upkeep = Optional.empty();
+
+  public BuiltInPooler(PostgresSettings settings, Supplier<Server> server) {
+    this.on = settings.pooler();
+    this.server = server;
+  }
+
+  /** Refuses the setting on a node that cannot run the pooler. */
+  public static void require(Server server) {
+    if (server.settings().pooler()) {
+      int unused = Interruptible.ask(new PoolerProcess(server)::version);
+    }
+  }
+
+  /** For {@code doctor}. */
+  public static Finding finding(Server server) {
+    require(server);
+    if (new PoolerProcess(server).find().isEmpty()) {
+      return Finding.warning(
+          "it does not run", "the agent starts it after 'ec2cluster init': see the agent's log");
+    }
+    return server.context().settings().failover() == FailoverPolicy.AUTOMATIC
+        ? Finding.ok("it runs on port " + server.settings().poolerPort())
+        : Finding.warning(
+            "it cannot hold its clients during a handover", "set failover: automatic");
+  }
+
+  @Override
+  public void maintain(Optional<Member> primary) throws InterruptedException {
+    if (upkeep.isEmpty()) {
+      if (primary.isEmpty()) {
+        return;
+      }
+      upkeep = Optional.of(new PoolerUpkeep(server.get()));
+    }
+    if (on) {
+      upkeep.get().round(primary);
+    } else {
+      upkeep.get().remove();
+    }
+  }
+
+  @Override
+  public List<Step> drain(Duration spreading, Duration deadline) {
+    return on
+        ? List.of(
+            Step.named("drain the pooler")
+                .description("Let the pooler's clients finish their transactions, and stop it")
+                .action(step -> drain(spreading, deadline, step)))
+        : List.of();
+  }
+
+  private void drain(Duration spreading, Duration deadline, StepContext step)
+      throws InterruptedException {
+    PoolerFiles files = new PoolerFiles(server.get());
+    Instant spread = files.changed().plus(spreading);
+    if (!spreading.isZero() && PgBouncer.own(server.get()).hasHadClients()) {
+      TimeLimit limit = TimeLimit.of(step.time(), spreading, "");
+      step.await(
+          "DNS to lead the pooler's clients to the new primary",
+          spreading.plusSeconds(5),
+          "--deadline",
+          () -> limit.isOver() || step.time().now().isAfter(spread));
+    }
+    files.delete(PoolerFiles.TLS);
+    step.progress(
+        "waiting up to %s for the pooler's transactions (--deadline)"
+            .formatted(TimeLimit.rounded(deadline)));
+    if (!new PoolerProcess(server.get()).stop(deadline)) {
+      step.notDone(
+          "the pooler's transactions that still ran after %s (--deadline) were cut off"
+              .formatted(TimeLimit.rounded(deadline)));
+    }
+    files.delete(PoolerFiles.USERS);
+  }
+
+  @Override
+  public List<Finding> findings(Member member, Optional<Member> primary)
+      throws InterruptedException {
+    return on ? new PoolerCheck(server.get()).of(member, primary) : List.of();
+  }
+
+  @Override
+  public void close() {
+    upkeep.ifPresent(PoolerUpkeep::close);
+  }
+}

@@ -1,0 +1,11 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import io.ec2cluster.config.Secret;
+import java.util.Optional;
+
+/**
+ * Where and as whom psql logs in to a PgBouncer.
+ *
+ * @param host an address, or the folder of a socket
+ */
+record Console(String host, String user, Optional<Secret> password) {}

@@ -1,0 +1,93 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import com.google.common.net.InetAddresses;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Member;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds what keeps the clients of a member's built-in PgBouncer from the primary. */
+final class PoolerCheck {
+  private final Server server;
+
+  PoolerCheck(Server server) {
+    this.server = server;
+  }
+
+  List<Finding> of(Member member, Optional<Member> primary) throws InterruptedException {
+    String pooler = "the pooler of " + member.instanceId();
+    String advice = "see that its agent runs, and the agent's log";
+    try {
+      Optional<String> fault = PgBouncer.ofMember(server, member.host()).fault(primary);
+      if (fault.isPresent()) {
+        return List.of(Finding.problem(pooler + " " + fault.get(), advice));
+      }
+      return primary.isPresent() ? rules(member, primary.get()) : List.of();
+    } catch (SQLException | EnvironmentException | UsageException unknown) {
+      return List.of(
+          Finding.notChecked(
+              "whether %s works is not known: %s".formatted(pooler, unknown.getMessage())));
+    }
+  }
+
+  private List<Finding> rules(Member member, Member primary) throws SQLException {
+    AccessQuery query = new AccessQuery(server);
+    Access access;
+    try (ServerConnection connection = query.connect(primary)) {
+      String rules = query.state(connection).map(AccessQuery.State::rules).orElse("");
+      access = query.access(connection, rules.isEmpty() ? "[]" : rules);
+    }
+    List<Finding> found = new ArrayList<>();
+    source(member).flatMap(address -> refusal(access, member, address)).ifPresent(found::add);
+    if (member.instanceId().equals(primary.instanceId()) && !access.stricterLines().isEmpty()) {
+      found.add(
+          Finding.warning(
+              "the poolers refuse the clients that the lines %s of the primary's pg_hba.conf may concern"
+                  .formatted(access.stricterLines()),
+              "write networks and the method scram-sha-256 there, or let those clients use port "
+                  + primary.port()));
+    }
+    return found;
+  }
+
+  /** Connections to any loopback address come from the first one. */
+  private static Optional<InetAddress> source(Member member) {
+    try {
+      InetAddress address = InetAddress.getByName(member.host());
+      return Optional.of(address.isLoopbackAddress() ? InetAddress.getLoopbackAddress() : address);
+    } catch (UnknownHostException unknown) {
+      return Optional.empty();
+    }
+  }
+
+  /** Some users may be meant to connect directly, but not all of them. */
+  private static Optional<Finding> refusal(Access access, Member member, InetAddress source) {
+    Map<Access.Login, Boolean> logins = access.loginsFrom(source);
+    return logins.keySet().stream()
+        .filter(login -> !logins.getOrDefault(login, true))
+        .findFirst()
+        .map(
+            login -> {
+              String fact =
+                  "the pooler of %s cannot serve the user '%s' in the database '%s', because the primary does not let that user in from %s"
+                      .formatted(
+                          member.instanceId(),
+                          login.user(),
+                          login.database(),
+                          InetAddresses.toAddrString(source));
+              String fix = "add a line for it with the members' network to postgres.hba";
+              return logins.containsValue(true)
+                  ? Finding.warning(fact, fix)
+                  : Finding.problem(fact, fix);
+            });
+  }
+}

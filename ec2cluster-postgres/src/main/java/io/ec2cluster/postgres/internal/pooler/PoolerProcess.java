@@ -1,0 +1,171 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import com.google.common.primitives.Longs;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.host.Machine;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.TimeLimit;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The process of the built-in PgBouncer. It is a transient unit of systemd or else a daemon, so it
+ * outlives the agent.
+ */
+final class PoolerProcess {
+  private static final String UNIT = "ec2cluster-pooler.service";
+  private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d{1,3})\\.(\\d{1,3})");
+
+  /** The first one that reloads its TLS settings (PgBouncer's changelog). */
+  private static final int OLDEST = 1016;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private final Server server;
+  private final PoolerFiles files;
+
+  PoolerProcess(Server server) {
+    this.server = server;
+    this.files = new PoolerFiles(server);
+  }
+
+  private String program() {
+    Machine machine = server.machine();
+    return machine
+        .find("pgbouncer")
+        .or(() -> Optional.of(machine.at("/usr/sbin/pgbouncer")).filter(Files::isExecutable))
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "postgres.pooler: found no program pgbouncer on %s, in the PATH or /usr/sbin: install it, on Debian with 'apt-get install pgbouncer && systemctl disable --now pgbouncer'"
+                        .formatted(server.instanceId())))
+        .toString();
+  }
+
+  /** That of the installed program, as 1024 for 1.24. Refuses one that cannot be used. */
+  int version() throws InterruptedException {
+    String said =
+        server
+            .programs()
+            .require(
+                server.programs().as(List.of(program(), "--version")),
+                "asking PgBouncer for its version")
+            .output();
+    Matcher found = VERSION.matcher(said);
+    int version =
+        found.find()
+            ? 1000 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))
+            : 0;
+    if (version < OLDEST) {
+      throw new UsageException(
+          "postgres.pooler: found '%s' at %s, expected PgBouncer 1.16 or newer: install that"
+              .formatted(said.lines().findFirst().orElse(""), program()));
+    }
+    return version;
+  }
+
+  /** After a boot the number in the file may be that of another process. */
+  Optional<ProcessHandle> find() {
+    return Optional.ofNullable(Longs.tryParse(files.read(PoolerFiles.PID).strip()))
+        .flatMap(ProcessHandle::of)
+        .filter(process -> process.info().commandLine().orElse("").endsWith(configuration()));
+  }
+
+  private String configuration() {
+    return files.path(PoolerFiles.MAIN).toString();
+  }
+
+  void start() throws InterruptedException {
+    if (!files.hasUnit()) {
+      files.delete(PoolerFiles.PID);
+      server
+          .programs()
+          .require(
+              server.programs().as(List.of(program(), "--daemon", configuration())),
+              "starting the pooler");
+    } else if (!systemctl("start")) {
+      server.programs().require(Command.of(unit()), "starting the pooler");
+    }
+    if (!await(() -> find().isPresent(), TIMEOUT)) {
+      throw new EnvironmentException(
+          "the pooler has not started: see "
+              + (files.hasUnit() ? "'journalctl -u " + UNIT + "'" : files.path(PoolerFiles.LOG)));
+    }
+  }
+
+  private List<String> unit() {
+    return List.of(
+        "systemd-run",
+        "--collect",
+        "--unit=" + UNIT,
+        "--description=ec2cluster: pooler",
+        "--uid=" + server.layout().user(),
+        "--property=After=network.target",
+        "--property=Restart=on-failure",
+        "--property=RestartSec=1",
+        "--property=StartLimitIntervalSec=0",
+        "--property=KillSignal=SIGINT",
+        "--property=TimeoutStopSec=10",
+        "--property=LimitNOFILE=65536",
+        "--property=NoNewPrivileges=yes",
+        program(),
+        configuration());
+  }
+
+  /**
+   * After SIGINT, PgBouncer begins no more transactions, and ends with the last one (PgBouncer's
+   * documentation, "Usage", "Signals").
+   *
+   * @return whether all transactions have ended in time
+   */
+  boolean stop(Duration deadline) throws InterruptedException {
+    Optional<ProcessHandle> running = find();
+    signal(running, "INT");
+    boolean finished = await(() -> running.isEmpty() || !find().equals(running), deadline);
+    if (files.hasUnit()) {
+      // It has usually gone with its process.
+      boolean unused = systemctl("stop");
+    }
+    if (!finished) {
+      signal(find(), "KILL");
+    }
+    return finished;
+  }
+
+  private boolean systemctl(String verb) throws InterruptedException {
+    return server
+        .programs()
+        .run(Command.of(List.of("systemctl", "--no-block", verb, UNIT)))
+        .succeeded();
+  }
+
+  /** As the server's user, who has written the number. */
+  private void signal(Optional<ProcessHandle> process, String name) throws InterruptedException {
+    if (process.isPresent()) {
+      server
+          .programs()
+          .run(
+              server
+                  .programs()
+                  .as(List.of("/bin/sh", "-c", "kill -" + name + " " + process.get().pid())));
+    }
+  }
+
+  private boolean await(BooleanSupplier condition, Duration deadline) throws InterruptedException {
+    Time time = server.context().time();
+    TimeLimit limit = TimeLimit.of(time, deadline, "");
+    while (!condition.getAsBoolean() && !limit.isOver()) {
+      time.sleep(POLL);
+    }
+    return condition.getAsBoolean();
+  }
+}

@@ -1,0 +1,125 @@
+package io.ec2cluster.postgres.internal.pooler;
+
+import com.google.common.collect.Sets;
+import com.google.common.net.InetAddresses;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Member;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Keeps the built-in PgBouncer running with the right files. Not thread-safe. */
+final class PoolerUpkeep implements AutoCloseable {
+  private static final Duration STOPPING = Duration.ofSeconds(10);
+
+  private final Server server;
+  private final PoolerFiles files;
+  private final PoolerConfig config;
+  private final PoolerProcess process;
+  private final AccessWatch watch;
+  private final ScramKeys keys;
+  private Set<String> closed = Set.of();
+  private boolean configured;
+
+  PoolerUpkeep(Server server) {
+    this.server = server;
+    this.files = new PoolerFiles(server);
+    this.config = new PoolerConfig(server);
+    this.process = new PoolerProcess(server);
+    this.watch = new AccessWatch(server);
+    this.keys = new ScramKeys(server);
+  }
+
+  /** For a pooler that has been turned off. */
+  void remove() throws InterruptedException {
+    if (files.exists(PoolerFiles.DATABASES)) {
+      boolean unused = process.stop(STOPPING);
+      OwnedFiles.deleteTree(files.folder());
+    }
+  }
+
+  /** The file for TLS exists from when this node's server first answers until the node leaves. */
+  void round(Optional<Member> primary) throws InterruptedException {
+    config.tls().ifPresent(text -> files.update(PoolerFiles.TLS, text));
+    if (!files.exists(PoolerFiles.TLS)) {
+      watch.close();
+      return;
+    }
+    Optional<Access> access;
+    try {
+      access = primary.isPresent() ? watch.find(primary.get()) : Optional.empty();
+      access.ifPresent(this::write);
+    } catch (EnvironmentException unknown) {
+      run();
+      throw unknown;
+    }
+    run();
+    if (access.isPresent()) {
+      reconnect(files.leadsTo(primary.orElseThrow()) ? access.get().closed() : Set.of());
+      keys.renew(access.get());
+    }
+  }
+
+  /** The rules come first, because they must never name a user who has been removed. */
+  private void write(Access access) {
+    keys.notice(access, files.read(PoolerFiles.USERS));
+    files.update(
+        PoolerFiles.HBA,
+        access.hbaFile(
+            server
+                .context()
+                .cloud()
+                .metadata()
+                .localIpv4()
+                .filter(InetAddresses::isInetAddress)
+                .map(InetAddresses::forString)));
+    files.update(PoolerFiles.USERS, access.authFile());
+    files.serve(access.databases());
+  }
+
+  private void run() throws InterruptedException {
+    if (!Stream.of(PoolerFiles.TLS, PoolerFiles.USERS, PoolerFiles.DATABASES)
+        .allMatch(files::exists)) {
+      return;
+    }
+    if (!configured || process.find().isEmpty()) {
+      configure();
+    }
+    if (process.find().isEmpty()) {
+      // It may be repointed after it has read its files, and before its console is open.
+      files.write(PoolerFiles.UNREAD, "");
+      process.start();
+    }
+    if (files.exists(PoolerFiles.UNREAD) && PgBouncer.own(server).readFiles()) {
+      files.delete(PoolerFiles.UNREAD);
+    }
+  }
+
+  private void configure() throws InterruptedException {
+    String text = config.main(process.version());
+    if (process.find().isPresent() && !files.read(PoolerFiles.MAIN).startsWith(config.atStart())) {
+      boolean unused = process.stop(STOPPING);
+    }
+    files.update(PoolerFiles.MAIN, text);
+    configured = true;
+  }
+
+  /**
+   * Leaves it to the server to refuse the clients of a database that has just been closed. The
+   * rules must not, because a migration closes it while they wait to be sent to another server.
+   */
+  private void reconnect(Set<String> nowClosed) throws InterruptedException {
+    if (!closed.containsAll(nowClosed)) {
+      PgBouncer.own(server).reconnect(Sets.difference(nowClosed, closed));
+    }
+    closed = nowClosed;
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}
