@@ -148,13 +148,27 @@ if [ "$earlier" = 1 ]; then
 END
 else
   cat >>/etc/ec2cluster/initial.yaml <<'END'
-  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
   users:
     app: {password: "secretsmanager:${ApplicationSecret}"}
     admin: {password: "secretsmanager:${AdminSecret}", admin: true}
   databases: {app: {owner: app}}
   settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%}
 END
+  # A group that is older than this parameter has nodes without a pooler, and with these lines of hba.
+  pooler_made=$(aws ssm get-parameter --name '/ec2cluster/${Group}/pooler:1' --query Parameter.LastModifiedDate --output text | date -f - +%s)
+  if ((group_made < pooler_made)); then
+    cat >>/etc/ec2cluster/initial.yaml <<'END'
+  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
+END
+  else
+    cat >>/etc/ec2cluster/initial.yaml <<'END'
+  hba: ["hostssl app +app 0.0.0.0/0 scram-sha-256", "hostssl all +admin 0.0.0.0/0 scram-sha-256"]
+  pooler: true
+END
+    apt_get install pgbouncer
+    # The agent runs its own, on the same port.
+    systemctl disable --now pgbouncer.service
+  fi
 fi
 ## group redis
 cat >>/etc/ec2cluster/initial.yaml <<'END'

@@ -96,12 +96,12 @@ Parameters:
     Type: String
     Default: ""
     AllowedPattern: ([0-9.]+/[0-9]+)?
-    Description: From where clients reach port 5432; empty for nowhere.
+    Description: From where clients reach ports 5432 and 6432; empty for nowhere.
   ClientSecurityGroup:
     Type: String
     Default: ""
     AllowedPattern: (sg-[0-9a-f]+)?
-    Description: A security group whose instances reach port 5432; empty for none.
+    Description: A security group whose instances reach ports 5432 and 6432; empty for none.
   ClientsReachAgents:
     Type: String
     Default: "no"
@@ -208,6 +208,14 @@ Resources:
         PasswordLength: 40
         ExcludePunctuation: true
 
+  PoolerParameter:
+    Type: AWS::SSM::Parameter
+    Properties:
+      Name: !Sub "/ec2cluster/${AWS::StackName}/pooler"
+      Description: From its age a new node learns whether its cluster began with a pooler.
+      Type: String
+      Value: unused
+
   # With them the table and the buckets are reached without a NAT gateway, and so also when its zone fails.
   DynamoDbEndpoint:
     Type: AWS::EC2::VPCEndpoint
@@ -293,6 +301,38 @@ Resources:
       IpProtocol: tcp
       FromPort: 5432
       ToPort: 5432
+      SourceSecurityGroupId: !Ref ClientSecurityGroup
+
+  PoolerFromMembers:
+    Type: AWS::EC2::SecurityGroupIngress
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: a primary pauses the poolers
+      IpProtocol: tcp
+      FromPort: 6432
+      ToPort: 6432
+      SourceSecurityGroupId: !GetAtt MemberSecurityGroup.GroupId
+
+  PoolerFromClientCidr:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasClientCidr
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: clients of the pooler
+      IpProtocol: tcp
+      FromPort: 6432
+      ToPort: 6432
+      CidrIp: !Ref ClientCidr
+
+  PoolerFromClientSecurityGroup:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasClientSecurityGroup
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: clients of the pooler
+      IpProtocol: tcp
+      FromPort: 6432
+      ToPort: 6432
       SourceSecurityGroupId: !Ref ClientSecurityGroup
 
   AgentsFromClientCidr:
@@ -441,6 +481,10 @@ Resources:
                 Effect: Allow
                 Action: ssm:GetParameter
                 Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${PasswordParameter}"
+              - Sid: ReadThePoolerParameter
+                Effect: Allow
+                Action: ssm:GetParameter
+                Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/ec2cluster/${AWS::StackName}/pooler*"
               - Sid: ReadTheApplicationsPassword
                 Effect: Allow
                 Action: secretsmanager:GetSecretValue
@@ -715,13 +759,27 @@ Resources:
                 END
                 else
                   cat >>/etc/ec2cluster/initial.yaml <<'END'
-                  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
                   users:
                     app: {password: "secretsmanager:${AWS::StackName}/app"}
                     admin: {password: "secretsmanager:ec2cluster/${AWS::StackName}/users/admin", admin: true}
                   databases: {app: {owner: app}}
                   settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%}
                 END
+                  # A group that is older than this parameter has nodes without a pooler, and with these lines of hba.
+                  pooler_made=$(aws ssm get-parameter --name '/ec2cluster/${AWS::StackName}/pooler:1' --query Parameter.LastModifiedDate --output text | date -f - +%s)
+                  if ((group_made < pooler_made)); then
+                    cat >>/etc/ec2cluster/initial.yaml <<'END'
+                  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
+                END
+                  else
+                    cat >>/etc/ec2cluster/initial.yaml <<'END'
+                  hba: ["hostssl app +app 0.0.0.0/0 scram-sha-256", "hostssl all +admin 0.0.0.0/0 scram-sha-256"]
+                  pooler: true
+                END
+                    apt_get install pgbouncer
+                    # The agent runs its own, on the same port.
+                    systemctl disable --now pgbouncer.service
+                  fi
                 fi
                 cat >/etc/ec2cluster/config.yaml <<'END'
                 cluster: ${ClusterName}
@@ -767,7 +825,7 @@ Resources:
   # That protection also holds a deletion, a rollback and a smaller InstanceCount: see "Delete a stack" in docs/aws.md.
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
-    DependsOn: AdminSecret
+    DependsOn: [AdminSecret, PoolerParameter]
     CreationPolicy:
       ResourceSignal:
         Count: !Ref InstanceCount

@@ -16,7 +16,7 @@ locals {
       failover       = replace(local.documented.failover, "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
       backup         = replace(replace(local.documented.backup, "PREFIX", var.name), "BUCKET", local.bucket)
       cluster-config = replace(replace(local.documented.cluster-config, "PREFIX", local.store), "BUCKET", local.bucket)
-      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.program_statements) })
+      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.pooler_statements, local.program_statements) })
     },
     var.ssm_agent ? { ssm-agent = local.documented.ssm-agent } : {},
   )
@@ -117,6 +117,14 @@ locals {
         "ForAllValues:StringEquals" = { "aws:TagKeys" = ["ec2cluster:role", "ec2cluster:role:${var.name}"] }
       }
     },
+  ]
+  pooler_statements = [
+    for parameter in aws_ssm_parameter.pooler : {
+      Sid      = "ReadThePoolerParameter"
+      Effect   = "Allow"
+      Action   = "ssm:GetParameter"
+      Resource = "${local.arn}:ssm:${local.location}:parameter${parameter.name}*"
+    }
   ]
   program_statements = [
     for object in regexall("^s3://(.*)", var.program.url) : {

@@ -33,6 +33,7 @@ data "aws_ssm_parameter" "debian" {
 locals {
   region       = data.aws_region.current.region
   port         = var.engine == "postgres" ? 5432 : 6379
+  pooler_ports = var.engine == "postgres" ? [6432] : []
   agent_port   = 8008
   zone         = trimsuffix(var.hosted_zone.name, ".")
   primary_name = "primary.${var.name}.${local.zone}"
@@ -81,6 +82,19 @@ resource "aws_security_group" "nodes" {
     self            = true
     cidr_blocks     = var.client_cidrs
     security_groups = concat(var.client_security_group_ids, var.peer_security_group_ids, aws_security_group.load_balancer[*].id)
+  }
+
+  dynamic "ingress" {
+    for_each = local.pooler_ports
+    content {
+      description     = "pooler"
+      protocol        = "tcp"
+      from_port       = ingress.value
+      to_port         = ingress.value
+      self            = true
+      cidr_blocks     = var.client_cidrs
+      security_groups = var.client_security_group_ids
+    }
   }
 
   ingress {
@@ -138,7 +152,7 @@ resource "aws_launch_template" "node" {
   user_data              = base64encode("#!/bin/bash\n${local.user_data}")
   tags                   = var.tags
   # No node gets the user data before it may read what that names.
-  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application]
+  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application, aws_ssm_parameter.pooler]
 
   iam_instance_profile {
     arn = aws_iam_instance_profile.node.arn

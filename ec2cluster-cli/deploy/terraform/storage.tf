@@ -95,6 +95,15 @@ ephemeral "aws_secretsmanager_random_password" "new" {
   depends_on = [aws_secretsmanager_secret.application]
 }
 
+resource "aws_ssm_parameter" "pooler" {
+  count          = length(local.pooler_ports)
+  name           = "/ec2cluster/${var.name}/pooler"
+  description    = "From its age a new node learns whether its cluster began with a pooler"
+  type           = "String"
+  insecure_value = "unused"
+  tags           = var.tags
+}
+
 resource "aws_ssm_parameter" "members" {
   name             = "/ec2cluster/${var.name}/password"
   description      = "The password that the nodes of the cluster share"

@@ -24,7 +24,7 @@ write_files:
     postgres:
       adopt-package-cluster: true
       password-file: /etc/ec2cluster/postgres.password
-      hba: ["host app app 10.0.0.0/8 scram-sha-256", "host app app 172.16.0.0/12 scram-sha-256"]
+      hba: ["host app +app 10.0.0.0/8 scram-sha-256", "host app +app 172.16.0.0/12 scram-sha-256"]
       users: {app: {password-file: /etc/ec2cluster/app.password}}
       databases: {app: {owner: app}}
 runcmd:

@@ -197,8 +197,8 @@ run "a_peer_reaches_both_ports" {
   }
 
   assert {
-    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => join(" ", rule.security_groups) } == { 5432 = "sg-0a sg-0b", 8008 = "sg-0b" }
-    error_message = "The other cluster must reach the server and the agents, and clients only the server."
+    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => join(" ", rule.security_groups) } == { 5432 = "sg-0a sg-0b", 6432 = "sg-0a", 8008 = "sg-0b" }
+    error_message = "The other cluster must reach the server and the agents, and clients only the server and the pooler."
   }
 }
 

@@ -93,6 +93,8 @@ class DepartureIT {
                 "0",
                 "DATA",
                 directory.toString(),
+                "POOLER",
+                directory.resolve("pooler").toString(),
                 "GROUP",
                 "maindb",
                 "HOOK",
@@ -166,6 +168,21 @@ class DepartureIT {
             "ec2cluster lease check",
             "ec2cluster failover",
             "aws autoscaling complete-lifecycle-action");
+  }
+
+  @Test
+  void primaryWithAPoolerHandsOverAndLeaves() throws IOException, InterruptedException {
+    imds.put(STATE, "Terminated");
+    Files.createFile(directory.resolve("primary"));
+    Files.createFile(directory.resolve("pooler"));
+    Files.writeString(directory.resolve("failover"), "failover      automatic\n");
+
+    assertThat(start().waitFor()).isZero();
+
+    assertThat(log)
+        .content()
+        .containsSubsequence("ec2cluster leave --handover", "complete-lifecycle-action")
+        .doesNotContain("systemctl");
   }
 
   @ParameterizedTest

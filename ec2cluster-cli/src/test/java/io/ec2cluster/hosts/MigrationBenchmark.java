@@ -86,7 +86,8 @@ class MigrationBenchmark {
 
   /** When a node's PgBouncer has last logged a command of its console. */
   private static Instant lastCommand(Host node, String command) {
-    String log = "journalctl -u pgbouncer -o short-unix | grep '%s .*command issued' | tail -n 1";
+    String log =
+        "journalctl -u ec2cluster-pooler -o short-unix | grep '%s .*command issued' | tail -n 1";
     String seconds = node.run(log.formatted(command) + " | cut -d ' ' -f 1");
     return Instant.ofEpochMilli(Math.round(1000 * Double.parseDouble(seconds)));
   }

@@ -45,7 +45,7 @@ class MigrationUpgradeIT {
     newer = pair.newer();
     start = pair.start();
     home = vpc.launch("application");
-    Await.each(newer.nodes(), PooledLoad::install);
+
     load = new PooledLoad(older, home);
     application = new Application(older, home, Stack.APPLICATION_PASSWORD);
     Shop.install(home);

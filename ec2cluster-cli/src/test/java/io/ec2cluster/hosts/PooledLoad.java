@@ -8,12 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 
-/** pgbench with 8 clients on a host of its own, through one of the PgBouncers on the members. */
+/** pgbench with 8 clients on a host of its own, through the pooler of one member. */
 final class PooledLoad {
   private final Host client;
   private final String pgbench;
 
-  /** Installs Debian's PgBouncer on each member, and names it in the configuration. */
+  /** Installs pgbench and creates its tables. */
   PooledLoad(Cluster cluster, Host client) {
     this(cluster, client, 4);
   }
@@ -24,34 +24,9 @@ final class PooledLoad {
     this.pgbench =
         "PGDATABASE=app PGPASSWORD=%s pgbench -h %s -p 6432 -U app "
             .formatted(Stack.APPLICATION_PASSWORD, cluster.nodes().get(0).address());
-    Await.each(cluster.nodes(), PooledLoad::install);
+
     client.run("apt-get -qq update; apt-get -qq install postgresql");
     Await.until(() -> client.run(pgbench + "--initialize --scale=" + scale));
-  }
-
-  /** Gives a member its PgBouncer. */
-  static void install(Host node) {
-    node.run("apt-get -qq update; apt-get -qq install pgbouncer");
-    node.writeSecret("/etc/ec2cluster/pgbouncer.password", "of-the-console\n");
-    node.run(
-        """
-        printf '"pgbouncer" "of-the-console"\\n"app" "%s"\\n' >/etc/pgbouncer/userlist.txt
-        touch /etc/pgbouncer/primary.ini
-        cat >/etc/pgbouncer/pgbouncer.ini <<END
-        [databases]
-        %%include /etc/pgbouncer/primary.ini
-        [pgbouncer]
-        listen_addr = *
-        auth_type = scram-sha-256
-        auth_file = /etc/pgbouncer/userlist.txt
-        admin_users = pgbouncer
-        pool_mode = transaction
-        server_tls_sslmode = require
-        END
-        systemctl restart pgbouncer
-        sed -i '/^postgres:/a\\  pgbouncer: {members: {databases: [app], password-file: /etc/ec2cluster/pgbouncer.password, include-file: /etc/pgbouncer/primary.ini}}' %s
-        """
-            .formatted(Stack.APPLICATION_PASSWORD, Manual.CONFIGURATION));
   }
 
   /**

@@ -62,10 +62,27 @@ class TerraformIT {
           new Application(cluster, vpc.launch("application"), password)) {
         application.awaitWriteTo(first);
         first.cutPower();
-        application.awaitWriteTo(cluster.awaitSuccessorOf(first));
+        Host second = cluster.awaitSuccessorOf(first);
+        application.awaitWriteTo(second);
+        if (engine == Engine.POSTGRES) {
+          checkPooler(second, password);
+        }
         application.assertNeverTwoWriters();
       }
     }
+  }
+
+  /** It leads to the new primary, outlives the agent, and comes back when it is killed. */
+  private static void checkPooler(Host node, String password) {
+    String write =
+        "echo 'SELECT txid_current()' | PGSSLMODE=require PGPASSWORD=%s pgbench -nf - -h localhost -p 6432 -U app -c 30 -M %s app"
+            .formatted(password, Debian.CHOSEN.postgres > 15 ? "prepared" : "extended");
+    String process = "systemctl show -P MainPID ec2cluster-pooler";
+    node.run("systemctl kill --signal=KILL ec2cluster-pooler");
+    Await.until(() -> node.run(write));
+    String before = node.run(process);
+    node.run("systemctl restart ec2cluster-agent");
+    assertThat(node.run(process)).isEqualTo(before).isNotEqualTo("0");
   }
 
   private static List<Host> launch(Vpc vpc, Engine engine, TerraformProject project)

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.config.SharedKey;
 import io.ec2cluster.testing.contract.GroupTemplateContract;
 import io.ec2cluster.testing.standin.MotoServer;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The template of the documentation. */
 @Tag("ci")
@@ -24,6 +28,11 @@ class TemplateIT extends GroupTemplateContract {
   @Override
   protected int port() {
     return 5432;
+  }
+
+  @Override
+  protected List<Integer> clientPorts() {
+    return List.of(5432, 6432);
   }
 
   @Override
@@ -48,5 +57,20 @@ class TemplateIT extends GroupTemplateContract {
     assertThat(settings.sslmode().isPresent()).isEqualTo(!earlier);
     assertThat(settings.users().containsKey("admin")).isEqualTo(!earlier);
     assertThat(settings.settings().containsKey("shared_buffers")).isEqualTo(!earlier);
+    assertThat(settings.pooler()).isEqualTo(!earlier);
+    assertThat(settings.hba())
+        .as("alternating users")
+        .allMatch(line -> line.contains(" +") != earlier);
+  }
+
+  @Test
+  void nodeOfAStackFromBeforeThePoolerIsLikeItsOldNodes(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    PostgresSettings settings = (PostgresSettings) sectionAfterUpdate(directory, "ssm");
+
+    assertThat(settings.pooler()).isFalse();
+    assertThat(settings.hba())
+        .containsExactly(
+            "hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256");
   }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,11 @@ public abstract class GroupTemplateContract {
 
   /** The engine's, which clients reach. */
   protected abstract int port();
+
+  /** All that clients reach. */
+  protected List<Integer> clientPorts() {
+    return List.of(port());
+  }
 
   /** The record of the engine's section. */
   protected abstract Class<? extends Record> section();
@@ -157,11 +163,15 @@ public abstract class GroupTemplateContract {
     for (String end : List.of("fromPort", "toPort")) {
       String from = "//ipPermissions/item[%s='%s']/";
       assertThat(all(opened, "//ipPermissions/item/" + end))
-          .containsOnly(String.valueOf(port()), AGENT);
-      assertThat(all(opened, from.formatted(end, port()) + "groups/item/groupId"))
-          .containsExactly(members);
-      assertThat(all(opened, from.formatted(end, port()) + "ipRanges/item/cidrIp"))
-          .containsExactly("10.0.0.0/8");
+          .hasSameElementsAs(
+              Stream.concat(clientPorts().stream().map(String::valueOf), Stream.of(AGENT))
+                  .toList());
+      for (int port : clientPorts()) {
+        assertThat(all(opened, from.formatted(end, port) + "groups/item/groupId"))
+            .containsExactly(members);
+        assertThat(all(opened, from.formatted(end, port) + "ipRanges/item/cidrIp"))
+            .containsExactly("10.0.0.0/8");
+      }
       assertThat(all(opened, from.formatted(end, AGENT) + "groups/item/groupId"))
           .containsExactly(members);
       assertThat(all(opened, from.formatted(end, AGENT) + "ipRanges/item/cidrIp")).isEmpty();
@@ -375,7 +385,8 @@ public abstract class GroupTemplateContract {
   @Test
   void nodeOfAnEarlierStackAcceptsWhatItsOldNodesDo(@TempDir Path directory)
       throws IOException, InterruptedException {
-    Configuration loaded = configuration(create(Map.of()).userData(), directory, true);
+    Configuration loaded =
+        configuration(create(Map.of()).userData(), directory, "secretsmanager|ssm");
 
     checkSection(loaded.section(engine(), section()), true);
   }
@@ -410,19 +421,33 @@ public abstract class GroupTemplateContract {
 
   private Configuration configuration(String script, Path directory)
       throws IOException, InterruptedException {
-    return configuration(script, directory, false);
+    return configuration(script, directory, "none");
+  }
+
+  /** The engine's section on a new node, where an update has added the resources of a service. */
+  protected Record sectionAfterUpdate(Path directory, String service)
+      throws IOException, InterruptedException {
+    return configuration(create(Map.of()).userData(), directory, service)
+        .section(engine(), section());
   }
 
   /** Runs the lines that write the node's file and version 0, and reads both as a node does. */
-  private Configuration configuration(String script, Path directory, boolean earlier)
+  private Configuration configuration(String script, Path directory, String laterServices)
       throws IOException, InterruptedException {
     String lines =
         script
             .substring(script.indexOf("\ngroup_made="), script.indexOf("\nec2cluster config check"))
             .replace("/etc/ec2cluster", directory.toString());
     String aws =
-        "aws() { [ $1 = autoscaling ] && echo 2026-02-01T10:00:00.123000+00:00 || echo %s; }"
-            .formatted(earlier ? "2026-02-01T10:01:00+00:00" : "2026-02-01T10:59:00+01:00");
+        """
+        apt_get() { :; }; systemctl() { :; }
+        aws() { case $1 in
+          autoscaling) echo 2026-02-01T10:00:00.123000+00:00 ;;
+          %s) echo 2026-02-01T10:01:00+00:00 ;;
+          *) echo 2026-02-01T10:59:00+01:00 ;;
+        esac; }
+        """
+            .formatted(laterServices);
     assertThat(new ProcessBuilder("bash", "-euc", aws + lines).inheritIO().start().waitFor())
         .isZero();
     Configuration own = load(directory.resolve("config.yaml"));
