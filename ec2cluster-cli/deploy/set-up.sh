@@ -214,6 +214,19 @@ END
 # With the certificate that Debian's package has made.
 [ "$earlier" = 1 ] || echo '  sslmode: require' >>/etc/ec2cluster/config.yaml
 ## group database
+authority='${Authority}'
+## group redis
+# The port speaks either TLS or plain text, and the nodes and clients of an older group speak plain text.
+if [ -n "$authority" ]; then
+  authority_made=$(aws secretsmanager describe-secret --secret-id "$authority" --query CreatedDate --output text | date -f - +%s)
+  if ((group_made < authority_made)); then
+    echo 'this cluster was created without certificates, and stays so: see docs/security.md' >&2
+    authority=
+  fi
+fi
+## group database
+[ -z "$authority" ] ||
+  echo "certificates: {authority: 'secretsmanager:$authority', names: [${CertificateNames}]}" >>/etc/ec2cluster/config.yaml
 ec2cluster config check || { echo 'if ${ProgramUrl} is older than this user data, give the stack a newer one' >&2; exit 1; }
 cat >/etc/default/ec2cluster-departure <<'END'
 GROUP=${Group}

@@ -97,6 +97,11 @@ Parameters:
     Default: etcd
     AllowedPattern: "[A-Za-z0-9_-]+(/[A-Za-z0-9_-]+)*"
     Description: What the snapshots' keys begin with; a slash follows.
+  Certificates:
+    Type: String
+    Default: "no"
+    AllowedValues: ["no", "yes"]
+    Description: yes, members and clients use TLS, with certificates of the cluster's own authority. It cannot be changed later.
   ClientCidr:
     Type: String
     Default: ""
@@ -144,6 +149,7 @@ Conditions:
   HasClientCidr: !Not [!Equals [!Ref ClientCidr, ""]]
   HasClientSecurityGroup: !Not [!Equals [!Ref ClientSecurityGroup, ""]]
   HasSsmAgent: !Equals [!Ref SsmAgent, install]
+  HasCertificates: !Equals [!Ref Certificates, "yes"]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopic, ""]]
   MakesDynamoDbEndpoint: !Not [!Equals [!Ref DynamoDbEndpointRouteTables, ""]]
   MakesS3Endpoint: !Not [!Equals [!Ref S3EndpointRouteTables, ""]]
@@ -199,6 +205,15 @@ Resources:
       ComparisonOperator: GreaterThanOrEqualToThreshold
       Threshold: 80
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopic], !Ref AWS::NoValue]
+
+  # The key of the cluster's certificate authority. The first node fills it.
+  AuthoritySecret:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasCertificates
+    DeletionPolicy: Delete
+    UpdateReplacePolicy: Delete
+    Properties:
+      Name: !Sub "ec2cluster/${AWS::StackName}/authority"
 
   MemberSecurityGroup:
     Type: AWS::EC2::SecurityGroup
@@ -341,6 +356,19 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
+              - !If
+                - HasCertificates
+                - Sid: FillAndReadTheAuthority
+                  Effect: Allow
+                  Action:
+                    - secretsmanager:DescribeSecret
+                    - secretsmanager:GetSecretValue
+                    - secretsmanager:PutSecretValue
+                  Resource: !If
+                    - HasOtherRegions
+                    - !Sub "arn:${AWS::Partition}:secretsmanager:*:${AWS::AccountId}:secret:ec2cluster/${AWS::StackName}/authority-??????"
+                    - !Ref AuthoritySecret
+                - !Ref AWS::NoValue
               - Sid: TellTheStackOfTheSetUp
                 Effect: Allow
                 Action: cloudformation:SignalResource
@@ -544,6 +572,20 @@ Resources:
                   ${RegionsSetting}
                   ${SnapshotsSetting}
                 END
+                authority='${Authority}'
+                if [ -n "$authority" ]; then
+                  # The members of a group that is older than its secret speak plain HTTP. This failure rolls the update back.
+                  group_made=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names '${AWS::StackName}' \
+                    --query 'AutoScalingGroups[0].CreatedTime' --output text | date -f - +%s)
+                  authority_made=$(aws secretsmanager describe-secret --secret-id "$authority" --query CreatedDate --output text | date -f - +%s)
+                  ((authority_made <= group_made)) || { echo 'Certificates cannot be turned on in an existing stack: see docs/security.md' >&2; exit 1; }
+                  command -v openssl >/dev/null || dnf -y -q install openssl
+                  # All regions use the secret of the first.
+                  first=$(echo '${ActiveRegions}' | cut -d, -f1)
+                  [ -z "$first" ] || authority=$(aws secretsmanager describe-secret --region "$first" \
+                    --secret-id 'ec2cluster/${AWS::StackName}/authority' --query ARN --output text)
+                  echo "certificates: {authority: 'secretsmanager:$authority'}" >>/etc/ec2cluster/config.yaml
+                fi
                 systemctl enable --now --no-block ec2cluster-etcd.service
 
                 # The service completes the hook itself, once its member votes.
@@ -551,6 +593,7 @@ Resources:
                 trap - EXIT
                 signal SUCCESS
               - ZoneSetting: !If [HasZone, !Sub "zone: ${HostedZone}", "# no zone: no records"]
+                Authority: !If [HasCertificates, !Ref AuthoritySecret, ""]
                 RegionsSetting: !If [HasOtherRegions, !Sub "regions: [${ActiveRegions}]", "# one region"]
                 SnapshotsSetting: !If [HasSnapshots, !Sub "snapshots: {to: 's3://${SnapshotBucket}/${SnapshotPrefix}'}", "# no snapshots"]
 

@@ -93,6 +93,11 @@ Parameters:
     MinValue: 60
     MaxValue: 7200
     Description: Seconds for which a terminating primary that no replica would follow by itself is held, for a handover by hand.
+  Certificates:
+    Type: String
+    Default: "no"
+    AllowedValues: ["no", "yes"]
+    Description: yes, each node gets a certificate of the cluster's own authority. Read "Certificates" in docs/security.md before you change it.
   ClientCidr:
     Type: String
     Default: ""
@@ -141,6 +146,7 @@ Conditions:
   CidrReachesAgents: !And [!Condition AdmitsToAgents, !Condition HasClientCidr]
   GroupReachesAgents: !And [!Condition AdmitsToAgents, !Condition HasClientSecurityGroup]
   HasPeer: !Not [!Equals [!Ref PeerSecurityGroup, ""]]
+  HasCertificates: !Equals [!Ref Certificates, "yes"]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopic, ""]]
   MakesDynamoDbEndpoint: !Not [!Equals [!Ref DynamoDbEndpointRouteTables, ""]]
   MakesS3Endpoint: !Not [!Equals [!Ref S3EndpointRouteTables, ""]]
@@ -244,6 +250,15 @@ Resources:
       ComparisonOperator: GreaterThanOrEqualToThreshold
       Threshold: 80
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopic], !Ref AWS::NoValue]
+
+  # The key of the cluster's certificate authority. The first node fills it.
+  AuthoritySecret:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasCertificates
+    DeletionPolicy: Delete
+    UpdateReplacePolicy: Delete
+    Properties:
+      Name: !Sub "ec2cluster/${AWS::StackName}/authority"
 
   MemberSecurityGroup:
     Type: AWS::EC2::SecurityGroup
@@ -459,6 +474,16 @@ Resources:
                   - secretsmanager:DescribeSecret
                   - secretsmanager:GetSecretValue
                 Resource: !Sub "arn:${AWS::Partition}:secretsmanager:${AWS::Region}:${AWS::AccountId}:secret:ec2cluster/${AWS::StackName}/users/*"
+              - !If
+                - HasCertificates
+                - Sid: FillAndReadTheAuthority
+                  Effect: Allow
+                  Action:
+                    - secretsmanager:DescribeSecret
+                    - secretsmanager:GetSecretValue
+                    - secretsmanager:PutSecretValue
+                  Resource: !Ref AuthoritySecret
+                - !Ref AWS::NoValue
               - Sid: TellTheStackOfTheSetUp
                 Effect: Allow
                 Action: cloudformation:SignalResource
@@ -740,6 +765,17 @@ Resources:
                 redis:
                   password: ssm:${PasswordParameter}
                 END
+                authority='${Authority}'
+                # The port speaks either TLS or plain text, and the nodes and clients of an older group speak plain text.
+                if [ -n "$authority" ]; then
+                  authority_made=$(aws secretsmanager describe-secret --secret-id "$authority" --query CreatedDate --output text | date -f - +%s)
+                  if ((group_made < authority_made)); then
+                    echo 'this cluster was created without certificates, and stays so: see docs/security.md' >&2
+                    authority=
+                  fi
+                fi
+                [ -z "$authority" ] ||
+                  echo "certificates: {authority: 'secretsmanager:$authority', names: []}" >>/etc/ec2cluster/config.yaml
                 ec2cluster config check || { echo 'if ${ProgramUrl} is older than this user data, give the stack a newer one' >&2; exit 1; }
                 cat >/etc/default/ec2cluster-departure <<'END'
                 GROUP=${AWS::StackName}
@@ -756,6 +792,7 @@ Resources:
                 # End of the generated lines.
               - Bucket: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]
                 ReplicasSetting: !If [ExpectsReplicas, !Sub "replicas-expected: ${ReplicasExpected}", "# one node: no replicas"]
+                Authority: !If [HasCertificates, !Ref AuthoritySecret, ""]
 
   # No UpdatePolicy, and protection from scale-in: nothing but its own failure or a person ends an instance, which may be
   # the primary. A changed launch template reaches the instances one by one, as they are replaced by hand.
@@ -820,8 +857,9 @@ Outputs:
         {cluster: ${ClusterName}, engine: redis, cloud: aws, aws: {region: ${AWS::Region}, tag-role: true},
         cluster-config: "s3://${Bucket}/_config/${ClusterName}", coordination: {table: ${Table}},
         backup: {to: "s3://${Bucket}/${ClusterName}"}, dns: {zone-id: ${HostedZoneId},
-        primary-name: primary.${ClusterName}.${HostedZone}, replica-name: replica.${ClusterName}.${HostedZone}}}
+        primary-name: primary.${ClusterName}.${HostedZone}, replica-name: replica.${ClusterName}.${HostedZone}}${More}}
       - Bucket: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]
+        More: !If [HasCertificates, !Sub ', certificates: {authority: "secretsmanager:ec2cluster/${AWS::StackName}/authority"}', ""]
   BackupBucket:
     Value: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]
   Table:

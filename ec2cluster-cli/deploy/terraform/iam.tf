@@ -16,7 +16,7 @@ locals {
       failover       = replace(local.documented.failover, "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
       backup         = replace(replace(local.documented.backup, "PREFIX", var.name), "BUCKET", local.bucket)
       cluster-config = replace(replace(local.documented.cluster-config, "PREFIX", local.store), "BUCKET", local.bucket)
-      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.pooler_statements, local.program_statements) })
+      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.pooler_statements, local.authority_statements, local.program_statements) })
     },
     var.ssm_agent ? { ssm-agent = local.documented.ssm-agent } : {},
   )
@@ -124,6 +124,14 @@ locals {
       Effect   = "Allow"
       Action   = "ssm:GetParameter"
       Resource = "${local.arn}:ssm:${local.location}:parameter${parameter.name}*"
+    }
+  ]
+  authority_statements = [
+    for secret in aws_secretsmanager_secret.authority : {
+      Sid      = "FillAndReadTheAuthority"
+      Effect   = "Allow"
+      Action   = ["secretsmanager:DescribeSecret", "secretsmanager:GetSecretValue", "secretsmanager:PutSecretValue"]
+      Resource = secret.arn
     }
   ]
   program_statements = [

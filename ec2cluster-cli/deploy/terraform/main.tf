@@ -48,7 +48,9 @@ locals {
   user_data = templatestring(local.set_up, {
     AdminSecret       = aws_secretsmanager_secret.admin.name
     ApplicationSecret = aws_secretsmanager_secret.application.name
+    Authority         = join("", aws_secretsmanager_secret.authority[*].arn)
     Bucket            = local.bucket
+    CertificateNames  = var.certificates ? join(", ", aws_lb.this[*].dns_name) : ""
     ClusterName       = var.name
     Engine            = var.engine
     ExtraPackages     = join(" ", var.extra_packages)

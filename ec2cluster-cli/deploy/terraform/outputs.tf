@@ -40,7 +40,7 @@ output "cluster_config" {
 
 output "operator_configuration" {
   description = "The file for 'ec2cluster --config' on a machine outside the cluster."
-  value = yamlencode({
+  value = yamlencode(merge({
     cluster        = var.name
     engine         = var.engine
     cloud          = "aws"
@@ -49,7 +49,7 @@ output "operator_configuration" {
     coordination   = { table = aws_dynamodb_table.heartbeats.name }
     backup         = { to = "s3://${local.bucket}/${var.name}" }
     dns            = { zone-id = var.hosted_zone.zone_id, primary-name = local.primary_name, replica-name = local.replica_name }
-  })
+  }, { for secret in aws_secretsmanager_secret.authority : "certificates" => { authority = "secretsmanager:${secret.arn}" } }))
 }
 
 output "backup_bucket" {

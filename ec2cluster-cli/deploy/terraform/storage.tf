@@ -138,3 +138,11 @@ resource "aws_secretsmanager_secret_version" "admin" {
   secret_string_wo         = ephemeral.aws_secretsmanager_random_password.new["admin"].random_password
   secret_string_wo_version = 1
 }
+
+# The key of the cluster's certificate authority. The first node fills it, so it is never in the state.
+resource "aws_secretsmanager_secret" "authority" {
+  count       = var.certificates ? 1 : 0
+  name_prefix = "ec2cluster/${var.name}/authority-"
+  description = "The cluster's certificate authority"
+  tags        = var.tags
+}

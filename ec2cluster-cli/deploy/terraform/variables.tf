@@ -272,6 +272,13 @@ variable "backup_bucket" {
   }
 }
 
+variable "certificates" {
+  description = "Whether each node gets a certificate of the cluster's own authority. Read 'Certificates' in docs/security.md before you change it."
+  type        = bool
+  default     = false
+  nullable    = false
+}
+
 variable "failover" {
   description = "automatic: a replica takes over from a dead primary. observe: the agents only log which one would. Or off. Later, use 'config apply'."
   type        = string

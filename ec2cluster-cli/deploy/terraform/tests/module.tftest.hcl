@@ -232,6 +232,25 @@ run "wrong_values_are_refused" {
   ]
 }
 
+run "certificates_name_the_load_balancer" {
+  command = plan
+
+  variables {
+    certificates  = true
+    load_balancer = true
+    client_cidrs  = ["10.0.0.0/8"]
+  }
+
+  assert {
+    condition     = strcontains(local.user_data, "names: [nlb.example.org]")
+    error_message = "Clients of the load balancer must be able to verify the nodes."
+  }
+  assert {
+    condition     = alltrue([for text in [local.user_data, local.policies.node, output.operator_configuration] : strcontains(text, aws_secretsmanager_secret.authority[0].arn)])
+    error_message = "Nodes and operators must find the authority."
+  }
+}
+
 run "wrong_combinations_are_refused" {
   command = plan
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.ParameterType;
 
@@ -51,10 +52,17 @@ final class Stack {
     if (template.equals(Engine.POSTGRES.id)) {
       text = text.replace("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ");
     }
-    if (text.contains("AWS::SecretsManager::Secret")) {
+    if (text.contains("ApplicationSecret")) {
       // moto 5.2.1 makes no secrets of a template.
       String arn = vpc.account().createSecret(name + "/app", own(name, APPLICATION_PASSWORD));
       text = text.replace("!Ref ApplicationSecret", arn).replace("${ApplicationSecret}", arn);
+    }
+    if ("yes".equals(parameters.get("Certificates"))) {
+      String authority = "ec2cluster/" + name + "/authority";
+      try (SecretsManagerClient secrets = vpc.client(SecretsManagerClient.builder())) {
+        String arn = secrets.createSecret(request -> request.name(authority)).arn();
+        text = text.replace("!Ref AuthoritySecret", '"' + arn + '"');
+      }
     }
     this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, name, text, all);
   }
