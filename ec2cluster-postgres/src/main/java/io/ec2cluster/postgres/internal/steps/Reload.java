@@ -15,6 +15,7 @@ import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
+import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
@@ -125,6 +126,7 @@ public final class Reload implements Maintenance {
 
   @Override
   public void checkValues() throws InterruptedException {
+    BuiltInPooler.require(server);
     new Certificates(server).requireUsable();
     trySettings();
     new Extensions(server).requireInstalled();
