@@ -1,7 +1,5 @@
 package io.ec2cluster.cli;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.cli.internal.completion.Shell;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandSpecs;

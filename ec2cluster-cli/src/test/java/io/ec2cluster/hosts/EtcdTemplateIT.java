@@ -54,16 +54,26 @@ class EtcdTemplateIT {
     }
   }
 
-  @Test @Tag("full") void clientVerifiesAMemberWhoseCertificateRootHasRenewed() throws IOException, InterruptedException {
-try (Vpc vpc = new Vpc("etcd-certificates")) { Host client = vpc.launch("client");
-Host member = stack(vpc, client, 1, "yes").launch(DATA).get(0);
+  @Test
+  @Tag("full")
+  void clientVerifiesAMemberWhoseCertificateRootHasRenewed()
+      throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc("etcd-certificates")) {
+      Host client = vpc.launch("client");
+      Host member = stack(vpc, client, 1, "yes").launch(DATA).get(0);
 
-client.write("/root/authority.pem", member.run("ec2cluster certificates authority"));
-member.run("ec2cluster etcd certificates renew --force");
+      client.write("/root/authority.pem", member.run("ec2cluster certificates authority"));
+      member.run("ec2cluster etcd certificates renew --force");
 
-assertThat(client.run("etcdctl --command-timeout=30s --cacert /root/authority.pem --endpoints=https://%s:2379 put key value".formatted(member.address()))).isEqualTo("OK"); } }
+      assertThat(
+              client.run(
+                  "etcdctl --command-timeout=30s --cacert /root/authority.pem --endpoints=https://%s:2379 put key value"
+                      .formatted(member.address())))
+          .isEqualTo("OK");
+    }
+  }
 
-/** An archive in S3 stands for the volume that is kept. */
+  /** An archive in S3 stands for the volume that is kept. */
   @Test
   @Tag("full")
   void newNodeWaitsForTheDataOfTheLastMember() throws IOException, InterruptedException {
@@ -87,15 +97,21 @@ assertThat(client.run("etcdctl --command-timeout=30s --cacert /root/authority.pe
     }
   }
 
-  private static Stack stack(Vpc vpc, Host client, int size) throws IOException, InterruptedException { return stack(vpc, client, size, "no"); }
+  private static Stack stack(Vpc vpc, Host client, int size)
+      throws IOException, InterruptedException {
+    return stack(vpc, client, size, "no");
+  }
 
-private static Stack stack(Vpc vpc, Host client, int size, String certificates) throws IOException, InterruptedException {
+  private static Stack stack(Vpc vpc, Host client, int size, String certificates)
+      throws IOException, InterruptedException {
     return new Stack(
         vpc,
         "etcd",
         Program.JAR,
         Map.of(
-            "Certificates", certificates,"InstanceCount",
+            "Certificates",
+            certificates,
+            "InstanceCount",
             Integer.toString(size),
             "EtcdSource",
             "s3://programs/etcd",

@@ -1,12 +1,13 @@
 package io.ec2cluster.hosts;
 
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.HashMap;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Stacks with {@code Certificates=yes}, and a client that verifies. */
 @OnHosts
@@ -17,38 +18,49 @@ class StackCertificatesIT {
 
   @Test
   void redisIsVerified() throws IOException, InterruptedException {
-    check(Engine.REDIS, Map.of("ReplicasExpected", "0"),
+    check(
+        Engine.REDIS,
+        Map.of("ReplicasExpected", "0"),
         "REDISCLI_AUTH=%s redis-cli --tls --cacert /root/authority.pem -h %s --user app ECHO verified");
   }
 
   @Test
   void postgresAndItsPoolerAreVerified() throws IOException, InterruptedException {
-    check(Engine.POSTGRES, Map.of(),
+    check(
+        Engine.POSTGRES,
+        Map.of(),
         """
         export PGPASSWORD=%s PGHOST=%s PGUSER=app PGSSLMODE=verify-full PGSSLROOTCERT=/root/authority.pem
         psql -p 5432 -c '' && psql -p 6432 -Atc "SELECT 'verified'"
         """);
   }
 
-  private static void check(Engine engine, Map<String, String> more, String client) throws IOException, InterruptedException {
+  private static void check(Engine engine, Map<String, String> more, String client)
+      throws IOException, InterruptedException {
     Map<String, String> parameters = new HashMap<>(more);
     parameters.putAll(Map.of("Certificates", "yes", "InstanceCount", "1"));
     try (Vpc vpc = new Vpc(engine.id + "-certificates")) {
       Stack stack = Stack.of(vpc, engine, Program.JAR, parameters);
       Host node = stack.launch(engine.dataFolder).get(0);
       node.write("/root/operator.yaml", stack.output("OperatorConfiguration"));
-      node.run("ec2cluster --config /root/operator.yaml certificates authority >/root/authority.pem");
+      node.run(
+          "ec2cluster --config /root/operator.yaml certificates authority >/root/authority.pem");
       vpc.awaitName(PRIMARY);
-      Runnable verifies = () -> assertThat(node.run(client.formatted(Stack.APPLICATION_PASSWORD, PRIMARY))).isEqualTo("verified");
+      Runnable verifies =
+          () ->
+              assertThat(node.run(client.formatted(Stack.APPLICATION_PASSWORD, PRIMARY)))
+                  .isEqualTo("verified");
       Await.until(verifies);
 
-      String show = "openssl s_client -connect %s:%s </dev/null 2>/dev/null | openssl x509 -noout -serial"
-          .formatted(PRIMARY, engine == Engine.POSTGRES ? "6432 -starttls postgres" : "6379");
+      String show =
+          "openssl s_client -connect %s:%s </dev/null 2>/dev/null | openssl x509 -noout -serial"
+              .formatted(PRIMARY, engine == Engine.POSTGRES ? "6432 -starttls postgres" : "6379");
       String before = node.run(show);
       node.run("ec2cluster certificates renew --force");
       Await.until(() -> assertThat(node.run(show)).isNotEqualTo(before));
 
-      node.runAsOperator("aws secretsmanager delete-secret --secret-id ec2cluster/" + Stack.NAME + "/authority");
+      node.runAsOperator(
+          "aws secretsmanager delete-secret --secret-id ec2cluster/" + Stack.NAME + "/authority");
       node.reboot();
       Await.until(verifies);
     }

@@ -27,6 +27,9 @@ public final class CertificateOperations {
   /** How often a node reads the secret, so that its loss shows while it can still be restored. */
   public static final Duration INTERVAL = Duration.ofMinutes(5);
 
+  /** For the node's lock, which the agent often holds for a moment. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
   /** The options of {@code certificates renew}. */
   public record RenewOptions(
       @Setting(
@@ -59,7 +62,8 @@ public final class CertificateOperations {
         (context, options) ->
             plan(
                 certificate.apply(context).orElseThrow(CertificateOperations::unused),
-                options.force()));
+                options.force()),
+        options -> PATIENCE);
   }
 
   /** The agent's task. */

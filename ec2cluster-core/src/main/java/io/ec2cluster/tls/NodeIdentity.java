@@ -1,7 +1,5 @@
 package io.ec2cluster.tls;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;

@@ -1,7 +1,5 @@
 package io.ec2cluster.etcd.internal.commands;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.doctor.DiskSpace;
