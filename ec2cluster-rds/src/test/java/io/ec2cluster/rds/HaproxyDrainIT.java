@@ -80,6 +80,46 @@ class HaproxyDrainIT {
     }
   }
 
+  @Test
+  void runKeepsAReplicaUntilItsLastTransactionHasEnded(@TempDir Path folder)
+      throws IOException, InterruptedException, SQLException {
+    String night = ", schedule: [{calendar: '0 1 * * *', replicas: 1}]";
+    try (Servers servers = new Servers();
+        RdsStandIn rds = rds(servers);
+        RdsNode node = node(rds, folder, drain(folder, servers) + night)) {
+      node.run("haproxy", Map.of("cluster", List.of("c")));
+      Rds fleet = Rds.of(node.cluster(), "c");
+      try (RealHaproxy haproxy = RealHaproxy.start(folder, folder.resolve("c.cfg"));
+          Connection reader = connectTo(servers.second.port());
+          ReaderLoad load = ReaderLoad.start(this::connect)) {
+        reader.setAutoCommit(false);
+        ReaderLoad.port(reader);
+        awaitAnswers(load, servers.second.port(), ENOUGH, folder);
+
+        fleet.runOnce().orThrow();
+        time.advance(Duration.ofMinutes(30));
+
+        await(
+            () -> passSays(fleet, "s2 has 1 connections after drain.deadline"),
+            "the other readers did not leave s2");
+        assertThat(ReaderLoad.port(reader)).isEqualTo(servers.second.port());
+
+        reader.abort(Runnable::run);
+        await(() -> passSays(fleet, "delete s2: nobody is connected"), "s2 was not deleted");
+
+        awaitAnswers(
+            load, servers.first.port(), load.answers(servers.first.port()) + ENOUGH, folder);
+        assertThat(rds.account().deleted()).containsExactly("s2");
+        assertThat(load.failures()).isEmpty();
+        assertThat(haproxy).isNotNull();
+      }
+    }
+  }
+
+  private static boolean passSays(Rds fleet, String text) {
+    return fleet.runOnce().orThrow().notes().stream().anyMatch(note -> note.contains(text));
+  }
+
   private static Report shrink(RdsNode node) {
     return node.run(
         "create-cluster", Map.of("cluster", List.of("c"), "max-replicas", List.of("1")));
@@ -127,15 +167,16 @@ class HaproxyDrainIT {
   }
 
   private RdsNode node(RdsStandIn rds, Path folder, Servers servers) throws IOException {
-    Path secret = Files.writeString(folder.resolve("password"), servers.first.password() + "\n");
-    return node(
-        rds,
-        folder,
-        ", drain: {deadline: 20m, connections: {user: monitor, password: 'file:%s'}}"
-            .formatted(secret));
+    return node(rds, folder, drain(folder, servers));
   }
 
-  private RdsNode node(RdsStandIn rds, Path folder, String drain) throws IOException {
+  private static String drain(Path folder, Servers servers) throws IOException {
+    Path secret = Files.writeString(folder.resolve("password"), servers.first.password() + "\n");
+    return ", drain: {deadline: 20m, connections: {user: monitor, password: 'file:%s'}}"
+        .formatted(secret);
+  }
+
+  private RdsNode node(RdsStandIn rds, Path folder, String keys) throws IOException {
     String haproxy =
         "{file: %s, bind: '127.0.0.1:%d', main: %s, settle: 20s, check-interval: 500ms, reload: ['%s']}"
             .formatted(
@@ -145,7 +186,7 @@ class HaproxyDrainIT {
                 String.join("', '", RealHaproxy.reload(folder)));
     return new RdsNode(
         "{clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}], max-lag: 0s, haproxy: %s%s}}}"
-            .formatted(haproxy, drain),
+            .formatted(haproxy, keys),
         Map.of(
             "AWS_ENDPOINT_URL_RDS",
             rds.endpoint().toString(),

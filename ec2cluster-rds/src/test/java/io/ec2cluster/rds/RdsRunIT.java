@@ -117,6 +117,28 @@ class RdsRunIT {
   }
 
   @Test
+  void masterThatTheReplicasDoNotFollowGetsNoReaders() throws IOException {
+    List.of("s1", "s2")
+        .forEach(id -> fixture.account().put(StandInInstance.replica(id, "m2", SMALL)));
+
+    assertThat(rds.dryRun().runOnce().outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(rds.runOnce().message()).contains("s1 follows m2, expected a replica of m1");
+    assertReaders("s1", "s2");
+  }
+
+  @Test
+  void refusedClassOfTheScheduleDoesNotStopTheGrowth() {
+    try (RdsFixture typo =
+        new RdsFixture(
+            "{clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}], schedule: [{calendar: '0 8 * * *', replica-class: db.t3.larg}]}}}")) {
+      typo.account().notOffering("db.t3.larg").put(StandInInstance.standalone("m1", SMALL));
+
+      assertThat(Rds.of(typo.node().cluster(), "c").runOnce().message()).contains("db.t3.larg");
+      assertThat(typo.account().find("s1").map(StandInInstance::instanceClass)).contains(SMALL);
+    }
+  }
+
+  @Test
   void statusDryRunAndLogGiveTheSameReason() {
     cpu(95);
     String reason = "the load is 190% CPU in all, and the target is 60% CPU each";

@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.host.ServiceNotice;
@@ -16,6 +17,7 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,17 +78,24 @@ public final class RunCommand {
   public static Plan preview(OperationContext context, Options options)
       throws InterruptedException {
     Plan.Builder plan = Plan.builder();
+    List<Ec2ClusterException> refusals = new ArrayList<>();
     for (Map.Entry<String, FleetAccess> cluster : open(context, options).entrySet()) {
       String prefix = cluster.getKey() + ": ";
       Decision decision = Decision.of(cluster.getValue().read());
       context.progress().note(prefix + decision.summary());
       decision.remarks().forEach(remark -> context.progress().note(prefix + remark));
+      decision.failures().stream()
+          .filter(RefusedException.class::isInstance)
+          .forEach(refusals::add);
       for (Decision.Change change : decision.changes()) {
         plan.step(
             Step.named(prefix + change.text())
                 .check(step -> Check.State.NEEDED)
                 .action(step -> change.request().send(cluster.getValue(), step.time().now())));
       }
+    }
+    if (!refusals.isEmpty() && plan.build().items().isEmpty()) {
+      throw refusals.get(0);
     }
     return plan.build();
   }

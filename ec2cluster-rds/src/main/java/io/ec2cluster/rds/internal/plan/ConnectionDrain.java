@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.plan;
 
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
@@ -87,7 +88,7 @@ public record ConnectionDrain(
         return;
       }
       ConnectionCounter counter = counter(replica.get());
-      Optional<Count> count = counter.count(replica.get());
+      Optional<Count> count = count(replica.get());
       String message = description(replica.get(), counter, count, begun, step.time().now());
 
       if (count.isPresent() && count.get().isZeroSince(begun)) {
@@ -105,6 +106,17 @@ public record ConnectionDrain(
       }
       step.progress(deadline.words(message));
       pauseOrGiveUp(step, deadline, id, message);
+    }
+  }
+
+  private Optional<Count> count(DbInstance replica) throws InterruptedException {
+    try {
+      return counter(replica).count(replica);
+    } catch (EnvironmentException unknown) {
+      throw new EnvironmentException(
+          "%s. %s was not deleted, and the same command continues when it is run again"
+              .formatted(unknown.getMessage(), replica.id()),
+          unknown);
     }
   }
 

@@ -56,6 +56,7 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
       "-c role=none -c search_path=pg_catalog,pg_temp -c local_preload_libraries="
           + " -c default_transaction_isolation=read\\ committed -c statement_timeout=0 -c lock_timeout=0";
 
+  private static final String OTHER_WAY = "without drain.connections CloudWatch counts";
   private static final int ATTEMPTS = 3;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final String TIMEOUT_SECONDS = "10";
@@ -99,7 +100,7 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
       if (!row.getBoolean(1)) {
         throw new EnvironmentException(
             "'%s' may not see who is connected to %s. Allow it on the master: GRANT pg_monitor TO %s; %s"
-                .formatted(account.user(), instance.id(), account.user(), otherWay(instance)));
+                .formatted(account.user(), instance.id(), account.user(), OTHER_WAY));
       }
       return new Count(row.getLong(2), time.now(), Duration.ofMillis(row.getLong(3)));
     }
@@ -140,12 +141,7 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
                 endpoint.host(),
                 endpoint.port(),
                 failure.getMessage(),
-                otherWay(instance)),
+                OTHER_WAY),
         failure);
-  }
-
-  private static String otherWay(DbInstance instance) {
-    return "without drain.connections CloudWatch counts. %s was not deleted, and the same command continues when it is run again"
-        .formatted(instance.id());
   }
 }

@@ -136,6 +136,12 @@ public final class AwsFleet implements FleetAccess {
     asked.put(
         Metric.LAG, settings.maxLag().isZero() ? List.of() : List.copyOf(fleet.others().keySet()));
     LoadTarget.of(settings).keySet().forEach(metric -> asked.put(metric, settings.instanceIds()));
+    if (settings.autoscale().isEmpty()) {
+      // Only to notice a replica that has fallen silent.
+      asked.put(
+          Metric.CPU,
+          settings.instanceIds().stream().filter(id -> fleet.find(id).isPresent()).toList());
+    }
     return Attempt.run(
             () ->
                 region.cloudWatchCalls.call(

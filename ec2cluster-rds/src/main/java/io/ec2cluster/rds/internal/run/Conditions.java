@@ -1,11 +1,13 @@
 package io.ec2cluster.rds.internal.run;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.readers.ReplicaHealth;
 import io.ec2cluster.rds.internal.readers.ReplicaLags;
+import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -13,12 +15,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Judges each replica of a snapshot, and chooses those that get readers. */
+/** Judges each replica of a snapshot. */
 final class Conditions {
 
   enum Condition {
@@ -43,9 +45,13 @@ final class Conditions {
    */
   static final Duration RESIZE_TIME = Duration.ofHours(1);
 
+  /** How long a restart or an upgrade may take before another replica stands in. */
+  private static final Duration RESTART_TIME = Duration.ofMinutes(15);
+
   private final Snapshot snapshot;
   private final Fleet fleet;
   private final Set<String> serving = new HashSet<>();
+  private final Map<String, Instant> lastSeen = new HashMap<>();
   private final ReplicaLags lags;
   private final Map<String, Condition> byId = new LinkedHashMap<>();
 
@@ -53,6 +59,16 @@ final class Conditions {
     this.snapshot = snapshot;
     this.fleet = snapshot.fleet();
     snapshot.routes().forEach(route -> serving.addAll(route.members()));
+    snapshot
+        .metrics()
+        .values()
+        .forEach(
+            metric ->
+                metric.forEach(
+                    (id, points) ->
+                        points.stream()
+                            .findFirst()
+                            .ifPresent(point -> lastSeen.merge(id, point.at(), Comparators::max))));
     Map<String, Datapoint> newest = new HashMap<>();
     for (DbInstance replica : fleet.others().values()) {
       lagHistory(replica).findFirst().ifPresent(lag -> newest.put(replica.id(), lag));
@@ -97,35 +113,127 @@ final class Conditions {
     if (!snapshot.ownership().follows(replica, fleet)) {
       return Condition.FOREIGN;
     }
-    if (replica.isBeyondRepair()) {
+    if (replica.isBeyondRepair() || (isNew(replica) && replica.isInTrouble())) {
       return Condition.BEYOND_REPAIR;
     }
     if (!snapshot.ownership().serves(replica, fleet)) {
       return Condition.BROKEN;
     }
     if (!isUp(replica)) {
-      return Condition.COMING;
+      return isOverdue(replica) ? Condition.BROKEN : Condition.COMING;
     }
-    boolean ownWork =
-        isNew(replica)
-            || Stamp.since(replica, Stamp.LEAVE, Stamp.RESIZING)
-                .filter(at -> snapshot.isWithin(RESIZE_TIME, at))
-                .isPresent();
-    boolean ledOut =
-        Stamp.find(replica, Stamp.LEAVE)
-            .filter(
-                stamp ->
-                    !stamp.what().equals(Stamp.ENDED) || snapshot.isWithin(RESIZE_TIME, stamp.at()))
-            .isPresent();
-    if (lags.isFit(id, serving, ownWork || ledOut ? Set.of(id) : Set.of()) && !isSilent(id)) {
+    if (flaps(replica)) {
+      return Condition.LAGGING;
+    }
+    if (keepsUp(replica)) {
       return Condition.SOUND;
     }
-    if (ownWork || lags.failure().isPresent() || keptUpWithin(Snapshot.FRESH, replica)) {
+    if (isExpectedBack(replica)) {
       return Condition.COMING;
     }
     return lags.isBehind(id) && !lags.isStopped(id) && !isSilent(id)
         ? Condition.LAGGING
         : Condition.BROKEN;
+  }
+
+  private boolean isExpectedBack(DbInstance replica) {
+    if (isOwnWork(replica) || Stamp.since(replica, Stamp.HEALTH, Stamp.DOWN).isPresent()) {
+      return !isOverdue(replica);
+    }
+    return keptUpWithin(Snapshot.FRESH, replica)
+        || (lags.failure().isPresent() && !wasStale(replica));
+  }
+
+  private boolean keepsUp(DbInstance replica) {
+    String id = replica.id();
+    boolean reports =
+        lags.limit().isZero() ? lastSeen(id).isPresent() : lags.newest().containsKey(id);
+    if (isSilent(id) || (!reports && wasStale(replica) && !serves(id))) {
+      return false;
+    }
+    // Without CloudWatch, a replica that earlier passes have handled counts as it did then.
+    boolean known =
+        Stream.of(Stamp.CREATION, Stamp.LEAVE, Stamp.HEALTH).anyMatch(replica.tags()::containsKey);
+    return lags.isFit(id, serving, known ? Set.of(id) : Set.of());
+  }
+
+  private static boolean wasStale(DbInstance replica) {
+    return Stamp.since(replica, Stamp.HEALTH, Stamp.STALE).isPresent();
+  }
+
+  private boolean isOwnWork(DbInstance replica) {
+    return isNew(replica)
+        || Stamp.since(replica, Stamp.LEAVE, Stamp.RESIZING)
+            .filter(at -> snapshot.isWithin(RESIZE_TIME, at))
+            .isPresent();
+  }
+
+  /**
+   * The stand-in for an overdue creation is waited for without a limit: if it is slow too, all
+   * would be.
+   */
+  private boolean isOverdue(DbInstance replica) {
+    Duration creation =
+        Comparators.max(new Timetable(snapshot).lead(), RdsClusterSettings.USUAL_LEAD_TIME)
+            .multipliedBy(2);
+    Optional<Instant> begun = Stamp.since(replica, Stamp.CREATION, Stamp.BEGUN);
+    if (begun.isPresent()) {
+      return !snapshot.isWithin(creation, begun.get())
+          && fleet.others().values().stream()
+              .flatMap(other -> Stamp.since(other, Stamp.CREATION, Stamp.BEGUN).stream())
+              .noneMatch(at -> at.plus(creation).isBefore(begun.get()));
+    }
+    Duration limit = replica.state().equals("creating") ? creation : RESTART_TIME;
+    return !isOwnWork(replica)
+        && Stamp.find(replica, Stamp.HEALTH)
+            .filter(
+                stamp -> !stamp.what().equals(Stamp.SOUND) && !snapshot.isWithin(limit, stamp.at()))
+            .isPresent();
+  }
+
+  /**
+   * After a second lapse, a replica has to keep up for five minutes before it gets readers again.
+   */
+  private boolean flaps(DbInstance replica) {
+    List<Boolean> behind =
+        lagHistory(replica).map(lag -> lag.value() > 0 && lags.isBehind(lag)).toList();
+    long lapses =
+        IntStream.range(0, behind.size())
+            .filter(i -> behind.get(i) && (i == 0 || !behind.get(i - 1)))
+            .count();
+    return lapses > 1
+        && behind.indexOf(true) < 5
+        && !isOwnWork(replica)
+        && !lags.isStopped(replica.id());
+  }
+
+  /** What a replica's tag {@link Stamp#HEALTH} should say, if it does not yet. */
+  Optional<String> news(DbInstance replica) {
+    String before = Stamp.find(replica, Stamp.HEALTH).map(Stamp::what).orElse(Stamp.SOUND);
+    return finding(replica).filter(now -> !now.equals(before));
+  }
+
+  private Optional<String> finding(DbInstance replica) {
+    String id = replica.id();
+    if (of(id) == Condition.SOUND) {
+      return Optional.of(Stamp.SOUND);
+    }
+    if (!byId.containsKey(id)
+        || !snapshot.ownership().serves(replica, fleet)
+        || wasStale(replica)) {
+      return Optional.empty();
+    }
+    if (!isUp(replica)) {
+      return isOwnWork(replica) ? Optional.empty() : Optional.of(Stamp.DOWN);
+    }
+    return lags.isBehind(id) || (isSilent(id) && of(id) == Condition.BROKEN)
+        ? Optional.of(Stamp.STALE)
+        : Optional.empty();
+  }
+
+  /** The master, if it can take readers. */
+  Optional<DbInstance> master() {
+    return fleet.master().filter(this::isUp);
   }
 
   /**
@@ -137,18 +245,23 @@ final class Conditions {
         && (replica.isAvailable()
             || (replica.state().equals("modifying")
                 && replica.pendingClass().isEmpty()
-                && serves(replica.id())));
+                && (serves(replica.id()) || !fleet.others().containsKey(replica.id()))));
   }
 
   /** A machine that hangs sends no metrics, while RDS may still call it available. */
   private boolean isSilent(String id) {
-    Datapoint last = lags.newest().get(id);
-    if (last == null) {
-      return false;
-    }
-    Instant overdue = last.at().plus(Snapshot.FRESH);
-    return !lags.limit().isZero()
-        && lags.newest().values().stream().anyMatch(other -> !other.at().isBefore(overdue));
+    return lastSeen(id)
+        .map(last -> last.plus(Snapshot.FRESH))
+        .filter(
+            overdue ->
+                snapshot.settings().instanceIds().stream()
+                    .flatMap(other -> lastSeen(other).stream())
+                    .anyMatch(at -> !at.isBefore(overdue)))
+        .isPresent();
+  }
+
+  private Optional<Instant> lastSeen(String id) {
+    return Optional.ofNullable(lastSeen.get(id));
   }
 
   /** CloudWatch keeps the values of an earlier instance with the same id. */
@@ -158,59 +271,21 @@ final class Conditions {
         .filter(lag -> !lag.at().isBefore(begun));
   }
 
-  private boolean keptUpWithin(Duration age, DbInstance replica) {
+  boolean keptUpWithin(Duration age, DbInstance replica) {
     return lagHistory(replica)
         .anyMatch(lag -> snapshot.isWithin(age, lag.at()) && !lags.isBehind(lag));
   }
 
-  /**
-   * The replicas that may get readers; none if the master is the better choice. If several lag and
-   * none keeps up, the cause is the master's writes, and their readers would overload it.
-   */
-  List<String> readers() {
-    List<String> sound = byId.keySet().stream().filter(id -> of(id) == Condition.SOUND).toList();
-    if (!sound.isEmpty()) {
-      return sound;
-    }
-    List<DbInstance> up =
-        byId.keySet().stream()
-            .flatMap(id -> fleet.find(id).stream())
-            .filter(
-                replica ->
-                    snapshot.ownership().serves(replica, fleet)
-                        && isUp(replica)
-                        && !isSilent(replica.id()))
-            .toList();
-    // All replicas report -1 while the master restarts. Their data is then still within the limit.
-    List<String> paused =
-        up.stream()
-            .filter(
-                replica ->
-                    serves(replica.id())
-                        && lags.isStopped(replica.id())
-                        && keptUpWithin(lags.limit(), replica))
-            .map(DbInstance::id)
-            .toList();
-    if (!paused.isEmpty()) {
-      return paused;
-    }
-    List<String> lagging =
-        up.stream()
-            .filter(replica -> !isNew(replica))
-            .map(DbInstance::id)
-            .filter(id -> lags.isBehind(id) && !lags.isStopped(id))
-            .toList();
-    if (lagging.size() > 1) {
-      double least = lagging.stream().mapToDouble(this::lag).min().orElseThrow();
-      return lagging.stream().filter(id -> lag(id) <= 2 * least).toList();
-    }
-    return fleet.readableMaster().isPresent()
-        ? List.of()
-        : lags.choose(up.stream().map(DbInstance::id).toList(), serving, Set.of());
-  }
-
-  private double lag(String id) {
-    return Objects.requireNonNull(lags.newest().get(id)).value();
+  /** The replicas that answer, however old their data. */
+  List<DbInstance> working() {
+    return byId.keySet().stream()
+        .flatMap(id -> fleet.find(id).stream())
+        .filter(
+            replica ->
+                snapshot.ownership().serves(replica, fleet)
+                    && isUp(replica)
+                    && !isSilent(replica.id()))
+        .toList();
   }
 
   /** A line for each replica that is not sound. */
@@ -231,6 +306,13 @@ final class Conditions {
         !isUp(replica)
             ? id + " is " + replica.state()
             : isSilent(id) ? id + " has stopped sending metrics" : health().describe(replica);
-    return of(id) == Condition.BROKEN ? what + "; repair or delete it" : what;
+    if (of(id) == Condition.COMING) {
+      return what;
+    }
+    return what
+        + (of(id) == Condition.BROKEN
+            ? "; it is not counted on until it recovers, or you delete it"
+            : "")
+        + (isUp(replica) ? ". Clients that are still connected to it may read old data" : "");
   }
 }

@@ -47,13 +47,25 @@ final class Decider {
     this.fleet = snapshot.fleet();
     this.conditions = new Conditions(snapshot);
     this.timetable = new Timetable(snapshot);
-    this.readers = conditions.readers();
+    this.readers = ReaderChoice.of(conditions);
     this.failures = new ArrayList<>(snapshot.failures());
   }
 
   Decision decide() {
     notes.addAll(conditions.notes());
+    if (snapshot.settings().schedule().stream()
+            .filter(entry -> entry.maxReplicas().isPresent())
+            .count()
+        == 1) {
+      notes.add(
+          "the schedule has only one size, which therefore holds at all times; add an entry that ends it");
+    }
     Size size = Size.of(snapshot, conditions, listed(this::counts).size());
+    Optional<RefusedException> mistaken = wrongMaster();
+    if (mistaken.isPresent()) {
+      return new Decision(
+          size.replicas(), size.reason(), List.of(), List.of(), List.of(mistaken.get()));
+    }
     Optional<FleetPlan> plan = plan(size);
     Departures departures = new Departures(snapshot, conditions);
     departures.decide(plan, size);
@@ -61,6 +73,18 @@ final class Decider {
     route(departures.out);
     changes.addAll(departures.afterRouting);
     notes.addAll(departures.notes);
+    for (DbInstance replica : fleet.others().values()) {
+      conditions
+          .news(replica)
+          .ifPresent(
+              what ->
+                  changes.add(
+                      Change.stamp(
+                          "record that %s is %s".formatted(replica.id(), what),
+                          replica,
+                          Stamp.HEALTH,
+                          what)));
+    }
     if (plan.isPresent()) {
       create(plan.get());
       recordArrivals();
@@ -72,6 +96,25 @@ final class Decider {
         List.copyOf(changes),
         List.copyOf(notes),
         List.copyOf(failures));
+  }
+
+  /** A typo in the master's id must not send the readers to another database. */
+  private Optional<RefusedException> wrongMaster() {
+    List<DbInstance> following =
+        listed(id -> fleet.find(id).flatMap(DbInstance::source).isPresent()).stream()
+            .map(replica -> instance(replica.id()))
+            .toList();
+    if (following.isEmpty()
+        || following.stream().anyMatch(replica -> snapshot.ownership().follows(replica, fleet))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new RefusedException(
+            "found that %s follows %s, expected a replica of %s. Correct master.instance-id or the replicas' ids. Nothing was changed"
+                .formatted(
+                    following.get(0).id(),
+                    following.get(0).source().orElseThrow(),
+                    snapshot.settings().master().instanceId())));
   }
 
   private boolean counts(String id) {
@@ -88,7 +131,11 @@ final class Decider {
               "the master %s is %s, so no replica is created or deleted. Check its id and region, and RDS's events"
                   .formatted(
                       snapshot.settings().master().instanceId(),
-                      fleet.master().map(DbInstance::state).orElse("not there"))));
+                      fleet
+                          .master()
+                          .map(DbInstance::state)
+                          .orElse(
+                              "not in " + snapshot.settings().region().orElse("this region")))));
       return Optional.empty();
     }
     // This leaves a change alone that a person has put into the maintenance window.
@@ -153,9 +200,7 @@ final class Decider {
   private void route(Set<String> out) {
     List<String> replicas = readers.stream().filter(id -> !out.contains(id)).toList();
     List<String> members =
-        replicas.isEmpty()
-            ? fleet.readableMaster().stream().map(DbInstance::id).toList()
-            : replicas;
+        replicas.isEmpty() ? conditions.master().stream().map(DbInstance::id).toList() : replicas;
     for (Snapshot.Route route : snapshot.routes()) {
       if (members.isEmpty()) {
         notes.add(
@@ -174,20 +219,30 @@ final class Decider {
     }
   }
 
-  /** A zone may have no capacity for a class, so each creation has a spare id to fall back on. */
+  /**
+   * RDS may refuse a class or a zone, so each creation falls back on the listed class, then on a
+   * spare id.
+   */
   private void create(FleetPlan plan) {
     Deque<ReplicaSettings> spares = new ArrayDeque<>(absent());
     spares.removeIf(replica -> plan.kept().contains(replica.id()));
+    Optional<Stamp> scheduled = timetable.replicaClass();
     for (FleetAction.Create create : plan.creations()) {
-      changes.add(
+      Change asListed =
           creation(
               create.replica(),
-              Optional.ofNullable(spares.poll()).map(spare -> creation(spare, Optional.empty()))));
+              Optional.empty(),
+              Optional.ofNullable(spares.poll())
+                  .map(spare -> creation(spare, scheduled, Optional.empty())));
+      changes.add(
+          scheduled.isEmpty()
+              ? asListed
+              : creation(create.replica(), scheduled, Optional.of(asListed)));
     }
   }
 
-  private Change creation(ReplicaSettings listed, Optional<Change> otherwise) {
-    Optional<Stamp> scheduled = timetable.replicaClass();
+  private Change creation(
+      ReplicaSettings listed, Optional<Stamp> scheduled, Optional<Change> otherwise) {
     ReplicaSettings replica = scheduled.map(start -> listed.withClass(start.what())).orElse(listed);
     Map<String, String> tags = new HashMap<>(snapshot.ownership().tags());
     tags.put(Stamp.CREATION, new Stamp(Stamp.BEGUN, snapshot.now()).text());
@@ -217,7 +272,7 @@ final class Decider {
             took ->
                 changes.add(
                     Change.stamp(
-                        "begin scheduled replicas %s early: a creation took %d min"
+                        "allow %s for a new replica: one has taken %d min"
                             .formatted(TimeLimit.rounded(timetable.leadFor(took)), took),
                         fleet.master().orElseThrow(),
                         Stamp.CREATION_MINUTES,
@@ -257,7 +312,12 @@ final class Decider {
                                     (access, now) -> access.tag(replica, Timetable.tags(start))))));
     DbInstance master = fleet.master().orElseThrow();
     Optional<Stamp> due = timetable.masterClass().filter(start -> Timetable.isDue(start, master));
-    if (due.isPresent()) {
+    if (due.isPresent() && timetable.hasOwnClass(master)) {
+      changes.add(
+          new Change(
+              "leave the master the class that modify-instance gave it, until the schedule's next entry",
+              (access, now) -> access.tag(master, Map.of(Stamp.SCHEDULED, due.get().text()))));
+    } else if (due.isPresent()) {
       String to = due.get().what();
       changes.add(
           new Change(

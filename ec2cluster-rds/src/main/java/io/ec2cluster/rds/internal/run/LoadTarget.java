@@ -10,6 +10,7 @@ import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,8 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
 
   /** The median of this many minutes ignores a spike, and a minute that is not complete yet. */
   private static final int MINUTES = 5;
+
+  private static final double SATURATED = 95;
 
   /** The configured targets. */
   static Map<Metric, Integer> of(RdsClusterSettings settings) {
@@ -56,7 +59,12 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
 
   /** What the present load needs. */
   Size now(List<String> readers) {
-    double load = present(totals(replicas(), this::ofReaders));
+    NavigableMap<Instant, Double> totals = totals(replicas(), this::ofReaders);
+    double load = present(totals);
+    if (metric == Metric.CPU && load > SATURATED * readers.size()) {
+      // Saturated replicas hide the load of those that have dropped out.
+      load = Collections.max(totals.values());
+    }
     if (readers.isEmpty() && load <= target) {
       // The master's load includes the writers', so it cannot tell how many replicas are needed.
       double master = present(totals(List.of(master()), id -> snapshot.history(metric, id)));
@@ -105,7 +113,9 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
   /** Leaves out the minutes in which a replica was busy with catching up. */
   private List<Datapoint> ofReaders(String id) {
     Optional<DbInstance> replica = snapshot.fleet().find(id);
-    if (replica.isEmpty() || Conditions.isNew(replica.get())) {
+    if (replica.isEmpty()
+        || Conditions.isNew(replica.get())
+        || replica.get().state().equals("creating")) {
       return List.of();
     }
     Instant ready = Stamp.since(replica.get(), Stamp.CREATION, Stamp.READY).orElse(Instant.MIN);

@@ -52,7 +52,7 @@ record Size(int replicas, String reason, boolean enough) {
   private static Size byLoad(Snapshot snapshot, Conditions conditions, int present, Size least) {
     Duration calm = snapshot.settings().autoscale().orElseThrow().shrinkAfter();
     List<String> readers =
-        conditions.readers().stream().filter(snapshot.ownership()::isListed).toList();
+        ReaderChoice.of(conditions).stream().filter(snapshot.ownership()::isListed).toList();
     Size now = least;
     Size peak = least;
     for (Map.Entry<Metric, Integer> target : LoadTarget.of(snapshot.settings()).entrySet()) {

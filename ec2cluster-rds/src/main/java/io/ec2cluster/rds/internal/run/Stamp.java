@@ -27,6 +27,16 @@ record Stamp(String what, Instant at) {
   static final String ENDED = "ended";
 
   /**
+   * On a replica: how it was last seen, and since when. CloudWatch's silence must not make it sound
+   * again.
+   */
+  static final String HEALTH = InstanceNaming.OWN_TAGS + "health";
+
+  static final String STALE = "stale";
+  static final String DOWN = "down";
+  static final String SOUND = "sound";
+
+  /**
    * On any instance: the last class that the schedule has given it, and the start of that entry.
    */
   static final String SCHEDULED = InstanceNaming.OWN_TAGS + "scheduled";

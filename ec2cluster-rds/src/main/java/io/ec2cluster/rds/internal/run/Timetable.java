@@ -28,12 +28,15 @@ record Timetable(Snapshot snapshot) {
   private static final List<String> SMALL_SIZES =
       List.of("micro", "small", "medium", "large", "xlarge");
 
+  /** What is allowed for each replica, because they change one after the other. */
+  private static final Duration CLASS_CHANGE = Duration.ofMinutes(15);
+
   private record Start(ScheduleEntry entry, Instant at) {}
 
   /** The size in force, or a larger one for which the replicas have to be begun now. */
   Optional<Size> size() {
     Predicate<ScheduleEntry> sized = entry -> entry.maxReplicas().isPresent();
-    return Stream.concat(inForce(sized).stream(), upcoming(sized))
+    return Stream.concat(inForce(sized).stream(), upcoming(sized, lead()))
         .map(this::size)
         .reduce(Size::atLeast);
   }
@@ -46,7 +49,7 @@ record Timetable(Snapshot snapshot) {
             .formatted(
                 replicas,
                 start.at.isAfter(snapshot.now()) ? "from" : "since",
-                DateTimeFormatter.ofPattern("EEE HH:mm z", Locale.ENGLISH)
+                DateTimeFormatter.ofPattern("d MMM HH:mm z", Locale.ENGLISH)
                     .format(start.at.atZone(snapshot.zone()))));
   }
 
@@ -59,7 +62,10 @@ record Timetable(Snapshot snapshot) {
   /** The class in force, or a larger one that is about to be. */
   Optional<Stamp> replicaClass() {
     Predicate<ScheduleEntry> classed = entry -> entry.replicaClass().isPresent();
-    return Stream.concat(inForce(classed).stream(), upcoming(classed))
+    return Stream.concat(
+            inForce(classed).stream(),
+            upcoming(
+                classed, lead().plus(CLASS_CHANGE.multipliedBy(snapshot.fleet().others().size()))))
         .map(start -> new Stamp(start.entry.replicaClass().orElseThrow(), start.at))
         .reduce((one, other) -> rank(other.what()) > rank(one.what()) ? other : one);
   }
@@ -72,6 +78,18 @@ record Timetable(Snapshot snapshot) {
     return Stamp.find(instance, Stamp.SCHEDULED)
         .filter(given -> given.equals(start) || given.at().isAfter(start.at()))
         .isEmpty();
+  }
+
+  /**
+   * Whether a person has chosen the master's class before the first pass. A crontab would have set
+   * one of the schedule's.
+   */
+  boolean hasOwnClass(DbInstance master) {
+    Optional<String> kept = Optional.ofNullable(master.tags().get(Ownership.CLASS_TAG));
+    return kept.isPresent()
+        && Stamp.find(master, Stamp.SCHEDULED).isEmpty()
+        && snapshot.settings().schedule().stream()
+            .noneMatch(entry -> entry.masterClass().equals(kept));
   }
 
   /** The tags of an instance that has got a start's class. The other commands respect them too. */
@@ -102,12 +120,11 @@ record Timetable(Snapshot snapshot) {
    */
   boolean learnsFrom(long minutes) {
     int order = leadFor(minutes).compareTo(lead());
-    return size().isPresent()
-        && (order > 0
-            || (order < 0
-                && slowestCreation()
-                    .filter(stamp -> snapshot.isWithin(Duration.ofDays(7), stamp.at()))
-                    .isEmpty()));
+    return order > 0
+        || (order < 0
+            && slowestCreation()
+                .filter(stamp -> snapshot.isWithin(Duration.ofDays(7), stamp.at()))
+                .isEmpty());
   }
 
   private Optional<Stamp> slowestCreation() {
@@ -126,8 +143,8 @@ record Timetable(Snapshot snapshot) {
     return lastStarts(which, snapshot.now()).max(Comparator.comparing(Start::at));
   }
 
-  private Stream<Start> upcoming(Predicate<ScheduleEntry> which) {
-    return lastStarts(which, snapshot.now().plus(lead()))
+  private Stream<Start> upcoming(Predicate<ScheduleEntry> which, Duration within) {
+    return lastStarts(which, snapshot.now().plus(within))
         .filter(start -> start.at.isAfter(snapshot.now()));
   }
 

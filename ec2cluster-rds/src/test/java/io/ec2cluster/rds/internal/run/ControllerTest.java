@@ -3,12 +3,14 @@ package io.ec2cluster.rds.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.demo.RdsDemo;
 import io.ec2cluster.rds.internal.demo.SimulatedFleet;
 import io.ec2cluster.rds.internal.demo.SimulatedFleet.Minute;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,14 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controller on the simulated RDS, judged by what readers see. */
+@Tag("ci")
 class ControllerTest {
 
   private static final String CPU = "autoscale: {cpu: 60%}";
@@ -104,19 +109,111 @@ class ControllerTest {
     assertThat(decision.changes()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"10m", "0s"})
+  void silentReplicaLosesItsReadersForGood(String maxLag) throws InterruptedException {
+    fleet = fleet(1, CPU + ", max-lag: " + maxLag);
+    run(20, 30);
+    Instant hung = fleet.time().now();
+
+    runWithout(8, (metric, id) -> id.equals("r1"), hung);
+    assertThat(fleet.pool()).containsExactly("main");
+    runWithout(60, (metric, id) -> id.equals("r1"), hung);
+    assertThat(fleet.pool()).containsExactly("r2");
+  }
+
   @Test
-  void silentReplicaLosesItsReaders() {
-    fleet = fleet(2, "keep-at-least: 2, " + CPU);
-    idle(30);
-    Snapshot seen = fleet.read();
-    List<Datapoint> lags = seen.history(Metric.LAG, "r1");
+  void missingLagDoesNotMakeABrokenReplicaSound() throws InterruptedException {
+    fleet.setLag("r1", -1);
+    run(60, 30);
 
-    Decision decision =
-        Decision.of(with(seen, Metric.LAG, Map.of("r1", lags.subList(5, 10), "r2", lags)));
+    runWithout(60, (metric, id) -> metric == Metric.LAG, fleet.time().now());
 
-    assertThat(decision.changes())
-        .extracting(Decision.Change::text)
-        .containsExactly("lead the pool to r2", "create r3");
+    assertThat(fleet.pool()).containsExactly("r2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rebooting, 15", "creating, 80"})
+  void replicaThatStaysAwayGetsAStandIn(String state, int patience) throws InterruptedException {
+    fleet.setState("r1", state, OptionalInt.empty());
+
+    run(patience, 30);
+    assertThat(last().paid()).isEqualTo(1);
+    run(35, 30);
+    assertThat(fleet.pool()).containsExactly("r2");
+  }
+
+  @Test
+  void slowCreationsDoNotUseUpTheList() throws InterruptedException {
+    fleet = fleet(0, CPU);
+    for (int minute = 0; minute < 300; minute++) {
+      run(1, 30);
+      fleet
+          .read()
+          .fleet()
+          .others()
+          .keySet()
+          .forEach(id -> fleet.setState(id, "creating", OptionalInt.empty()));
+    }
+
+    assertThat(last().paid()).isEqualTo(2);
+  }
+
+  @Test
+  void creationWithoutCapacityFreesItsId() throws InterruptedException {
+    fleet = fleet(0, CPU);
+    run(1, 30);
+    fleet.setState("r1", "insufficient-capacity", OptionalInt.empty());
+
+    run(45, 30);
+
+    assertThat(fleet.read().fleet().others()).containsOnlyKeys("r2");
+  }
+
+  @Test
+  void masterServesWhileItsStorageIsModified() throws InterruptedException {
+    fleet.setState("r1", "storage-full", OptionalInt.empty());
+    fleet.setState("main", "modifying", OptionalInt.empty());
+
+    run(1, 30);
+
+    assertThat(fleet.pool()).containsExactly("main");
+  }
+
+  @Test
+  void lagAroundTheLimitDoesNotMoveReadersToAndFro() throws InterruptedException {
+    fleet = fleet(2, CPU);
+    for (int i = 0; i < 8; i++) {
+      fleet.setLag("r1", i % 2 == 0 ? 620 : 580);
+      run(2, 100);
+    }
+
+    assertThat(log).filteredOn(line -> line.contains("lead the pool to r1")).hasSize(1);
+    assertThat(log).contains("shop: create r3");
+  }
+
+  @Test
+  void largerClassIsThereOnTime() throws InterruptedException {
+    fleet =
+        fleet(
+            8,
+            "schedule: [{calendar: '0 0 * * *', replica-class: db.r6g.large}, {calendar: '0 4 * * *', replica-class: db.r6g.2xlarge}]");
+
+    run(4 * 60, 30);
+
+    assertThat(fleet.read().fleet().others().values())
+        .allMatch(replica -> replica.hasClass("db.r6g.2xlarge"));
+    assertThat(last().serving()).isEqualTo(8);
+  }
+
+  @Test
+  void firstPassLeavesTheMasterAClassThatAPersonChose() throws InterruptedException {
+    fleet = fleet(2, DAY_AND_NIGHT.formatted("", ", master-class: db.t3.small"));
+    fleet.tag(master(), Map.of("ec2cluster:class", "db.r6g.large"));
+
+    run(15, 10);
+
+    assertThat(master().instanceClass()).isEqualTo("db.r6g.large");
   }
 
   @Test
@@ -160,12 +257,13 @@ class ControllerTest {
     assertThat(fleet.read().fleet().find("r1").isPresent()).isEqualTo(stays);
   }
 
-  @Test
-  void burstOfWritesOverloadsNeitherTheMasterNorOneReplica() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(ints = {550, 900})
+  void burstOfWritesOverloadsNeitherTheMasterNorOneReplica(int best) throws InterruptedException {
     fleet = fleet(3, CPU);
     run(20, 150);
     for (String id : List.of("r1", "r2", "r3")) {
-      fleet.setLag(id, 900);
+      fleet.setLag(id, id.equals("r3") ? best : 900);
       run(1, 150);
     }
 
@@ -282,7 +380,7 @@ class ControllerTest {
       }
       fleet.tick(load);
     }
-    run(139, 150);
+    run(8 * 60 + 30, 150);
 
     assertThat(fleet.minutes().stream().filter(Minute::misled)).isEmpty();
     assertThat(last()).isEqualTo(new Minute(150, 3, 3, false));
@@ -297,6 +395,30 @@ class ControllerTest {
     for (int i = 0; i < minutes; i++) {
       assertThat(new Controller(Map.of("shop", fleet), fleet.time(), log::add).pass()).isEmpty();
       fleet.tick(load);
+    }
+  }
+
+  /** Passes that get no values of some series from a time on. */
+  private void runWithout(int minutes, BiPredicate<Metric, String> series, Instant from)
+      throws InterruptedException {
+    for (int i = 0; i < minutes; i++) {
+      Snapshot seen = fleet.read();
+      for (Metric metric : Metric.values()) {
+        seen =
+            with(
+                seen,
+                metric,
+                Maps.transformEntries(
+                    seen.metrics().getOrDefault(metric, Map.of()),
+                    (id, points) ->
+                        points.stream()
+                            .filter(point -> !series.test(metric, id) || point.at().isBefore(from))
+                            .toList()));
+      }
+      for (Decision.Change change : Decision.of(seen).changes()) {
+        change.request().send(fleet, fleet.time().now());
+      }
+      fleet.tick(30);
     }
   }
 
