@@ -664,7 +664,8 @@ public record ClusterSettings(
           "failover-lag",
           "backup",
           "cluster-config",
-          "cluster-config-initial");
+          "cluster-config-initial",
+        "certificates");
 
   /**
    * The minimum that an embedding application needs: a cluster name, a back end and the DNS
