@@ -241,6 +241,23 @@ class PoolerIT {
   @Order(8)
   @Test
   @Tag("full")
+  void aLongTransactionCallsAHandoverOffAndOthersGoOn() throws SQLException {
+    nodes.awaitSuccess(first, "failover");
+    try (Connection client = cluster.connect(second, cluster.port, APP)) {
+      client.setAutoCommit(false);
+      assertThat(serverOf(client)).isEqualTo(first.address());
+
+      assertThat(nodes.run(first, "handover").expect(4).output())
+          .contains("still has running transactions");
+
+      assertThat(admits(second, cluster.port, APP)).isTrue();
+      client.commit();
+    }
+  }
+
+  @Order(8)
+  @Test
+  @Tag("full")
   void noTransactionFailsInHandovers() throws IOException, InterruptedException {
     String write = "BEGIN;\nSELECT txid_current();\nEND;\n";
     List<Process> loads = new ArrayList<>();

@@ -1,7 +1,5 @@
 package io.ec2cluster.postgres.internal.pooler;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedSet;
 import io.ec2cluster.DeadlineException;

@@ -1,7 +1,5 @@
 package io.ec2cluster.postgres.internal.pooler;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
@@ -45,17 +43,23 @@ final class PoolerFiles {
     this.server = server;
   }
 
-  /** Whether systemd runs it. Nodes that share a machine cannot share the unit's name. */
+  /** Whether systemd runs it. Nodes on loopback addresses would share the unit's name. */
   boolean hasUnit() {
     Machine machine = server.machine();
     return machine.privileged() && machine.systemdRuns() && !server.serverSettings().isLoopback();
+  }
+
+  /** That of the unit and its folder. A machine may have the members of several clusters. */
+  String name() {
+    int port = server.layout().port();
+    return "ec2cluster-pooler" + (port == 5432 ? "" : "-" + port);
   }
 
   /** In memory where possible: a full disk then holds up nothing, and nothing outlasts a boot. */
   Path folder() {
     Path data = server.layout().dataDirectory();
     return hasUnit()
-        ? server.machine().at(RUN).resolve("ec2cluster-pooler")
+        ? server.machine().at(RUN).resolve(name())
         : data.resolveSibling(data.getFileName() + ".pooler");
   }
 

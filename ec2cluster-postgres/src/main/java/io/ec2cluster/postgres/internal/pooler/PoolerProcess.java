@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * outlives the agent.
  */
 final class PoolerProcess {
-  private static final String UNIT = "ec2cluster-pooler.service";
+
   private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d{1,3})\\.(\\d{1,3})");
 
   /** The first one that reloads its TLS settings (PgBouncer's changelog). */
@@ -98,7 +98,9 @@ final class PoolerProcess {
     if (!await(() -> find().isPresent(), TIMEOUT)) {
       throw new EnvironmentException(
           "the pooler has not started: see "
-              + (files.hasUnit() ? "'journalctl -u " + UNIT + "'" : files.path(PoolerFiles.LOG)));
+              + (files.hasUnit()
+                  ? "'journalctl -u " + files.name() + "'"
+                  : files.path(PoolerFiles.LOG)));
     }
   }
 
@@ -106,7 +108,7 @@ final class PoolerProcess {
     return List.of(
         "systemd-run",
         "--collect",
-        "--unit=" + UNIT,
+        "--unit=" + files.name(),
         "--description=ec2cluster: pooler",
         "--uid=" + server.layout().user(),
         "--property=After=network.target",
@@ -144,7 +146,7 @@ final class PoolerProcess {
   private boolean systemctl(String verb) throws InterruptedException {
     return server
         .programs()
-        .run(Command.of(List.of("systemctl", "--no-block", verb, UNIT)))
+        .run(Command.of(List.of("systemctl", "--no-block", verb, files.name())))
         .succeeded();
   }
 
