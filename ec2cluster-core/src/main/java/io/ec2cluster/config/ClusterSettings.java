@@ -665,7 +665,7 @@ public record ClusterSettings(
           "backup",
           "cluster-config",
           "cluster-config-initial",
-        "certificates");
+          "certificates");
 
   /**
    * The minimum that an embedding application needs: a cluster name, a back end and the DNS
