@@ -70,6 +70,8 @@ class PoolerIT {
         CREATE ROLE guest LOGIN; CREATE ROLE boss LOGIN SUPERUSER %1$s; CREATE ROLE far LOGIN %1$s;
         CREATE ROLE near LOGIN %1$s; CREATE ROLE lax LOGIN %1$s; CREATE ROLE blank LOGIN IN ROLE app;
         CREATE ROLE "a"",b" LOGIN %1$s IN ROLE app; CREATE ROLE app_clone LOGIN %1$s IN ROLE app;
+        DO $$ BEGIN EXECUTE format('CREATE ROLE long LOGIN PASSWORD %%L', (SELECT replace(rolpassword, '4096:', '4096:' || repeat('A', 3000))
+          FROM pg_authid WHERE rolname = 'app')); EXCEPTION WHEN program_limit_exceeded THEN END $$;
         SET password_encryption = md5; CREATE ROLE old LOGIN %1$s IN ROLE app
         """
             .formatted("PASSWORD '" + PASSWORD + "'"));

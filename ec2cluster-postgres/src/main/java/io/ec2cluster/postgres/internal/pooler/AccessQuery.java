@@ -43,7 +43,8 @@ final class AccessQuery {
    * Matches names as check_role and check_db in PostgreSQL's hba.c do; a superuser is no member of
    * every group there. The members' roles get the console in place of their database. Names that
    * PgBouncer reserves or cannot spell are left out. The method password fails, because the pooler
-   * never learns a password.
+   * never learns a password. An overlong verifier counts as none: PgBouncer would stop reading its
+   * users there (loader.c).
    */
   private static final String ACCESS =
       """
@@ -54,7 +55,7 @@ final class AccessQuery {
         WHERE r->>1 IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc')
       ), login AS (
         SELECT oid AS id, rolname::text AS name, rolname::text = ANY (%2$s) AS ours,
-          CASE WHEN rolvaliduntil < now() THEN '' ELSE coalesce(rolpassword, '') END AS verifier
+          CASE WHEN rolvaliduntil < now() OR octet_length(rolpassword) > 400 THEN '' ELSE coalesce(rolpassword, '') END AS verifier
         FROM pg_authid WHERE rolcanlogin AND (rolconnlimit <> 0 OR rolsuper) AND rolname <> 'pgbouncer'
           AND concat(rolname, rolpassword) !~ '[[:cntrl:]]'
       ), db AS (
