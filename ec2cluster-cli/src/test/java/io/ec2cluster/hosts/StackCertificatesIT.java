@@ -21,7 +21,7 @@ class StackCertificatesIT {
     check(
         Engine.REDIS,
         Map.of("ReplicasExpected", "0"),
-        "REDISCLI_AUTH=%s redis-cli --tls --cacert /root/authority.pem -h %s --user app ECHO verified");
+        "REDISCLI_AUTH=%s redis-cli --tls --cacert /root/authority.pem -h %s --user app SET key value");
   }
 
   @Test
@@ -31,7 +31,7 @@ class StackCertificatesIT {
         Map.of(),
         """
         export PGPASSWORD=%s PGHOST=%s PGUSER=app PGSSLMODE=verify-full PGSSLROOTCERT=/root/authority.pem
-        psql -p 5432 -c '' && psql -p 6432 -Atc "SELECT 'verified'"
+        psql -p 5432 -c '' && psql -p 6432 -Atc "SELECT 'OK'"
         """);
   }
 
@@ -49,7 +49,7 @@ class StackCertificatesIT {
       Runnable verifies =
           () ->
               assertThat(node.run(client.formatted(Stack.APPLICATION_PASSWORD, PRIMARY)))
-                  .isEqualTo("verified");
+                  .isEqualTo("OK");
       Await.until(verifies);
 
       String show =
