@@ -37,6 +37,10 @@ class ForwardingStatementTest {
           BaseConnection.class,
           (self, method, arguments) -> !method.getName().equals("isClosed") || lost);
 
+  private final ClusterUrl url = ClusterUrl.parse("jdbc:ec2cluster:postgresql://primary/app", null);
+
+  ForwardingStatementTest() throws SQLException {}
+
   private PreparedStatement statement() {
     Target target =
         Reflection.newProxy(
@@ -49,7 +53,7 @@ class ForwardingStatementTest {
               calls.add(describe(method, arguments));
               return Defaults.defaultValue(method.getReturnType());
             });
-    Session session = new Session(new Server("i-1", "10.0.0.1", 5432, 1));
+    Session session = new Session(new Server("i-1", "10.0.0.1", 5432, 1), url);
     return new ForwardingPreparedStatement(
         target, "SELECT", connection, new CallOutcomes(connection, session));
   }
