@@ -3,6 +3,8 @@ package io.ec2cluster.e2e.elb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Ec2Cluster;
+import io.ec2cluster.cli.DyingProgram.Moment;
+import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.elb.Elb;
@@ -140,6 +142,54 @@ class ElbBadReleaseIT {
     }
 
     assertRolledBack("web1");
+  }
+
+  @Test
+  @Tag("full")
+  void instanceThatCannotAskItsLoadBalancerIsNoBadRelease() throws IOException {
+    Path remote = folder.resolve("remote.sh");
+    Files.move(remote, folder.resolve("connect.sh"));
+    Files.writeString(
+        remote,
+        """
+        cd ${0%/*}
+        case $1 in *.2) mv haproxy.sock away; trap 'mv away haproxy.sock' EXIT ;; esac
+        sh connect.sh "$@"
+        """);
+
+    assertThat(roll().expect(5).output()).contains("exited with code 5", "nothing was rolled back");
+    assertThat(folder.resolve("undone")).isEmptyFile();
+  }
+
+  @Test
+  @Tag("full")
+  void instanceThatWasDownBeforeIsNoBadRelease() throws Exception {
+    configure("quorum: 1/3");
+    fleet.breakServer(2);
+    fleet.supervisorctl("stop", "web2");
+    fleet.await("web2 to be down", () -> fleet.haproxy().inService("web") == 2);
+
+    assertThat(roll("--parallel", "1").expect(5).output()).contains("web2 was already down");
+    assertThat(folder.resolve("undone")).isEmptyFile();
+  }
+
+  @Test
+  @Tag("full")
+  void failureInTheLastWatchIsRolledBackWhateverTheRestartsTolerate() throws Exception {
+    configure("quorum: 1/3");
+    // Dies before its last step, so that only the watch is left to resume.
+    fleet.dying(3, Signal.KILL, Moment.AFTER, 2, "elb", "roll", "web");
+    ToolRun roll =
+        fleet
+            .startTool(3, "elb", "roll", "web", "--resume", "--watch", "1h", "--max-failures", "4")
+            .awaitOutput("healthy so far");
+
+    fleet.supervisorctl("stop", "all");
+
+    assertThat(roll.await().expect(5).text("message")).contains("rolled back: ");
+    assertThat(Files.readAllLines(folder.resolve("undone")))
+        .containsExactlyInAnyOrder("web1", "web2", "web3");
+    assertThat(fleet.haproxy().inService("web")).isEqualTo(SIZE);
   }
 
   private ToolResult roll(String... options) {

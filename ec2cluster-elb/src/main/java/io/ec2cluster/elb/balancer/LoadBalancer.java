@@ -105,7 +105,7 @@ public interface LoadBalancer {
   /**
    * The zones of these instances, as far as the load balancer has zones and knows the instances.
    */
-  default Map<String, String> zones(Set<String> ids) throws InterruptedException {
+  default Map<String, String> zones(Set<String> ids) {
     return Map.of();
   }
 

@@ -233,7 +233,7 @@ public final class CourseRun {
       step.progress(
           returning.words("waiting for " + balancer(at).id() + " to say that it is in service"));
     } else {
-      view = posts.get(at).zones().locate(view, page.ledger());
+      view = posts.get(at).zones().apply(view, page.ledger());
       message =
           terms
               .rules()

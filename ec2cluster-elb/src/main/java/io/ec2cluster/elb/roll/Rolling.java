@@ -3,6 +3,7 @@ package io.ec2cluster.elb.roll;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.elb.internal.roll.RollGuard;
 import io.ec2cluster.elb.internal.roll.Workers;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Restarts instances, several at the same time, and records who is done. After the allowed number
@@ -24,7 +24,7 @@ public final class Rolling {
 
   private final RollBook book;
   private final Way way;
-  private final Guard guard;
+  private final RollGuard guard;
   private RollRecord record;
 
   /** Restarts one instance. */
@@ -38,35 +38,17 @@ public final class Rolling {
     void restart(String instance) throws InterruptedException;
   }
 
-  /** Follows a roll, on its thread. If a method throws, no further restart begins. */
-  public interface Guard {
-    /** Called before an instance's restart begins. */
-    default void begins(String instance) throws InterruptedException {}
-
-    /** Called once the result of an instance's restart is recorded. */
-    default void ended(String instance) throws InterruptedException {}
-
-    /** Called when the roll gives up. Restarts that are under way may then refuse to go on. */
-    default void stops() throws InterruptedException {}
-
-    /** Watches restarted instances for up to a duration, and returns why some are not healthy. */
-    default Map<String, String> watch(Set<String> done, Duration duration, StepContext step)
-        throws InterruptedException {
-      return Map.of();
-    }
-  }
-
   /**
    * Prepares a roll; nothing is begun yet.
    *
    * @param record what is done already
    */
   public Rolling(RollBook book, RollRecord record, Way way) {
-    this(book, record, way, new Guard() {});
+    this(book, record, way, new RollGuard() {});
   }
 
-  /** The same, with a guard. */
-  public Rolling(RollBook book, RollRecord record, Way way, Guard guard) {
+  /** The same, with a guard. For ec2cluster's own use. */
+  public Rolling(RollBook book, RollRecord record, Way way, RollGuard guard) {
     this.guard = guard;
     this.book = book;
     this.record = record;

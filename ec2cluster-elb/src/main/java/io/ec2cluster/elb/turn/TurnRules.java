@@ -3,6 +3,7 @@ package io.ec2cluster.elb.turn;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Fraction;
+import io.ec2cluster.elb.internal.zone.ZoneFloor;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.ledger.Ledger;
 import java.util.ArrayList;
@@ -113,7 +114,7 @@ public record TurnRules(Quorum quorum, boolean allowZero, Optional<Fraction> zon
     return ahead;
   }
 
-  /** The floors of the zones, by name; empty if zones have none. */
+  /** The floors of the zones, by name; empty if zones have none. For ec2cluster's own use. */
   public List<ZoneFloor> zoneFloors(Ledger ledger, FleetView fleet) {
     if (zoneQuorum.isEmpty()) {
       return List.of();

@@ -70,6 +70,36 @@ class HealthWatchTest {
         .hasMessageContaining("no route");
   }
 
+  @Test
+  void instanceThatCannotBeAskedHidesNoFailureOfAnother() throws InterruptedException {
+    Set<String> fleet = Set.of("i-1", "i-2", "i-3", "i-4", "i-5");
+    fleet.forEach(id -> balancer.add(id, 80));
+    probe =
+        instance -> {
+          if (!instance.equals("i-5")) {
+            throw new EnvironmentException("no route");
+          }
+          return Optional.of("sick");
+        };
+
+    assertThat(watch(fleet)).containsOnlyKeys("i-5");
+  }
+
+  @Test
+  void instanceThatAnswersAgainPasses() throws InterruptedException {
+    balancer.add("i-1", 80);
+    probe =
+        instance -> {
+          if (time.elapsed().toSeconds() < 100) {
+            throw new EnvironmentException("no route");
+          }
+          return Optional.empty();
+        };
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed().toSeconds()).isBetween(100L, 110L);
+  }
+
   private void failsBetween(int from, int to) {
     balancer.alsoListed =
         () -> {
@@ -84,12 +114,16 @@ class HealthWatchTest {
   }
 
   private Map<String, String> watch() throws InterruptedException {
+    return watch(Set.of("i-1"));
+  }
+
+  private Map<String, String> watch(Set<String> instances) throws InterruptedException {
     return new HealthWatch(
             List.of(new Post(balancer, book)),
             probe,
             Duration.ofSeconds(5),
             MINUTE.multipliedBy(5),
             time)
-        .watch(Set.of("i-1"), MINUTE, FakeOperationContext.builder().build().progress());
+        .watch(instances, MINUTE, FakeOperationContext.builder().build().progress());
   }
 }

@@ -64,7 +64,6 @@ final class ClassicBalancer extends AwsBalancer {
 
   @Override
   public boolean isFailing(Target target) {
-    return target.state() == Target.State.OUT_OF_SERVICE
-        && target.words().startsWith("OutOfService");
+    return ClassicStates.failsChecks(target);
   }
 }

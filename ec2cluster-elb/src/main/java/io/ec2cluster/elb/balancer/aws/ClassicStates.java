@@ -5,6 +5,7 @@ import com.google.common.base.Strings;
 import io.ec2cluster.elb.balancer.Membership;
 import io.ec2cluster.elb.balancer.Target;
 import io.ec2cluster.elb.balancer.Target.State;
+import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.services.elasticloadbalancing.model.InstanceState;
 
@@ -17,6 +18,14 @@ final class ClassicStates {
   private static final String LEAVING = "deregistration currently in progress";
   private static final String LEFT = "not currently registered";
   private static final String ARRIVING = "registration is still in progress";
+  private static final List<String> OTHER_CAUSES =
+      List.of(
+          ARRIVING,
+          "transient error",
+          "availability zone",
+          "pending state",
+          "stopped state",
+          "terminated state");
 
   private ClassicStates() {}
 
@@ -38,6 +47,13 @@ final class ClassicStates {
                 state,
                 description(word, description)),
             known));
+  }
+
+  /** An instance is also {@code OutOfService} if it is stopped, or its zone is switched off. */
+  static boolean failsChecks(Target target) {
+    return target.state() == State.OUT_OF_SERVICE
+        && target.words().startsWith("OutOfService")
+        && OTHER_CAUSES.stream().noneMatch(cause -> has(target.words(), cause));
   }
 
   private static State state(String word, String description) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.elb.balancer.Target;
+import io.ec2cluster.elb.internal.zone.ZoneFloor;
 import io.ec2cluster.elb.ledger.Entry;
 import io.ec2cluster.elb.ledger.Ledger;
 import io.ec2cluster.elb.restart.FleetReading;
@@ -8,7 +9,6 @@ import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.turn.FleetView;
 import io.ec2cluster.elb.turn.TurnRules;
 import io.ec2cluster.elb.turn.Verdict;
-import io.ec2cluster.elb.turn.ZoneFloor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ record BalancerStatus(
     Ledger ledger = post.book().read().ledger();
     FleetReading reading = FleetReading.of(post.balancer());
     FleetView view =
-        post.zones().locate(reading.view(ledger, factory.fleet(), factory.now(), false), ledger);
+        post.zones().apply(reading.view(ledger, factory.fleet(), factory.now(), false), ledger);
     return new BalancerStatus(
         post,
         ledger,

@@ -3,19 +3,19 @@ package io.ec2cluster.elb.internal.commands;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.elb.balancer.LoadBalancer;
 import io.ec2cluster.elb.ledger.Ledger;
-import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.turn.FleetView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /**
  * The zones of a load balancer's instances. An instance never moves, so each is looked up once. For
  * use by one thread.
  */
-final class FleetZones implements Post.Zones {
+final class FleetZones implements BiFunction<FleetView, Ledger, FleetView> {
   private final LoadBalancer balancer;
   private final Map<String, String> known = new HashMap<>();
 
@@ -25,7 +25,7 @@ final class FleetZones implements Post.Zones {
   }
 
   @Override
-  public FleetView locate(FleetView fleet, Ledger ledger) throws InterruptedException {
+  public FleetView apply(FleetView fleet, Ledger ledger) {
     Set<String> missing = new TreeSet<>(fleet.registered());
     ledger.out().forEach(entry -> missing.add(entry.id()));
     missing.removeAll(known.keySet());

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class RestartCommand {
   // A roll recognises these beginnings of messages, also those of earlier versions.
-  static final String NO_TURN = "no turn within ";
+  static final String NOT_BACK = "it is registered again, and not in service in ";
   static final String HELD = "nothing was done: the flag file ";
 
   private final RestartFactory factory;
@@ -290,15 +290,15 @@ public final class RestartCommand {
       case REFUSED -> throw new RefusedException(run.words().orElse("the floor lets nobody leave"));
       case NO_TURN ->
           throw new DeadlineException(
-              NO_TURN
+              "no turn within "
                   + TimeLimit.rounded(factory.settings().waiting())
                   + " (elb: wait). Nothing was taken out; 'ec2cluster elb count' shows who is out"
                   + run.words().map(message -> ". " + message).orElse(""));
       case NOT_BACK ->
           throw new DeadlineException(
-              ("it is registered again, and not in service in %s within %s (elb: "
-                      + "register-timeout). It stays listed as out; 'ec2cluster elb repair' checks again")
-                  .formatted(names(), TimeLimit.rounded(factory.settings().registerTimeout())));
+              NOT_BACK
+                  + "%s within %s (elb: register-timeout). It stays listed as out; 'ec2cluster elb repair' checks again"
+                      .formatted(names(), TimeLimit.rounded(factory.settings().registerTimeout())));
     }
   }
 

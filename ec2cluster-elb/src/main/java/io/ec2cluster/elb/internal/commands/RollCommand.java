@@ -142,8 +142,12 @@ public final class RollCommand {
     HealthWatch health =
         new HealthWatch(
             posts, remote::findFault, settings.poll(), settings.registerTimeout(), context.time());
+    Set<String> downBefore =
+        Sets.difference(
+            fleet.failing(), Sets.union(unfinished, FleetRollback.touched(record, state)));
     RollRun run =
-        new RollRun(book, journal, record, state, remote, health, parallel, context.time());
+        new RollRun(
+            book, journal, record, state, remote, health, downBefore, parallel, context.time());
     Plan.Builder plan = Plan.builder();
     plan.step(
         Step.named("write down the roll")
@@ -184,7 +188,7 @@ public final class RollCommand {
               .action(step -> run.restartCanary(order, step)));
     }
     if (!others.isEmpty()) {
-      watch("watch the canary", run, 1).ifPresent(steps::add);
+      watch("watch the canary", run).ifPresent(steps::add);
       steps.add(
           Step.named("restart the others")
               .description(
@@ -192,11 +196,11 @@ public final class RollCommand {
                       .formatted(parallel, options.maxFailures(), String.join(", ", others)))
               .action(step -> run.restartOthers(others, options.maxFailures(), step)));
     }
-    watch("watch the fleet", run, options.maxFailures()).ifPresent(steps::add);
+    watch("watch the fleet", run).ifPresent(steps::add);
     return steps;
   }
 
-  private Optional<Step> watch(String name, RollRun run, int failures) {
+  private Optional<Step> watch(String name, RollRun run) {
     Duration duration = options.watch().orElse(context.settings(ElbSettings.class).watch());
     return duration.isZero()
         ? Optional.empty()
@@ -205,7 +209,7 @@ public final class RollCommand {
                 .description(
                     "Stop unless every restarted instance stays healthy for "
                         + TimeLimit.rounded(duration))
-                .action(step -> run.watchRestarted(duration, failures, step)));
+                .action(step -> run.watchRestarted(duration, step)));
   }
 
   private Step rollback(RollRun run, Set<String> touched) {

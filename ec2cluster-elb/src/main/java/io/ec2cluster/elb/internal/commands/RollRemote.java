@@ -1,6 +1,7 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Outcome;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
@@ -12,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The commands that a roll runs on the instances. Safe for use by several threads. */
 final class RollRemote {
   private static final List<String> HEALTH = List.of("elb", "health");
   private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(4);
+  private static final int ERRORS_KEPT_BY_SSM = 8000;
 
   private final OperationContext context;
   private final String service;
@@ -41,8 +44,8 @@ final class RollRemote {
   }
 
   /**
-   * Whether the instance itself reported that its last command failed. A refusal or a lost
-   * connection says nothing about a release.
+   * Whether the service failed in the instance's last command. A refusal, a lost connection or a
+   * load balancer that does not answer says nothing about a release.
    */
   boolean isBroken(String instance) {
     return broken.contains(instance);
@@ -106,14 +109,29 @@ final class RollRemote {
     broken.remove(instance);
     OtherNode node = node(instance);
     CommandResult result = node.run(command, timeout);
-    boolean notBack =
-        result.exitCode() == Outcome.NOT_REACHED.exitCode()
-            && !says(result, RestartCommand.NO_TURN);
-    if (notBack || result.exitCode() == Outcome.ENVIRONMENT_FAILED.exitCode()) {
+    if (serviceFailed(result)) {
       broken.add(instance);
+    }
+    if (result.exitCode() == Outcome.BAD_USAGE.exitCode() && says(result, "'--roll'")) {
+      throw new UsageException(
+          "elb.rollback: found an earlier ec2cluster on %s, expected one that can roll back. Nothing was restarted there: upgrade it, or roll without elb.rollback"
+              .formatted(instance));
     }
     node.require(result, command);
     return result;
+  }
+
+  private boolean serviceFailed(CommandResult result) {
+    if (result.exitCode() != Outcome.NOT_REACHED.exitCode()
+        && result.exitCode() != Outcome.ENVIRONMENT_FAILED.exitCode()) {
+      return false;
+    }
+    // The reason comes last. If it is cut off, the exit code has to do.
+    boolean cutOff =
+        OtherNode.isByBackEnd(context) && result.errors().length() >= ERRORS_KEPT_BY_SSM;
+    return cutOff
+        || Stream.of(ServiceRestart.KEPT_OUT, ServiceRestart.BACK_ANYWAY, RestartCommand.NOT_BACK)
+            .anyMatch(reason -> says(result, reason));
   }
 
   private OtherNode node(String instance) {

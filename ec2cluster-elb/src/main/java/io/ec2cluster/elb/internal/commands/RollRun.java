@@ -8,6 +8,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.roll.RollGuard;
 import io.ec2cluster.elb.internal.roll.RollJournal;
 import io.ec2cluster.elb.roll.RollBook;
 import io.ec2cluster.elb.roll.RollRecord;
@@ -22,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Carries out the steps of a roll, and decides what follows a failure. For use by one thread. */
-final class RollRun implements Rolling.Guard {
+final class RollRun implements RollGuard {
   private final RollBook book;
   private final RollJournal journal;
   private final RollRemote remote;
@@ -33,6 +34,13 @@ final class RollRun implements Rolling.Guard {
   private final boolean fresh;
   private final int parallel;
   private final Map<String, String> fallen = new TreeMap<>();
+
+  /**
+   * Those that were down before any roll touched them. If they stay down, the release is not to
+   * blame.
+   */
+  private final Set<String> downBefore;
+
   private boolean ended;
 
   RollRun(
@@ -42,12 +50,14 @@ final class RollRun implements Rolling.Guard {
       RollJournal.State state,
       RollRemote remote,
       HealthWatch health,
+      Set<String> downBefore,
       int parallel,
       Time time) {
     this.book = book;
     this.journal = journal;
     this.remote = remote;
     this.health = health;
+    this.downBefore = Set.copyOf(downBefore);
     this.parallel = parallel;
     this.time = time;
     this.initial = state;
@@ -99,9 +109,8 @@ final class RollRun implements Rolling.Guard {
     guarded(failures, step, unused -> rolling.restart(left, parallel, failures, step));
   }
 
-  void watchRestarted(Duration duration, int failures, StepContext step)
-      throws InterruptedException {
-    guarded(failures, step, unused -> rolling.watch(duration, step));
+  void watchRestarted(Duration duration, StepContext step) throws InterruptedException {
+    guarded(1, step, unused -> rolling.watch(duration, step));
   }
 
   /** Rolls back and ends the roll. Returns a summary. */
@@ -127,6 +136,8 @@ final class RollRun implements Rolling.Guard {
     } catch (Ec2ClusterException failure) {
       List<String> faults = faults();
       if (initial.id().isEmpty() || faults.size() < failures) {
+        Sets.intersection(downBefore, rolling.record().failed())
+            .forEach(id -> step.note(id + " was already down before the roll"));
         noteWayOn(step);
         throw failure;
       }
@@ -140,7 +151,7 @@ final class RollRun implements Rolling.Guard {
     List<String> faults = new ArrayList<>();
     fallen.forEach((id, why) -> faults.add("%s did not stay healthy (%s)".formatted(id, why)));
     rolling.record().failed().stream()
-        .filter(remote::isBroken)
+        .filter(id -> remote.isBroken(id) && !downBefore.contains(id))
         .forEach(id -> faults.add("the restart failed on " + id));
     return faults;
   }

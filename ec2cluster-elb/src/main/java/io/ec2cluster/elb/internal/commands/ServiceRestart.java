@@ -8,6 +8,10 @@ import java.util.Optional;
 
 /** Restarts the service, and decides what happens to the instance if that fails. */
 final class ServiceRestart implements RestartCommand.Work {
+  // By these words a roll recognises that the service itself has failed.
+  static final String KEPT_OUT = "This instance stays out, listed as kept out";
+  static final String BACK_ANYWAY = "This instance is back in its load balancers anyway";
+
   private final ServiceManager manager;
   private final HealthCheck health;
   private final Shutdown shutdown;
@@ -113,8 +117,8 @@ final class ServiceRestart implements RestartCommand.Work {
   public void onKeptOut() {
     if (failure.isPresent()) {
       throw new EnvironmentException(
-          "%s. This instance stays out, listed as kept out: fix the service, then run 'ec2cluster elb register'"
-              .formatted(failure.get().getMessage()),
+          "%s. %s: fix the service, then run 'ec2cluster elb register'"
+              .formatted(failure.get().getMessage(), KEPT_OUT),
           failure.get());
     }
     release.completed();
@@ -124,9 +128,7 @@ final class ServiceRestart implements RestartCommand.Work {
   public void conclude(StepContext step) {
     if (failure.isPresent()) {
       throw new EnvironmentException(
-          "%s. This instance is back in its load balancers anyway"
-              .formatted(failure.get().getMessage()),
-          failure.get());
+          failure.get().getMessage() + ". " + BACK_ANYWAY, failure.get());
     }
     release.completed();
   }

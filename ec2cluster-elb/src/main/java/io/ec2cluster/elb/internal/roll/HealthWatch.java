@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class HealthWatch {
   private final Time time;
   private final Map<String, Long> backSince = new HashMap<>();
   private final Map<String, Long> probed = new HashMap<>();
+  private final Map<String, String> unreachable = new TreeMap<>();
   private long nextProbes;
 
   /** Runs the health command of an instance. */
@@ -125,6 +127,8 @@ public final class HealthWatch {
       if (sample.failed.isEmpty() && (probesAll || time.nanos() - nextProbes >= 0)) {
         askInstances(sample, probesAll ? instances.size() : PROBES_PER_POLL);
       }
+      unreachable.keySet().retainAll(sample.serving);
+      sample.doubts.addAll(unreachable.values());
     } catch (EnvironmentException | DeadlineException unanswered) {
       sample.doubts.add(String.valueOf(unanswered.getMessage()));
     }
@@ -172,14 +176,14 @@ public final class HealthWatch {
   }
 
   private void askInstances(Sample sample, int most) throws InterruptedException {
-    List<String> due =
-        sample.serving.stream()
-            .sorted(Comparator.comparing(id -> probed.getOrDefault(id, Long.MIN_VALUE)))
-            .limit(most)
-            .toList();
+    Set<String> due = new LinkedHashSet<>();
+    sample.serving.stream()
+        .sorted(Comparator.comparing(id -> probed.getOrDefault(id, Long.MIN_VALUE)))
+        .limit(most)
+        .forEach(due::add);
+    due.addAll(Sets.intersection(unreachable.keySet(), sample.serving));
     for (String instance : due) {
-      Optional<String> fault = probe.findFault(instance);
-      probed.put(instance, time.nanos());
+      Optional<String> fault = findFault(instance);
       // Somebody may have begun to restart it meanwhile.
       if (fault.isPresent()
           && posts.stream()
@@ -196,6 +200,20 @@ public final class HealthWatch {
       }
     }
     nextProbes = time.nanos() + poll.toNanos();
+  }
+
+  /**
+   * An instance that cannot be asked stays in doubt, and does not keep the others from their turn.
+   */
+  private Optional<String> findFault(String instance) throws InterruptedException {
+    probed.put(instance, time.nanos());
+    unreachable.remove(instance);
+    try {
+      return probe.findFault(instance);
+    } catch (EnvironmentException | DeadlineException unanswered) {
+      unreachable.put(instance, String.valueOf(unanswered.getMessage()));
+      return Optional.empty();
+    }
   }
 
   private static final class Sample {

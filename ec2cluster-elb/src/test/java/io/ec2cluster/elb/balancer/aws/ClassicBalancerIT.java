@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClassicBalancerIT extends StandInContract {
   private static final ClassicStandIn.State TRANSIENT =
@@ -94,6 +96,25 @@ class ClassicBalancerIT extends StandInContract {
 
     assertThat(own()).extracting(Target::state).containsExactly(State.IN_SERVICE);
     assertThat(time.nanos()).isGreaterThanOrEqualTo(Duration.ofSeconds(5).toNanos());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Instance has failed at least the UnhealthyThreshold number of health checks consecutively., true",
+    "Instance has not passed the configured HealthyThreshold number of health checks consecutively., true",
+    "Instance is in terminated state., false",
+    "Instance is in stopped state., false",
+    "Disable Availability Zone is currently in progress., false",
+    "A transient error occurred. Please try again later., false"
+  })
+  void onlyHealthChecksMakeAnInstanceFail(String description, boolean failing)
+      throws InterruptedException {
+    standIn.with(
+        (classic, groups, fleet) ->
+            classic.put(
+                "web", "i-01", new ClassicStandIn.State("OutOfService", "Instance", description)));
+
+    assertThat(own()).extracting(balancer()::isFailing).containsExactly(failing);
   }
 
   @Test

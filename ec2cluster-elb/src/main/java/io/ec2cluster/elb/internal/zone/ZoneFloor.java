@@ -1,4 +1,4 @@
-package io.ec2cluster.elb.turn;
+package io.ec2cluster.elb.internal.zone;
 
 import io.ec2cluster.config.Fraction;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param floor how many must stay in service
  */
 public record ZoneFloor(String zone, long inService, long fleet, long floor) {
-  long spare() {
+  public long spare() {
     return inService - floor;
   }
 
