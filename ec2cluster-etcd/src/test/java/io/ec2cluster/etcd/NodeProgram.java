@@ -75,6 +75,7 @@ public final class NodeProgram {
                 print(
                     Etcd.of(cluster)
                         .recover(false, List.of(arguments).subList(3, arguments.length)));
+            case "recover-with-loss" -> print(Etcd.of(cluster).recover(true, List.of()));
             case "recover-dry" -> print(Etcd.of(cluster).dryRun().recover());
             case "certificates renew" ->
                 change(cluster, arguments[0], new CertificateOperations.RenewOptions(false));

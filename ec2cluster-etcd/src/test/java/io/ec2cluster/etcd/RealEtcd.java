@@ -1,12 +1,19 @@
 package io.ec2cluster.etcd;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdGateway;
+import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -140,6 +147,23 @@ public final class RealEtcd implements AutoCloseable {
   public void close() {
     processes.values().forEach(Process::destroyForcibly);
     processes.values().forEach(RealEtcd::awaitEnd);
+  }
+
+  /** etcdctl has no command for this. */
+  static void raiseAlarm(String clientUrl, EtcdId member, String kind)
+      throws IOException, InterruptedException {
+    String body =
+        "{\"action\": \"ACTIVATE\", \"memberID\": \"%s\", \"alarm\": \"%s\"}"
+            .formatted(member.decimal(), kind);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(clientUrl + "/v3/maintenance/alarm"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .timeout(TIMEOUT)
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    assertThat(
+            HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body())
+        .contains(kind);
   }
 
   /** As a package does it: the old program runs on until it ends. */

@@ -131,6 +131,46 @@ class RecoverIT {
     }
   }
 
+  @Test
+  @Tag("full")
+  void theOldDataServesIfTheSourceIsLostBeforeAnyoneHasJoined()
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 2")) {
+      found(fixture, Map.of("i-1", A, "i-2", B));
+      fixture.api(B).put("key", "value");
+      fixture.kill("i-2");
+      recover(fixture, 0);
+      fixture.kill("i-1");
+      fixture.run("i-2", B);
+      fixture.await("its data is aside", () -> Files.notExists(fixture.data("i-2")));
+
+      assertThat(recover(fixture, 3)).contains("data.aside-", "--accept-data-loss");
+      assertThat(fixture.ask("recover-with-loss", "operator", C).json())
+          .contains("has the data of i-2");
+
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A, "i-2", B));
+      assertThat(fixture.api(A).get("key")).contains("value");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void corruptDataAndKeysOfTheOldApiAreNotPassedOverInSilence()
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 2\n  extra-args: [--enable-v2]")) {
+      found(fixture, Map.of("i-1", A, "i-2", B));
+      RealEtcd.raiseAlarm(fixture.clientUrl(A), fixture.api(A).status().memberId(), "CORRUPT");
+      fixture.kill("i-2");
+      fixture.await("nobody leads", () -> fixture.api(A).status().leader().equals(EtcdId.NONE));
+
+      assertThat(recover(fixture, 3)).contains("--enable-v2", "--accept-data-loss");
+      NodeFixture.Output forced = fixture.ask("recover-with-loss", "operator", C);
+      assertThat(forced.exitCode()).isEqualTo(3);
+      assertThat(forced.json()).contains("i-1: etcd has raised the alarm CORRUPT");
+    }
+  }
+
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
   @Tag("full")

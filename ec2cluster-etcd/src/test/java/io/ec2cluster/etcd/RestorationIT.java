@@ -33,7 +33,7 @@ class RestorationIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
-  void whatAFollowerHasOnlyInItsLogIsKept(Path binary, @TempDir Path directory)
+  void whatAFollowerHasOnlyInItsLogIsKeptButNoAlarm(Path binary, @TempDir Path directory)
       throws IOException, InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {
       etcd.found("lost", A, B);
@@ -44,9 +44,10 @@ class RestorationIT {
       byte[] beforeTheWrites = Files.readAllBytes(database.file());
       Signals.send("CONT", etcd.process(follower));
       etcd.api(leader).put("deleted", "value");
-      etcd.api(leader).delete("deleted");
-      // A follower writes down that an entry is committed only with the next one.
       etcd.api(leader).put("last", "acknowledged");
+      RealEtcd.raiseAlarm(etcd.clientUrl(leader), etcd.api(leader).status().memberId(), "NOSPACE");
+      // A follower writes down that an entry is committed only with the next one.
+      etcd.api(leader).delete("deleted");
       etcd.kill(follower);
       etcd.kill(leader);
       Files.write(database.file(), beforeTheWrites);
@@ -73,6 +74,7 @@ class RestorationIT {
       assertThat(etcd.api(C).metrics())
           .containsEntry("etcd_debugging_mvcc_compact_revision", 1e11)
           .containsEntry("etcd_debugging_mvcc_current_revision", 1e11);
+      etcd.api(C).put("next", "written");
     }
   }
 }

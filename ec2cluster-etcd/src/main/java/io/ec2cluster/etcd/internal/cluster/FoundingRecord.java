@@ -173,6 +173,12 @@ public record FoundingRecord(
                                 && node.peerUrl().equals(founder.getValue())));
   }
 
+  /** The cluster that a recovery has made this one of, if one did. */
+  public Optional<EtcdId> recoveredFrom() {
+    return note.filter(found -> found.why().equals(Recovery.REASON))
+        .flatMap(found -> earlier.stream().findFirst());
+  }
+
   public boolean isFormed() {
     return state == State.FORMED;
   }

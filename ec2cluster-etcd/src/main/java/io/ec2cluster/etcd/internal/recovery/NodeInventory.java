@@ -7,11 +7,14 @@ import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.group.GroupView;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
+import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
+import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.storage.LogPosition;
 import io.ec2cluster.etcd.internal.storage.MemberDatabase;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Finds out what this node reports to a recovery. */
-record NodeInventory(Node node, MemberDatabase database) {
+record NodeInventory(Node node, EtcdDirectory data) {
   /** A report against the recovery, if this node sees a quorum or cannot rule one out. */
   Optional<NodeReport> findQuorum(EtcdId cluster) throws InterruptedException {
     Set<String> urls = new TreeSet<>(node.data().notedMembers());
@@ -41,12 +44,37 @@ record NodeInventory(Node node, MemberDatabase database) {
         .map(why -> NodeReport.of(NodeReport.State.QUORUM, why));
   }
 
-  NodeReport describeData(EtcdId cluster) throws InterruptedException {
+  NodeReport describeData(FoundingRecord record) throws InterruptedException {
+    NodeReport present = describe(data.path(), record.cluster());
+    Optional<Path> former = findFormerData(record);
+    if (present.state() != NodeReport.State.EMPTY || former.isEmpty()) {
+      return present;
+    }
+    NodeReport report = describe(former.get(), record.recoveredFrom().orElseThrow());
+    return report.offersData() ? report.former(former.get()) : present;
+  }
+
+  /** The database that this node has offered in a report. */
+  MemberDatabase database(FoundingRecord record, NodeReport report) {
+    return MemberDatabase.of(
+        report.state() == NodeReport.State.FORMER
+            ? findFormerData(record)
+                .orElseThrow(() -> new EnvironmentException("its former data is gone"))
+            : data.path());
+  }
+
+  private Optional<Path> findFormerData(FoundingRecord record) {
+    return record.recoveredFrom().flatMap(data::findDataOf);
+  }
+
+  private NodeReport describe(Path directory, EtcdId cluster) throws InterruptedException {
+    MemberDatabase database = MemberDatabase.of(directory);
     Optional<DataDirectory.Identity> identity;
     LogPosition end;
     List<ClusterMember> members;
+    boolean corrupt;
     try {
-      identity = node.data().identity();
+      identity = new EtcdDirectory(directory, node.time()).identity();
       if (identity.isEmpty() && !database.isMissing()) {
         return NodeReport.of(NodeReport.State.FAILED, database.file() + " has no log");
       }
@@ -55,6 +83,7 @@ record NodeInventory(Node node, MemberDatabase database) {
       }
       end = database.logEnd();
       members = database.members();
+      corrupt = database.isMarkedCorrupt(identity.get().memberId());
     } catch (EnvironmentException unreadable) {
       return NodeReport.of(NodeReport.State.FAILED, String.valueOf(unreadable.getMessage()));
     }
@@ -62,13 +91,17 @@ record NodeInventory(Node node, MemberDatabase database) {
       return NodeReport.of(NodeReport.State.EMPTY, "");
     }
     int voters = (int) members.stream().filter(member -> !member.learner()).count();
-    return new NodeReport(
-        NodeReport.State.SURVIVOR,
-        end,
-        identity.get().memberId().hex(),
-        voters,
-        remaining(members),
-        "");
+    NodeReport report =
+        new NodeReport(
+            NodeReport.State.SURVIVOR,
+            end,
+            identity.get().memberId().hex(),
+            voters,
+            remaining(members),
+            "");
+    return corrupt
+        ? report.failed("etcd has raised the alarm CORRUPT for " + database.file())
+        : report;
   }
 
   private Map<String, String> remaining(List<ClusterMember> members) throws InterruptedException {

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableSortedMap;
 import io.ec2cluster.etcd.internal.storage.LogPosition;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param voters how many voters that member knows
  * @param remaining the members that it knows and that are not proven gone: their nodes' names by
  *     their ids
- * @param problem why the state is {@code QUORUM} or {@code FAILED}
+ * @param problem why the state is {@code FORMER}, {@code QUORUM} or {@code FAILED}
  */
 record NodeReport(
     State state,
@@ -30,6 +31,8 @@ record NodeReport(
     EMPTY,
     /** It has data. */
     SURVIVOR,
+    /** It has only the data from before the last recovery, as it has not joined since. */
+    FORMER,
     /** It sees a quorum, or cannot rule one out. */
     QUORUM,
     /** It cannot read or use its data. */
@@ -53,11 +56,26 @@ record NodeReport(
     return new NodeReport(State.FAILED, end, member, voters, remaining, why);
   }
 
+  /** The recovered cluster began with one voter, so any silent node may be its quorum. */
+  NodeReport former(Path directory) {
+    return new NodeReport(
+        State.FORMER,
+        end,
+        member,
+        1,
+        remaining,
+        "only data from before the last recovery, in " + directory);
+  }
+
+  boolean offersData() {
+    return state == State.SURVIVOR || state == State.FORMER;
+  }
+
   String text() {
     return switch (state) {
       case EMPTY -> "no data of the cluster";
       case SURVIVOR -> "data up to " + end;
-      case QUORUM, FAILED -> problem;
+      case FORMER, QUORUM, FAILED -> problem;
     };
   }
 }

@@ -12,7 +12,6 @@ import io.ec2cluster.etcd.group.GroupView;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.etcd.internal.cluster.Recovery;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
 import io.ec2cluster.spi.OperationContext;
@@ -83,7 +82,20 @@ public final class RecoverCommand {
                     new RefusedException(
                         "cluster '%s' has not been created, so there is nothing to recover: check its name, or run 'ec2cluster etcd run' on the nodes"
                             .formatted(factory.cluster())));
-    return new RecoverCommand(context, factory, record.cluster(), options).steps(record.cluster());
+    Plan plan =
+        new RecoverCommand(context, factory, record.cluster(), options).steps(record.cluster());
+    if (!options.acceptDataLoss()
+        && factory.settings().extraArgs().stream().anyMatch(RecoverCommand::enablesV2)) {
+      throw new RefusedException(
+          "etcd: extra-args has --enable-v2, and a recovery keeps only the keys of the v3 API. Copy the v2 keys that you need from a survivor, then add --accept-data-loss. Nothing was changed");
+    }
+    return plan;
+  }
+
+  /** Keys of the v2 API are not in the database (etcd documentation, "Disaster recovery"). */
+  private static boolean enablesV2(String argument) {
+    return argument.equals("--enable-v2")
+        || (argument.startsWith("--enable-v2=") && !argument.endsWith("=false"));
   }
 
   private Plan steps(EtcdId lost) throws InterruptedException {
@@ -122,7 +134,7 @@ public final class RecoverCommand {
   private void rebuild(StepContext step) throws InterruptedException {
     repeat(step, () -> driver.round(group.read()));
     FoundingRecord record = driver.record();
-    if (record.note().filter(note -> note.why().equals(Recovery.REASON)).isEmpty()) {
+    if (record.recoveredFrom().isEmpty()) {
       throw new RefusedException(
           "another command has replaced the cluster meanwhile: see 'ec2cluster etcd status'");
     }

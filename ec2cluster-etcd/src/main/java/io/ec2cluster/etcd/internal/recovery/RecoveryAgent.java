@@ -10,7 +10,6 @@ import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.node.NodeAgent;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.node.StabilityTimer;
-import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.internal.storage.MemberDatabase;
@@ -41,7 +40,7 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
     this.factory = factory;
     this.node = node;
     this.data = new EtcdDirectory(factory.settings().dataDirectory(), node.time());
-    this.inventory = new NodeInventory(node, MemberDatabase.of(data.path()));
+    this.inventory = new NodeInventory(node, data);
     this.reports = new NodeReports(factory.recordStore(), factory.cluster());
     this.unchanged = new StabilityTimer<>(node.time());
   }
@@ -59,8 +58,8 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
       node.foundingStore().replace(record, record.withRecovery(Optional.empty()));
       return true;
     }
-    NodeReport report = answer(record.cluster(), recovery);
-    if (isSource(recovery) && report.state() == NodeReport.State.SURVIVOR) {
+    NodeReport report = answer(record, recovery);
+    if (isSource(recovery) && report.offersData()) {
       rebuild(record, recovery, report);
     }
     return recovery.stopsEtcd() && report.state() != NodeReport.State.QUORUM;
@@ -74,7 +73,7 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
   private void settle(FoundingRecord record) throws InterruptedException {
     if (record.note().isPresent()
         && node.server().runs()
-        && clusterOf(data.path()).filter(record.earlier()::contains).isPresent()) {
+        && data.findCluster().filter(record.earlier()::contains).isPresent()) {
       // At once, because it may still take writes.
       node.server().kill();
       node.reporter().accept("stopping etcd: its cluster was given up for " + record.cluster());
@@ -87,7 +86,8 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
     close();
     Path made = Restoration.dataIn(data.stagingFolder());
     Optional<EtcdId> named = Optional.of(record.cluster());
-    if (rebuilt.or(() -> clusterOf(made)).equals(named) && !clusterOf(data.path()).equals(named)) {
+    if (rebuilt.or(new EtcdDirectory(made, node.time())::findCluster).equals(named)
+        && !data.findCluster().equals(named)) {
       data.replaceBy(made);
       node.reporter()
           .accept("recovery: the data of cluster %s is in its place".formatted(record.cluster()));
@@ -97,27 +97,17 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
     }
   }
 
-  private Optional<EtcdId> clusterOf(Path directory) {
-    try {
-      return new EtcdDirectory(directory, node.time())
-          .identity()
-          .map(DataDirectory.Identity::clusterId);
-    } catch (EnvironmentException unreadable) {
-      return Optional.empty();
-    }
-  }
-
-  private NodeReport answer(EtcdId cluster, Recovery recovery) throws InterruptedException {
+  private NodeReport answer(FoundingRecord record, Recovery recovery) throws InterruptedException {
     Optional<NodeReport> given = reports.find(node.self().name(), recovery);
     if (given.isPresent()) {
       return given.get();
     }
-    Optional<NodeReport> quorum = inventory.findQuorum(cluster);
+    Optional<NodeReport> quorum = inventory.findQuorum(record.cluster());
     if (quorum.isEmpty() && recovery.stopsEtcd()) {
       node.reporter().accept("recovery: etcd stays stopped until the new cluster is named");
       node.server().kill();
     }
-    NodeReport report = quorum.isPresent() ? quorum.get() : inventory.describeData(cluster);
+    NodeReport report = quorum.isPresent() ? quorum.get() : inventory.describeData(record);
     send(recovery, report);
     return report;
   }
@@ -132,7 +122,7 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
     boolean complete;
     try {
       if (rebuild.isEmpty()) {
-        rebuild = Optional.of(begin(record, recovery));
+        rebuild = Optional.of(begin(record, recovery, inventory.database(record, report)));
       }
       complete = rebuild.get().awaitBriefly();
     } catch (EnvironmentException | UsageException failed) {
@@ -153,7 +143,8 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
     }
   }
 
-  private Rebuild begin(FoundingRecord record, Recovery recovery) throws InterruptedException {
+  private Rebuild begin(FoundingRecord record, Recovery recovery, MemberDatabase database)
+      throws InterruptedException {
     node.reporter().accept("recovery: making the new cluster of this node's data");
     AbandonmentNote note =
         new AbandonmentNote(
@@ -164,7 +155,7 @@ public final class RecoveryAgent implements NodeAgent.Hold, AutoCloseable {
             factory.programForData(),
             new OwnedFiles(Optional.empty(), context.random()),
             data.stagingFolder().toAbsolutePath()),
-        inventory.database(),
+        database,
         node.self(),
         FoundingRecord.restored(Optional.of(record), node.self(), recovery.token(), note),
         node.time());

@@ -31,6 +31,7 @@ record Survey(Set<String> group, Map<String, NodeReport> reports) {
     Set<String> silent = new TreeSet<>(group);
     // Older data lists members that were removed since.
     reports.values().stream()
+        .filter(report -> report.state() != NodeReport.State.FORMER || hasNoSurvivor())
         .max(Comparator.comparing(NodeReport::end))
         .ifPresent(
             newest ->
@@ -38,6 +39,10 @@ record Survey(Set<String> group, Map<String, NodeReport> reports) {
                     Maps.filterKeys(newest.remaining(), id -> !found.contains(id)).values()));
     silent.removeAll(reports.keySet());
     return silent;
+  }
+
+  private boolean hasNoSurvivor() {
+    return in(NodeReport.State.SURVIVOR).isEmpty();
   }
 
   boolean seesQuorum() {
@@ -54,11 +59,13 @@ record Survey(Set<String> group, Map<String, NodeReport> reports) {
       throw refusal(text(in(NodeReport.State.QUORUM)));
     }
     Map.Entry<String, NodeReport> newest =
-        in(NodeReport.State.SURVIVOR).entrySet().stream()
+        in(hasNoSurvivor() ? NodeReport.State.FORMER : NodeReport.State.SURVIVOR)
+            .entrySet()
+            .stream()
             .max(Comparator.comparing(entry -> entry.getValue().end()))
             .orElseThrow(this::noSurvivor);
     Set<String> unknown = Sets.difference(silent(), poweredOff);
-    if (unknown.size() > newest.getValue().voters() / 2) {
+    if (unknown.size() > fewestVoters(newest.getValue(), poweredOff) / 2) {
       throw refusal(
           "%s did not answer, and may be a quorum that is cut off and still serves clients. Start 'etcd run' of this release there. If they are lost, make sure that they are switched off, and add --powered-off %s"
               .formatted(unknown, String.join(" --powered-off ", unknown)));
@@ -69,7 +76,19 @@ record Survey(Set<String> group, Map<String, NodeReport> reports) {
     return newest.getKey();
   }
 
+  /** Members that are gone may have been removed since a survivor last heard of the cluster. */
+  private static long fewestVoters(NodeReport survivor, Set<String> poweredOff) {
+    return Math.min(
+        survivor.voters(),
+        survivor.remaining().values().stream().filter(node -> !poweredOff.contains(node)).count());
+  }
+
   private void requireNoneNewer(String source, LogPosition end, Set<String> unknown) {
+    if (hasNoSurvivor()) {
+      throw refusal(
+          "no node has what was written since the last recovery (%s). Restore a newer volume or snapshot if you have one, or add --accept-data-loss"
+              .formatted(text()));
+    }
     if (!unknown.isEmpty()) {
       throw refusal(
           "%s did not answer, and may have newer data than %s. Start 'etcd run' of this release there, or add --accept-data-loss"

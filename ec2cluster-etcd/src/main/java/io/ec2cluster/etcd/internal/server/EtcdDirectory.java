@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.server;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.File;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +31,7 @@ public final class EtcdDirectory implements DataDirectory {
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
   private static final String MEMBER = "member";
+  private static final String ASIDE = "aside-";
 
   private final Path directory;
   private final Time time;
@@ -113,13 +116,36 @@ public final class EtcdDirectory implements DataDirectory {
    */
   @Override
   public void moveAside() {
-    Path aside = onSameDisk("aside-" + STAMP.format(time.now()));
+    Path aside = onSameDisk(ASIDE + STAMP.format(time.now()));
     if (!isFixed()) {
       OwnedFiles.rename(directory, aside);
       return;
     }
     files.createDirectory(aside);
     moveContent(home(), aside);
+  }
+
+  /** The latest data of a cluster: this directory, or one that was moved aside. */
+  public Optional<Path> findDataOf(EtcdId cluster) {
+    Path prefix = onSameDisk(ASIDE).toAbsolutePath();
+    Stream<Path> aside =
+        Stream.ofNullable(prefix.resolveSibling("").toFile().listFiles())
+            .flatMap(Stream::of)
+            .map(File::toPath)
+            .filter(path -> path.toString().startsWith(prefix.toString()))
+            .sorted(Comparator.reverseOrder());
+    return Stream.concat(Stream.of(directory), aside)
+        .filter(path -> new EtcdDirectory(path, time).findCluster().equals(Optional.of(cluster)))
+        .findFirst();
+  }
+
+  /** The cluster of the data, if there is some that can be read. */
+  public Optional<EtcdId> findCluster() {
+    try {
+      return identity().map(DataDirectory.Identity::clusterId);
+    } catch (EnvironmentException unreadable) {
+      return Optional.empty();
+    }
   }
 
   @Override

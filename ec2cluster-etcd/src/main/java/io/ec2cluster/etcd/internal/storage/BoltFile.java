@@ -39,7 +39,7 @@ final class BoltFile {
     this.pageSize = read(HEADER, META).getInt(8);
   }
 
-  /** The content of a bucket; empty if there is no such bucket. */
+  /** The content of a bucket; empty if there is none. Each character of a key is one byte. */
   static Map<String, Value> bucket(Path file, String name) throws IOException {
     try (FileChannel channel = OwnedFiles.open(file)) {
       return new BoltFile(channel).bucket(name);
@@ -84,7 +84,7 @@ final class BoltFile {
         long key = start + element.getInt(4);
         long value = key + element.getInt(8);
         values.put(
-            StandardCharsets.UTF_8.decode(read(key, element.getInt(8))).toString(),
+            StandardCharsets.ISO_8859_1.decode(read(key, element.getInt(8))).toString(),
             new Value(value, read(value, element.getInt(12))));
       }
     }

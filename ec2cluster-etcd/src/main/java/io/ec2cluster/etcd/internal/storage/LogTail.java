@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,19 +25,22 @@ record LogTail(WriteAheadLog log, long applied, long last) {
   // Fields of InternalRaftRequest (etcd, raft_internal.proto).
   private static final int V2_REQUEST = 2;
   private static final int COMPACTION = 7;
+  private static final int ALARM = 10;
   private static final int FIRST_ABOUT_MEMBERS = 1300;
 
   /**
    * Commits a tail in the log of data that was just restored. A compaction follows that drops
    * nothing, so that the database has a compacted revision that can be raised.
    *
+   * @param disarm the alarms to end after the tail
    * @return the last index of that log
    */
-  static long append(Optional<LogTail> tail, WriteAheadLog restored, OwnedFiles files)
+  static long append(
+      Optional<LogTail> tail, List<StoredAlarm> disarm, WriteAheadLog restored, OwnedFiles files)
       throws IOException {
     Path file = restored.files().get(0);
     Path longer = file.resolveSibling("longer");
-    long end = RESTORED + tail.map(found -> found.last - found.applied).orElse(0L) + 1;
+    long end = RESTORED + tail.map(found -> found.last - found.applied).orElse(0L);
     try (OutputStream out =
         new BufferedOutputStream(Channels.newOutputStream(OwnedFiles.create(longer)))) {
       WalCodec codec = new WalCodec();
@@ -45,10 +49,11 @@ record LogTail(WriteAheadLog log, long applied, long last) {
       if (tail.isPresent()) {
         tail.get().copyTo(writer);
       }
-      byte[] toFirstRevision = new Protobuf().put(1, 1).toBytes();
-      writer.accept(
-          WalCodec.ENTRY,
-          entry(end, new Protobuf().put(1, 1).put(COMPACTION, toFirstRevision).toBytes()));
+      for (StoredAlarm alarm : disarm) {
+        writer.accept(WalCodec.ENTRY, entry(++end, ALARM, alarm.disarmRequest()));
+      }
+      Protobuf toFirstRevision = new Protobuf().put(1, 1);
+      writer.accept(WalCodec.ENTRY, entry(++end, COMPACTION, toFirstRevision));
       writer.accept(
           WalCodec.STATE,
           new Protobuf()
@@ -95,6 +100,10 @@ record LogTail(WriteAheadLog log, long applied, long last) {
             || Protobuf.parse(request).fields().stream()
                 .anyMatch(field -> field == V2_REQUEST || field >= FIRST_ABOUT_MEMBERS);
     return aboutMembers ? new byte[0] : request;
+  }
+
+  private static byte[] entry(long index, int kind, Protobuf request) {
+    return entry(index, new Protobuf().put(1, 1).put(kind, request.toBytes()).toBytes());
   }
 
   private static byte[] entry(long index, byte[] request) {

@@ -81,6 +81,23 @@ public record MemberDatabase(Path file) {
     }
   }
 
+  /** Whether etcd has found that this member's data may differ from the others'. */
+  public boolean isMarkedCorrupt(EtcdId owner) {
+    try {
+      return alarms().stream().anyMatch(alarm -> alarm.doubtsDataOf(owner));
+    } catch (IOException failure) {
+      throw OwnedFiles.failed("reading the alarms in", file, failure);
+    }
+  }
+
+  List<StoredAlarm> alarms() throws IOException {
+    List<StoredAlarm> alarms = new ArrayList<>();
+    for (String key : BoltFile.bucket(file, "alarm").keySet()) {
+      alarms.add(StoredAlarm.parse(key.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+    return alarms;
+  }
+
   /** The last entry of the log that the database contains. */
   long appliedIndex() throws IOException {
     return number("consistent_index");

@@ -57,7 +57,7 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
       long applied = database.appliedIndex();
       database.copyAsSnapshot(snapshot);
       LogTail tail = new LogTail(member.log(), applied, Math.max(applied, log.end().index()));
-      replay(snapshot, Optional.of(tail), replayed -> replayed.copyAsSnapshot(snapshot));
+      replay(snapshot, Optional.of(tail), List.of(), replayed -> replayed.copyAsSnapshot(snapshot));
     } catch (IOException failure) {
       throw OwnedFiles.failed("replaying the log of", member.file(), failure);
     }
@@ -80,16 +80,21 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
     SnapshotTool.Member member = new SnapshotTool.Member(self.name(), self.peerUrl(), next.token());
     Path data = dataIn(folder);
     try {
+      disarmAlarms(snapshot);
       long ofKeys = tool.status(snapshot).number("revision");
       long revision = Math.max(ofKeys, new MemberDatabase(snapshot).compactedRevision());
       long raised = revision + RevisionBump.of(revision, next.generation());
       if (!tool.restoreWithBump(snapshot, data, member, raised - ofKeys)) {
         OwnedFiles.deleteTree(data);
-        replay(snapshot, Optional.empty(), compacted -> compacted.copyAsSnapshot(snapshot, raised));
+        replay(
+            snapshot,
+            Optional.empty(),
+            List.of(),
+            compacted -> compacted.copyAsSnapshot(snapshot, raised));
         tool.restore(snapshot, data, member);
       }
     } catch (IOException failure) {
-      throw OwnedFiles.failed("raising the revision of", snapshot, failure);
+      throw OwnedFiles.failed("restoring", snapshot, failure);
     }
     Optional<DataDirectory.Identity> made = new EtcdDirectory(data, time).identity();
     DataDirectory.Identity expected =
@@ -101,12 +106,23 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
     }
   }
 
+  /**
+   * The alarms of former members would block the new cluster. etcd raises again what still applies.
+   */
+  private void disarmAlarms(Path snapshot) throws IOException, InterruptedException {
+    List<StoredAlarm> alarms = new MemberDatabase(snapshot).alarms();
+    if (!alarms.isEmpty()) {
+      replay(snapshot, Optional.empty(), alarms, disarmed -> disarmed.copyAsSnapshot(snapshot));
+    }
+  }
+
   private interface SnapshotWriter {
     void write(MemberDatabase from) throws IOException;
   }
 
   /** Replaces a snapshot by one that etcd has applied further entries to. */
-  private void replay(Path snapshot, Optional<LogTail> tail, SnapshotWriter writer)
+  private void replay(
+      Path snapshot, Optional<LogTail> tail, List<StoredAlarm> disarm, SnapshotWriter writer)
       throws IOException, InterruptedException {
     // A new name each time, because the programs of a killed attempt may still run.
     Path work = files.sibling(folder.resolve("replay"), "etcd");
@@ -116,7 +132,7 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
         snapshot, dataIn(work), new SnapshotTool.Member("replay", "http://127.0.0.1:1", "replay"));
     OwnedFiles.delete(snapshot);
     MemberDatabase database = MemberDatabase.of(dataIn(work));
-    long last = LogTail.append(tail, database.log(), files);
+    long last = LogTail.append(tail, disarm, database.log(), files);
     runEtcd(work);
     if (database.appliedIndex() < last) {
       throw new IOException(

@@ -15,6 +15,7 @@ import io.ec2cluster.etcd.internal.cluster.Recovery;
 import io.ec2cluster.etcd.internal.storage.LogPosition;
 import io.ec2cluster.testing.FakeRecordTable;
 import io.ec2cluster.testing.FakeTime;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -124,6 +125,35 @@ class RecoveryDriverTest {
     assertThatThrownBy(() -> run(50, driver(true, "typo")))
         .hasMessageContaining("--powered-off b --powered-off c");
     assertThat(run(15, driver(false, "b", "c"))).isEqualTo("a");
+  }
+
+  @Test
+  void theSilentMayHaveRemovedThoseThatAreGone() {
+    answers.put(
+        "a",
+        new NodeReport(
+            NodeReport.State.SURVIVOR,
+            new LogPosition(2, 9),
+            "a",
+            5,
+            Map.of("a", "a", "b", "b", "c", "c"),
+            ""));
+
+    assertThatThrownBy(() -> run(50, driver(true))).hasMessageContaining("may be a quorum");
+  }
+
+  @Test
+  void dataFromBeforeTheLastRecoveryIsTheLastResort() throws InterruptedException {
+    has("a", 7, 900);
+    answers.computeIfPresent("a", (node, report) -> report.former(Path.of("aside")));
+    answers.put("b", EMPTY);
+    assertThatThrownBy(() -> run(50, driver(true))).hasMessageContaining("--powered-off c");
+    assertThatThrownBy(() -> run(50, driver(false, "c")))
+        .hasMessageContaining("since the last recovery");
+
+    has("c", 2, 5);
+
+    assertThat(run(3, driver(true))).isEqualTo("c");
   }
 
   @Test

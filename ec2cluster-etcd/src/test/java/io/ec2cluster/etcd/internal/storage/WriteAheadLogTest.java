@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,7 @@ class WriteAheadLogTest {
             () ->
                 LogTail.append(
                     Optional.of(new LogTail(log, 4, 7)),
+                    List.of(),
                     new WriteAheadLog(restored),
                     new OwnedFiles(Optional.empty(), new Random(1))))
         .hasMessageEndingWith("lacks the entries 5 to 6");
