@@ -73,6 +73,31 @@ class EtcdTemplateIT {
     }
   }
 
+  @Test
+  @Tag("full")
+  void oneCommandRecoversFromTheLossOfTwoOfThreeHosts() throws IOException, InterruptedException {
+    try (Vpc vpc = new Vpc("etcd-recover")) {
+      Host client = vpc.launch("client");
+      Stack stack = stack(vpc, client, 3);
+      List<Host> founders = stack.launch(DATA);
+      Host survivor = founders.get(0);
+      etcdctl(client, survivor, "put key before");
+      founders.subList(1, 3).forEach(Host::cutPower);
+      for (Host lost : founders.subList(1, 3)) {
+        stack.terminate(lost);
+      }
+      List<Host> replacements = stack.boot(DATA);
+      replacements.forEach(node -> node.run("PATIENCE=1 bash /root/user-data"));
+
+      assertThat(survivor.run("ec2cluster etcd recover 2>&1")).contains("3 of 3 nodes vote");
+
+      assertVoters(client, List.of(survivor, replacements.get(0), replacements.get(1)));
+      assertThat(etcdctl(client, replacements.get(0), "get key --consistency=s --print-value-only"))
+          .isEqualTo("before");
+      etcdctl(client, replacements.get(1), "put key after");
+    }
+  }
+
   /** An archive in S3 stands for the volume that is kept. */
   @Test
   @Tag("full")

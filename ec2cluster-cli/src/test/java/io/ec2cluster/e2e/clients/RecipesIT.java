@@ -39,7 +39,7 @@ class RecipesIT {
   private static final Duration PROMISED = Duration.ofSeconds(15);
 
   /** Long enough for a client's growing pause between two attempts to break the promise. */
-  private static final Duration LATE_DNS = Duration.ofSeconds(45);
+  private static final Duration LATE_DNS = Duration.ofSeconds(55);
 
   /** Longer than any timeout of a recipe. */
   private static final Duration SLOW_QUERY = Duration.ofSeconds(25);
