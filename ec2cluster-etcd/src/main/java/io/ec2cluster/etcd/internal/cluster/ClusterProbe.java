@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.internal.cluster;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdId;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Asks members who they are, and lets a quorum confirm it. A member's own list may be old, because
@@ -49,6 +51,23 @@ public final class ClusterProbe {
     }
     unconfirmed.removeAll(refusals.keySet());
     return new ProbeResults(confirmed, unconfirmed, refusals);
+  }
+
+  /**
+   * Like {@link #probe}, while members are being stopped. One that ends during a call looks as if
+   * it refused, so only a second refusal counts.
+   */
+  public ProbeResults probeWhileStopping(Collection<String> clientUrls)
+      throws InterruptedException {
+    ProbeResults first = probe(clientUrls);
+    if (first.refusals().isEmpty()) {
+      return first;
+    }
+    ProbeResults second = probe(first.refusals().keySet());
+    return new ProbeResults(
+        Stream.concat(first.clusters().stream(), second.clusters().stream()).toList(),
+        new TreeSet<>(Sets.union(first.withoutQuorum(), second.withoutQuorum())),
+        second.refusals());
   }
 
   private void ask(Set<String> urls, Map<String, EtcdStatus> answers, Map<String, String> refusals)

@@ -31,7 +31,7 @@ record NodeInventory(Node node, EtcdDirectory data) {
     Set<String> ofGroup = new TreeSet<>(Set.of(node.server().clientUrl()));
     node.group().read().running().forEach(member -> ofGroup.add(member.clientUrl()));
     urls.addAll(ofGroup);
-    ProbeResults seen = new ClusterProbe(node.access()).probe(urls);
+    ProbeResults seen = new ClusterProbe(node.access()).probeWhileStopping(urls);
     // The address of a former member may be a stranger's by now.
     ProbeResults inGroup =
         new ProbeResults(
