@@ -118,6 +118,16 @@ class HandoverTest {
         .containsExactly("stop", "finish the stop", "start primary", "verify primary");
   }
 
+  /** As its agent does when it arms failover again. */
+  @Test
+  void aPrimaryGoesOnThoughItsRecordIsRewrittenMeanwhile() {
+    cluster.engine(1).offset = 101;
+    cluster.engine(1).beforeVerify = () -> cluster.invite(1, Optional.empty());
+    isThere(2);
+
+    assertThat(handover(Optional.of("i-2")).notes()).contains("this node goes on as the primary");
+  }
+
   @Test
   void thePrimaryIsNotStoppedForACandidateThatIsNotConnected() {
     cluster.engine(1).follower("i-2", false);

@@ -155,7 +155,25 @@ final class HandoverRollback {
     return all;
   }
 
+  /**
+   * The agent may have rewritten such a record, and a second publication would then never apply.
+   */
+  private boolean isStillPublished() {
+    Tenure held = tenure.orElseThrow();
+    return held.isPublished()
+        && held.observe()
+            .record()
+            .filter(
+                now ->
+                    now.epoch() == held.record().epoch()
+                        && now.isOwnedBy(candidate.self().instanceId()))
+            .isPresent();
+  }
+
   private void publish(StepContext step) throws InterruptedException {
+    if (isStillPublished()) {
+      return;
+    }
     try {
       tenure.orElseThrow().publish(node.probe().dataIdentity());
     } catch (RefusedException lost) {
