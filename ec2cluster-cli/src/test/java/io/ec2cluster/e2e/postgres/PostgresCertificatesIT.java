@@ -95,6 +95,24 @@ class PostgresCertificatesIT {
     }
   }
 
+  @Test
+  @Tag("full")
+  void runningReplicaIsToldHowToBeginVerifying() throws Exception {
+    try (PostgresNodes nodes = new PostgresNodes(BackEnd.local())) {
+      Node first = nodes.node(11);
+      Node second = nodes.node(12);
+      Authority.turnOn(first);
+      nodes.init(first).expect(0);
+      nodes.init(second).expect(0);
+
+      assertThat(nodes.run(verifying(second), "reload").expect(2).text("message"))
+          .contains("certificates renew");
+
+      nodes.run(second, "certificates", "renew").expect(0);
+      nodes.run(second, "reload").expect(0);
+    }
+  }
+
   private static Node verifying(Node node) throws IOException {
     Files.writeString(
         node.folder().resolve("config.yaml"),

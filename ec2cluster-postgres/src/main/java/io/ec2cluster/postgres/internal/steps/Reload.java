@@ -161,6 +161,10 @@ public final class Reload implements Maintenance {
 
   /** A replica must not give up a connection that works for one that the primary refuses. */
   private void tryLogin(PrimaryLocation primary) {
+    if (new ClusterCertificate(server).rootCertificate().filter(Files::notExists).isPresent()) {
+      throw new UsageException(
+          "postgres.sslmode asks this node to verify the primary, but it does not have the cluster's authority yet: run 'ec2cluster certificates renew' here first. Nothing was changed");
+    }
     try {
       server
           .tryOpen(server.address(primary.address(), primary.port(), server.login().configured()))
