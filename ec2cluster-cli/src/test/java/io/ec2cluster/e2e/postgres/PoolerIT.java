@@ -167,6 +167,16 @@ class PoolerIT {
     awaitAdmitted("app?user=barred", true);
   }
 
+  @Order(3)
+  @Test
+  void newClientsGetTheRolesNewDefaults() {
+    awaitAnswer("SHOW lock_timeout", "0");
+
+    sql("ALTER ROLE app SET lock_timeout = '77s'");
+
+    awaitAnswer("SHOW lock_timeout", "77s");
+  }
+
   @Order(4)
   @Test
   void aClosedDatabaseTakesNoNewClients() {
@@ -238,6 +248,37 @@ class PoolerIT {
     cluster.startAgent(second);
     cluster.awaitServing(second);
     nodes.awaitSuccess(first, "status");
+  }
+
+  @Order(7)
+  @Test
+  @Tag("full")
+  void anSslmodeThatThePrimaryDoesNotMeetCutsNoClientOff() throws IOException {
+    Path file = first.folder().resolve("config.yaml");
+    String before = Files.readString(file);
+    Files.writeString(
+        file,
+        before.replace("pooler: true", "pooler: true\n  sslmode: verify-full\n  pooler-size: 21"));
+    try {
+      Eventually.holds(
+          () ->
+              assertThat(first.folder().resolve("data.pooler/pgbouncer.ini"))
+                  .content()
+                  .contains("size = 21"));
+      Eventually.holds(
+          () -> assertThat(first.folder().resolve("data.pooler/unread")).doesNotExist());
+      sql("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE usename = 'app'");
+
+      assertThat(admits(first, cluster.port, APP + "&socketTimeout=10")).isTrue();
+    } finally {
+      Files.writeString(file, before);
+    }
+    Eventually.holds(
+        () ->
+            assertThat(first.folder().resolve("data.pooler/pgbouncer.ini"))
+                .content()
+                .contains("size = 20"));
+    nodes.awaitSuccess(first, "failover");
   }
 
   @Order(8)
@@ -320,6 +361,17 @@ class PoolerIT {
     Eventually.holds(() -> assertThat(pooler.info().command()).isEmpty());
   }
 
+  private void awaitAnswer(String query, String expected) {
+    Eventually.holds(
+        () -> {
+          try (Connection client = cluster.connect(second, cluster.port, APP)) {
+            assertThat(answer(client, query)).isEqualTo(expected);
+          } catch (SQLException failure) {
+            throw new AssertionError(failure);
+          }
+        });
+  }
+
   private void sql(String statements) {
     nodes.sql(first, statements);
   }
@@ -338,8 +390,12 @@ class PoolerIT {
   }
 
   private static String serverOf(Connection client) throws SQLException {
+    return answer(client, "SELECT inet_server_addr()");
+  }
+
+  private static String answer(Connection client, String query) throws SQLException {
     try (Statement statement = client.createStatement();
-        ResultSet row = statement.executeQuery("SELECT inet_server_addr()")) {
+        ResultSet row = statement.executeQuery(query)) {
       row.next();
       return row.getString(1);
     }

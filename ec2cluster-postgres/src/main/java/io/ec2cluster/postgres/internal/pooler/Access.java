@@ -23,21 +23,34 @@ import java.util.stream.Stream;
  * @param rules in the order of the file; they name only users who may log in to that database
  * @param verifiers of the passwords, by user; empty for one that has none that is valid
  * @param closed the databases that take no new sessions for now
+ * @param premises what a session takes over when it begins: each role's name and id, and a hash of
+ *     the defaults
  */
 record Access(
     List<AccessRule> rules,
     Map<String, String> verifiers,
     List<String> databases,
-    Set<String> closed) {
+    Set<String> closed,
+    Set<String> premises) {
   /** No password has this verifier. PgBouncer would take an empty one for an empty password. */
   private static final String NO_PASSWORD =
       "SCRAM-SHA-256$4096:AAAA$" + "A".repeat(43) + "=:" + "A".repeat(43) + "=";
 
   /**
    * PgBouncer's auth_file. It logs in to the server with the keys that a client's proof reveals.
+   *
+   * @param earlier a file whose other users stay, but cannot log in
    */
-  String authFile() {
-    return verifiers.keySet().stream().sorted().map(this::authLine).collect(Collectors.joining());
+  String authFile(String earlier) {
+    Stream<String> former =
+        earlier
+            .lines()
+            .map(line -> line.substring(1, line.lastIndexOf("\" \"")).replace("\"\"", "\""));
+    return Stream.concat(verifiers.keySet().stream(), former)
+        .distinct()
+        .sorted()
+        .map(this::authLine)
+        .collect(Collectors.joining());
   }
 
   String authLine(String user) {

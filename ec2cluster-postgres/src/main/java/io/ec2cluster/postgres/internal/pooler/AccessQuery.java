@@ -36,6 +36,7 @@ final class AccessQuery {
         sha256(textsend(concat(
           (SELECT array_agg((a, rolvaliduntil < now())) FROM pg_authid a),
           (SELECT array_agg(m) FROM pg_auth_members m),
+          (SELECT array_agg(s) FROM pg_db_role_setting s),
           (SELECT array_agg((datname, datdba, datacl, datallowconn, datconnlimit)) FROM pg_database))))
       """;
 
@@ -92,7 +93,9 @@ final class AccessQuery {
       SELECT (SELECT string_agg(head || E'\\t' || users, E'\\n' ORDER BY place, head) FROM matched),
         (SELECT string_agg(name || E'\\t' || verifier, E'\\n') FROM login),
         (SELECT string_agg(name, E'\\n' ORDER BY name) FROM db),
-        (SELECT string_agg(name, E'\\n') FROM db WHERE closed)
+        (SELECT string_agg(name, E'\\n') FROM db WHERE closed),
+        (SELECT concat(sha256(textsend(concat(array_agg(s ORDER BY s))))) FROM pg_db_role_setting s)
+          || (SELECT string_agg(concat(E'\\n', oid, ' ', textsend(rolname::text)), '') FROM pg_authid)
       """;
 
   private static final int FIRST_WITH_PATTERNS = 16;
@@ -152,7 +155,8 @@ final class AccessQuery {
         LINES.splitToStream(row.get(0)).map(FIELDS::splitToList).map(AccessQuery::rule).toList(),
         LINES.withKeyValueSeparator(FIELDS).split(row.get(1)),
         LINES.splitToList(row.get(2)),
-        Set.copyOf(LINES.splitToList(row.get(3))));
+        Set.copyOf(LINES.splitToList(row.get(3))),
+        Set.copyOf(LINES.splitToList(row.get(4))));
   }
 
   private static AccessRule rule(List<String> fields) {

@@ -18,6 +18,7 @@ final class AccessWatch implements AutoCloseable {
 
   // Documentation, "PostgreSQL Error Codes".
   private static final String NO_PRIVILEGE = "42501";
+  private static final String FULL = "53300";
   private static final List<String> SERVER_GONE = List.of("08", "57P");
 
   private final Server server;
@@ -58,17 +59,29 @@ final class AccessWatch implements AutoCloseable {
     }
   }
 
-  private Optional<Access> read(Member primary) throws SQLException {
-    if (session.filter(open -> open.primary().equals(primary) && !open.life().isOver()).isEmpty()) {
-      close();
-      session =
-          Optional.of(
-              new Session(
-                  primary,
-                  query.connect(primary),
-                  TimeLimit.of(server.context().time(), LIFETIME, "")));
+  /** An old session stays while the primary has no room for a new one. */
+  private ServerConnection connectionTo(Member primary) throws SQLException {
+    Optional<Session> open = session.filter(one -> one.primary().equals(primary));
+    if (open.isPresent() && !open.get().life().isOver()) {
+      return open.get().connection();
     }
-    ServerConnection connection = session.orElseThrow().connection();
+    ServerConnection next;
+    try {
+      next = query.connect(primary);
+    } catch (SQLException failure) {
+      return open.filter(any -> FULL.equals(failure.getSQLState()))
+          .orElseThrow(() -> failure)
+          .connection();
+    }
+    close();
+    session =
+        Optional.of(
+            new Session(primary, next, TimeLimit.of(server.context().time(), LIFETIME, "")));
+    return next;
+  }
+
+  private Optional<Access> read(Member primary) throws SQLException {
+    ServerConnection connection = connectionTo(primary);
     Optional<AccessQuery.State> state = query.state(connection);
     if (state.isEmpty()) {
       return Optional.empty();

@@ -15,10 +15,12 @@ import java.util.function.Supplier;
 /** The settings of the built-in PgBouncer (PgBouncer's documentation, "Configuration"). */
 final class PoolerConfig {
   private static final int FIRST_WITH_PREPARED_STATEMENTS = 1021;
+  private static final String SSLMODE = "server_tls_sslmode";
 
   /**
    * After a refused login PgBouncer turns all clients away until it tries again, by default for 15
-   * s. Some drivers send extra_float_digits, whose default is exact from Postgres 12 on.
+   * s. Some drivers send extra_float_digits, whose default is exact from Postgres 12 on. After a
+   * burst, idle connections would keep the server full for ten minutes.
    */
   private static final String FIXED =
       """
@@ -28,6 +30,7 @@ final class PoolerConfig {
       listen_backlog = 1024
       server_connect_timeout = 5
       server_login_retry = 0.2
+      server_idle_timeout = 30
       ignore_startup_parameters = extra_float_digits
       tcp_keepidle = 60
       tcp_keepintvl = 10
@@ -99,7 +102,12 @@ final class PoolerConfig {
       text.append(line("server_tls_ca_file", authorities));
       text.append(line("; changed", authorities.toFile().lastModified()));
     }
-    return text + line("server_tls_sslmode", mode);
+    return text + line(SSLMODE, mode);
+  }
+
+  /** Compares two results of {@link #tls()}; true if there was none before. */
+  static boolean keepsSslmode(String before, String now) {
+    return before.isEmpty() || before.endsWith(now.substring(now.lastIndexOf(SSLMODE)));
   }
 
   /** The file by which a replica verifies its primary (libpq's documentation, "SSL Support"). */

@@ -43,7 +43,10 @@ final class PoolerUpkeep implements AutoCloseable {
 
   /** The file for TLS exists from when this node's server first answers until the node leaves. */
   void round(Optional<Member> primary) throws InterruptedException {
-    config.tls().ifPresent(text -> files.update(PoolerFiles.TLS, text));
+    Optional<String> tls = config.tls();
+    // Another sslmode waits for a login with it, or a mere edit could cut all clients off.
+    tls.filter(text -> PoolerConfig.keepsSslmode(files.read(PoolerFiles.TLS), text))
+        .ifPresent(text -> files.update(PoolerFiles.TLS, text));
     if (!files.exists(PoolerFiles.TLS)) {
       watch.close();
       return;
@@ -51,7 +54,11 @@ final class PoolerUpkeep implements AutoCloseable {
     Optional<Access> access;
     try {
       access = primary.isPresent() ? watch.find(primary.get()) : Optional.empty();
-      access.ifPresent(this::write);
+      if (access.isPresent()) {
+        tls.ifPresent(text -> files.update(PoolerFiles.TLS, text));
+        write(access.get());
+        replaceOutdatedSessions(access.get());
+      }
     } catch (EnvironmentException unknown) {
       run();
       throw unknown;
@@ -63,7 +70,10 @@ final class PoolerUpkeep implements AutoCloseable {
     }
   }
 
-  /** The rules come first, because they must never name a user who has been removed. */
+  /**
+   * PgBouncer notices new users by itself, but new rules only at RELOAD (janitor.c). Until then a
+   * removed user has to stay, or the old rules would admit it with an empty password.
+   */
   private void write(Access access) {
     keys.notice(access, files.read(PoolerFiles.USERS));
     files.update(
@@ -76,8 +86,23 @@ final class PoolerUpkeep implements AutoCloseable {
                 .localIpv4()
                 .filter(InetAddresses::isInetAddress)
                 .map(InetAddresses::forString)));
-    files.update(PoolerFiles.USERS, access.authFile());
+    files.update(
+        PoolerFiles.USERS,
+        access.authFile(files.exists(PoolerFiles.UNREAD) ? files.read(PoolerFiles.USERS) : ""));
     files.serve(access.databases());
+  }
+
+  /**
+   * Else a new role would get the sessions of one that had its name, and no client new defaults.
+   */
+  private void replaceOutdatedSessions(Access access) throws InterruptedException {
+    Set<String> before = Set.copyOf(files.read(PoolerFiles.PREMISES).lines().toList());
+    if (!access.premises().containsAll(before)) {
+      PgBouncer.own(server).reconnect(access.databases());
+    }
+    if (!access.premises().equals(before)) {
+      files.write(PoolerFiles.PREMISES, String.join("\n", access.premises()));
+    }
   }
 
   private void run() throws InterruptedException {

@@ -48,6 +48,14 @@ class AccessTest {
     assertThatThrownBy(pooled().manage(false)::build).hasMessageContaining("manage: false");
   }
 
+  @Test
+  void aRemovedUserIsLockedForAsLongAsRulesMayNameIt() {
+    String before = "\"a\"\" \"\"b\" \"md5abc\"\n";
+
+    assertThat(of().authFile(before)).isEqualTo(of().authLine("a\" \"b"));
+    assertThat(of().authFile("")).isEmpty();
+  }
+
   private static PostgresSettingsBuilder pooled() {
     return PostgresSettings.builder().pooler(true);
   }
@@ -57,6 +65,6 @@ class AccessTest {
   }
 
   private static Access of(AccessRule... rules) {
-    return new Access(List.of(rules), Map.of(), List.of("shop"), Set.of());
+    return new Access(List.of(rules), Map.of(), List.of("shop"), Set.of(), Set.of());
   }
 }
