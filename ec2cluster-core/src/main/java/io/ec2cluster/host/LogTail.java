@@ -31,12 +31,17 @@ public final class LogTail {
    * link with which the server's user could expose another user's file.
    */
   public static String text(Path file, long from) {
+    return text(file, from, BYTES);
+  }
+
+  /** Like {@link #text(Path, long)}, with another limit in bytes. */
+  public static String text(Path file, long from, int limit) {
     if (!Files.isReadable(file)) {
       return "";
     }
     try (SeekableByteChannel channel = OwnedFiles.open(file)) {
-      channel.position(Math.min(channel.size(), Math.max(from, channel.size() - BYTES)));
-      byte[] bytes = Channels.newInputStream(channel).readNBytes(BYTES);
+      channel.position(Math.min(channel.size(), Math.max(from, channel.size() - limit)));
+      byte[] bytes = Channels.newInputStream(channel).readNBytes(limit);
       return new String(bytes, StandardCharsets.UTF_8);
     } catch (FileSystemException refused) {
       return "";

@@ -102,6 +102,24 @@ class LateDnsIT {
   }
 
   @Test
+  void writerIsFoundBehindALongStatement() throws Exception {
+    writerIsDisconnectedAndAReaderWithAnErrorIsNot(
+        "INSERT INTO t VALUES (1)" + ", (1)".repeat(5000));
+  }
+
+  @Test
+  void writerIsFoundWithoutTheLog() throws Exception {
+    try (Connection writer = connect(replica, "shop")) {
+      run(writer, "SET log_min_messages = panic");
+      assertThatThrownBy(() -> run(writer, "DELETE FROM t")).hasMessageContaining("read-only");
+
+      assertThat(sessions(replica).disconnectWriters()).isPositive();
+
+      assertThat(writer.isValid(30)).isFalse();
+    }
+  }
+
+  @Test
   void primaryKeepsAllItsClients() throws Exception {
     try (Connection client = connect(primary, "shop")) {
       run(client, "SET default_transaction_read_only = on");

@@ -4,13 +4,13 @@ import io.ec2cluster.spi.ClientSessions;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The applications' sessions on a standby. Only its log says which of them have tried a write. */
+/** The applications' sessions on a standby. */
 public final class ReplicaSessions implements ClientSessions {
-  /** The default of log_line_prefix, and Debian's, have the process id in brackets. */
-  private static final Pattern PROCESS = Pattern.compile("\\[(\\d{1,9})[\\]-]");
+  /** Needs no log, but misses a client that has rolled back since. */
+  private static final String LAST_WROTE =
+      "query ~* '^[[:space:]]*(insert|update|delete|merge)[[:space:]]'";
 
   /**
    * Backup programs also keep sessions outside of a transaction. No name leads to a Unix socket.
@@ -39,25 +39,15 @@ public final class ReplicaSessions implements ClientSessions {
 
   @Override
   public int disconnectWriters() throws InterruptedException {
-    String processes =
-        new ServerLog(server.get().layout())
-            .latestText()
-            .lines()
-            .filter(ReplicaSessions::isRefusedWrite)
-            .flatMap(line -> PROCESS.matcher(line).results().limit(1))
-            .map(match -> match.group(1))
-            .distinct()
-            .collect(Collectors.joining(", "));
-    return processes.isEmpty()
-        ? 0
-        : ask("SELECT pg_terminate_backend(pid) %s AND pid IN (%s);".formatted(CLIENTS, processes))
-            .size();
-  }
-
-  /** See {@code PreventCommandIfReadOnly} and {@code PreventCommandDuringRecovery} in utility.c. */
-  private static boolean isRefusedWrite(String line) {
-    return line.contains("ERROR: ")
-        && (line.endsWith(" in a read-only transaction") || line.endsWith(" during recovery"));
+    String prefix =
+        ask("SHOW log_line_prefix;").stream()
+            .flatMap(List::stream)
+            .collect(Collectors.joining("\t"));
+    List<Integer> processes =
+        new RefusedWrites(prefix).processesIn(new ServerLog(server.get().layout()).latestText());
+    return ask("SELECT pg_terminate_backend(pid) %s AND (pid = ANY (ARRAY%s::int[]) OR %s);"
+            .formatted(CLIENTS, processes, LAST_WROTE))
+        .size();
   }
 
   @Override

@@ -17,6 +17,9 @@ import java.util.Optional;
  * (documentation, "Database File Layout").
  */
 public final class ServerLog {
+  /** An error is followed by its whole statement. */
+  private static final int LATEST_BYTES = 1 << 20;
+
   private final PostgresLayout layout;
   private long begin;
   private Optional<FileTime> named = Optional.empty();
@@ -42,7 +45,7 @@ public final class ServerLog {
 
   /** The end of the file that the running server logs to. */
   String latestText() {
-    return LogTail.text(collected().orElse(layout.logFile()), 0);
+    return LogTail.text(collected().orElse(layout.logFile()), 0, LATEST_BYTES);
   }
 
   private Path names() {
