@@ -11,6 +11,7 @@ import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleElection;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.Tenure;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
@@ -165,7 +166,8 @@ final class HandoverRollback {
             .record()
             .filter(
                 now ->
-                    now.epoch() == held.record().epoch()
+                    now.state() == RoleState.PUBLISHED
+                        && now.epoch() == held.record().epoch()
                         && now.isOwnedBy(candidate.self().instanceId()))
             .isPresent();
   }
