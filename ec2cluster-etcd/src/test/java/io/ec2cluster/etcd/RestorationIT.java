@@ -75,6 +75,10 @@ class RestorationIT {
           .containsEntry("etcd_debugging_mvcc_compact_revision", 1e11)
           .containsEntry("etcd_debugging_mvcc_current_revision", 1e11);
       etcd.api(C).put("next", "written");
+      etcd.kill(C);
+      etcd.found("new", C);
+      assertThat(etcd.api(C).get("next")).contains("written");
+      assertThat(etcd.api(C).status().raftIndex()).isGreaterThan(100_000_000_000L);
     }
   }
 }

@@ -109,8 +109,8 @@ public final class GatewayLogin {
   /**
    * Gives up a token that may be why a call failed, so that the next call to a voter gets a new
    * one. A learner logs nobody in, and knows only the tokens issued since its start (etcd, v3rpc:
-   * isRPCSupportedForLearner). A token from before a restore is never refused: etcd waits for the
-   * log index that it names (etcd, auth/simple_token.go: isValidSimpleToken).
+   * isRPCSupportedForLearner). A token from before a restore by etcd's own tool is never refused:
+   * etcd waits for the log index that it names (etcd, auth/simple_token.go: isValidSimpleToken).
    */
   synchronized void onFailed(Optional<String> sent, EnvironmentException failed) {
     boolean hung =

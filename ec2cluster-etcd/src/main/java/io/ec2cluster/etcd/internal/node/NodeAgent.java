@@ -7,6 +7,7 @@ import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.EtcdStatus;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.cluster.Alarms;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
@@ -295,6 +296,9 @@ public final class NodeAgent {
       node.records().accept(Optional.empty());
       return;
     }
+    if (own.isEmpty() && data.isPresent()) {
+      wakeLearner(data.get(), sighting);
+    }
     Inputs watch =
         new Inputs(
             node.self(),
@@ -349,6 +353,22 @@ public final class NodeAgent {
     reporter.accept("stopping etcd: the cluster has removed member " + data.get().memberId());
     node.server().kill();
     return true;
+  }
+
+  /**
+   * After a snapshot, a learner of 3.6 stays silent until it has applied a further entry, which an
+   * idle cluster never writes (etcd, v3_server.go: maxGapBetweenApplyAndCommitIndex). Listing the
+   * alarms writes one.
+   */
+  private void wakeLearner(DataDirectory.Identity self, ProbeResults sighting)
+      throws InterruptedException {
+    Optional<ClusterView> cluster = sighting.find(self.clusterId());
+    if (cluster
+        .flatMap(view -> view.find(self.memberId()))
+        .filter(ClusterMember::learner)
+        .isPresent()) {
+      Alarms unused = Alarms.of(node.access(), cluster.orElseThrow());
+    }
   }
 
   private static String state(EtcdStatus own, Optional<ClusterView> cluster) {

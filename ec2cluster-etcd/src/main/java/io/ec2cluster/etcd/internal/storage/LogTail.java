@@ -1,12 +1,10 @@
 package io.ec2cluster.etcd.internal.storage;
 
+import static io.ec2cluster.etcd.internal.storage.WriteAheadLog.RESTORED;
+
 import io.ec2cluster.etcd.internal.util.Protobuf;
 import io.ec2cluster.host.OwnedFiles;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,8 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param last the last entry in the log
  */
 record LogTail(WriteAheadLog log, long applied, long last) {
-  /** The log of restored data has one entry, in the first term. */
-  private static final long RESTORED = 1;
 
   // Fields of InternalRaftRequest (etcd, raft_internal.proto).
   private static final int V2_REQUEST = 2;
@@ -38,33 +34,20 @@ record LogTail(WriteAheadLog log, long applied, long last) {
   static long append(
       Optional<LogTail> tail, List<StoredAlarm> disarm, WriteAheadLog restored, OwnedFiles files)
       throws IOException {
-    Path file = restored.files().get(0);
-    Path longer = file.resolveSibling("longer");
-    long end = RESTORED + tail.map(found -> found.last - found.applied).orElse(0L);
-    try (OutputStream out =
-        new BufferedOutputStream(Channels.newOutputStream(OwnedFiles.create(longer)))) {
-      WalCodec codec = new WalCodec();
-      WalCodec.Visitor writer = (type, content) -> codec.write(out, type, content);
-      restored.read(writer);
-      if (tail.isPresent()) {
-        tail.get().copyTo(writer);
-      }
-      for (StoredAlarm alarm : disarm) {
-        writer.accept(WalCodec.ENTRY, entry(++end, ALARM, alarm.disarmRequest()));
-      }
-      Protobuf toFirstRevision = new Protobuf().put(1, 1);
-      writer.accept(WalCodec.ENTRY, entry(++end, COMPACTION, toFirstRevision));
-      writer.accept(
-          WalCodec.STATE,
-          new Protobuf()
-              .put(WriteAheadLog.STATE_TERM, RESTORED)
-              .put(WriteAheadLog.STATE_COMMIT, end)
-              .toBytes());
-    }
-    files.give(longer);
-    OwnedFiles.delete(file);
-    OwnedFiles.rename(longer, file);
-    return end;
+    return restored.extend(
+        files,
+        writer -> {
+          long end = RESTORED + tail.map(found -> found.last - found.applied).orElse(0L);
+          if (tail.isPresent()) {
+            tail.get().copyTo(writer);
+          }
+          for (StoredAlarm alarm : disarm) {
+            writer.accept(WalCodec.ENTRY, entry(++end, ALARM, alarm.disarmRequest()));
+          }
+          Protobuf toFirstRevision = new Protobuf().put(1, 1);
+          writer.accept(WalCodec.ENTRY, entry(++end, COMPACTION, toFirstRevision));
+          return end;
+        });
   }
 
   /** Entries that were replaced are copied too, and replaced in the copy in the same way. */

@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteOrder;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.Optional;
 public record MemberDatabase(Path file) {
   private static final String PLACE = "member/snap/db";
   private static final String COMPACTED = "finishedCompactRev";
+  private static final String APPLIED = "consistent_index";
 
   public static MemberDatabase of(Path dataDirectory) {
     return new MemberDatabase(dataDirectory.resolve(PLACE).toAbsolutePath().normalize());
@@ -100,7 +102,23 @@ public record MemberDatabase(Path file) {
 
   /** The last entry of the log that the database contains. */
   long appliedIndex() throws IOException {
-    return number("consistent_index");
+    return number(APPLIED);
+  }
+
+  /** Changes a copy, because root must not write into a file that another user could exchange. */
+  void setAppliedIndex(long index, OwnedFiles files) throws IOException {
+    BoltFile.Value value = BoltFile.bucket(file, "meta").get(APPLIED);
+    if (value == null) {
+      throw new IOException(file + " has no " + APPLIED);
+    }
+    Path changed = file.resolveSibling("changed");
+    try (FileChannel channel = OwnedFiles.create(changed)) {
+      copyTo(Channels.newOutputStream(channel), value.offset(), Longs.toByteArray(index));
+      channel.force(true);
+    }
+    files.give(changed);
+    OwnedFiles.delete(file);
+    OwnedFiles.rename(changed, file);
   }
 
   /** Zero if it was never compacted. */
@@ -131,16 +149,21 @@ public record MemberDatabase(Path file) {
   }
 
   private void copy(Path to, long offset, byte[] replacement) {
-    try (InputStream in = OwnedFiles.input(file);
-        OutputStream out = Channels.newOutputStream(OwnedFiles.create(to))) {
+    try (OutputStream out = Channels.newOutputStream(OwnedFiles.create(to))) {
       HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), out);
-      ByteStreams.limit(in, offset).transferTo(hashed);
-      in.skipNBytes(replacement.length);
-      hashed.write(replacement);
-      in.transferTo(hashed);
+      copyTo(hashed, offset, replacement);
       out.write(hashed.hash().asBytes());
     } catch (IOException failure) {
       throw OwnedFiles.failed("copying", file, failure);
+    }
+  }
+
+  private void copyTo(OutputStream out, long offset, byte[] replacement) throws IOException {
+    try (InputStream in = OwnedFiles.input(file)) {
+      ByteStreams.limit(in, offset).transferTo(out);
+      in.skipNBytes(replacement.length);
+      out.write(replacement);
+      in.transferTo(out);
     }
   }
 }

@@ -93,6 +93,8 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
             compacted -> compacted.copyAsSnapshot(snapshot, raised));
         tool.restore(snapshot, data, member);
       }
+      OwnedFiles.delete(snapshot);
+      IndexBump.raise(MemberDatabase.of(data), raised, files);
     } catch (IOException failure) {
       throw OwnedFiles.failed("restoring", snapshot, failure);
     }
