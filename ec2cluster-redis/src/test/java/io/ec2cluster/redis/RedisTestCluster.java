@@ -285,7 +285,7 @@ public final class RedisTestCluster implements AutoCloseable {
     return run(node, operation, options, false);
   }
 
-  public Report run(Node node, String operation, Record options, boolean dryRun) {
+  Report run(Node node, String operation, Record options, boolean dryRun) {
     try (Ec2Cluster facade = facade(node)) {
       return facade.run(RedisEngine.ID, operation, options, dryRun);
     }

@@ -34,10 +34,7 @@ class ForeignSlotsIT {
 
   @Test
   void aRestartKeepsThemAndAHandoverNamesThem() throws IOException {
-    try (PostgresNodes nodes =
-        new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())))) {
-      Files.createDirectory(nodes.folder().resolve("store"));
-      Files.writeString(nodes.folder().resolve("initial.yaml"), SHARED.formatted("1kB"));
+    try (PostgresNodes nodes = withStore()) {
       String next =
           Files.writeString(nodes.folder().resolve("next.yaml"), SHARED.formatted("4kB"))
               .toString();
@@ -73,10 +70,7 @@ class ForeignSlotsIT {
   @Test
   @Tag("full")
   void theSameGoesForUnloggedTables() throws IOException {
-    try (PostgresNodes nodes =
-        new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())))) {
-      Files.createDirectory(nodes.folder().resolve("store"));
-      Files.writeString(nodes.folder().resolve("initial.yaml"), SHARED.formatted("1kB"));
+    try (PostgresNodes nodes = withStore()) {
       Path next = Files.writeString(nodes.folder().resolve("next.yaml"), SHARED.formatted("4kB"));
       Node first = nodes.node(11);
       Node second = nodes.node(12);
@@ -101,16 +95,12 @@ class ForeignSlotsIT {
   @Test
   @Tag("full")
   void anAgentThatCatchesUpDoesNotHandUnloggedRowsAway() throws Exception {
-    try (PostgresNodes nodes =
-        new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())))) {
-      Files.createDirectory(nodes.folder().resolve("store"));
-      Path current = nodes.folder().resolve("initial.yaml");
-      Files.writeString(current, SHARED.formatted("1kB"));
+    try (PostgresNodes nodes = withStore()) {
       Node first = nodes.node(11);
       Node second = nodes.node(12);
       nodes.init(first).expect(0);
       nodes.sql(first, "CREATE UNLOGGED TABLE carts AS SELECT 7");
-      Files.writeString(current, SHARED.formatted("4kB"));
+      Files.writeString(nodes.folder().resolve("initial.yaml"), SHARED.formatted("4kB"));
       nodes.init(second).expect(0);
 
       nodes.start(first, "agent");
@@ -123,5 +113,13 @@ class ForeignSlotsIT {
       assertThat(nodes.sql(first, "TABLE carts")).isEqualTo("7");
       assertThat(nodes.status(first).output()).contains("track_activity_query_size");
     }
+  }
+
+  private static PostgresNodes withStore() throws IOException {
+    PostgresNodes nodes =
+        new PostgresNodes(BackEnd.local().with("", STORE.formatted(LoopbackPorts.free())));
+    Files.createDirectory(nodes.folder().resolve("store"));
+    Files.writeString(nodes.folder().resolve("initial.yaml"), SHARED.formatted("1kB"));
+    return nodes;
   }
 }

@@ -444,10 +444,9 @@ class PoolerIT {
 
   /**
    * Some versions reconnect at each reload, and the server would then refuse in the pooler's place.
-   */
-  /**
-   * An attempt just before the new rules arrive is let in, and waits for a server session that the
-   * primary refuses. It must not use up the time of the next attempts.
+   *
+   * <p>An attempt just before the new rules arrive is let in, and waits for a server session that
+   * the primary refuses. It must not use up the time of the next attempts.
    */
   private void awaitRejected(String user) {
     String login = "app?socketTimeout=5&user=" + user;

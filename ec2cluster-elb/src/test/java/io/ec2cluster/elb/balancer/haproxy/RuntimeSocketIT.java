@@ -41,13 +41,14 @@ class RuntimeSocketIT {
   }
 
   @Test
-  void timeoutIsReported(@TempDir Path folder) throws IOException {
+  void timeoutIsReported(@TempDir Path folder) throws IOException, InterruptedException {
     try (StandInSocket socket = StandInSocket.start(folder.resolve("s"), StandInSocket.HANGS)) {
       assertThatThrownBy(() -> ask(folder.resolve("s").toString(), limits(Duration.ofMillis(150))))
           .isInstanceOf(EnvironmentException.class)
           .hasMessageContaining("it did not end its answer within 150 ms");
       assertThat(time.elapsed()).as("the pauses between three attempts").hasSeconds(2);
-      assertThat(socket.count()).isLessThanOrEqualTo(3);
+      assertThat(socket.awaitConnections(3)).isTrue();
+      assertThat(socket.count()).isEqualTo(3);
     }
   }
 

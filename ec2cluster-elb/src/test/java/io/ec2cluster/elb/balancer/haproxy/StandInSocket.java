@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A runtime socket that answers with prepared texts, one a connection, the last one again and
@@ -22,6 +24,7 @@ final class StandInSocket implements AutoCloseable {
   private final ServerSocketChannel server;
   private final List<String> answers;
   private final List<SocketChannel> connections = new CopyOnWriteArrayList<>();
+  private final Semaphore accepted = new Semaphore(0);
   private final Thread thread = new Thread(this::serve, "stand-in socket");
 
   private StandInSocket(ServerSocketChannel server, List<String> answers) {
@@ -42,6 +45,7 @@ final class StandInSocket implements AutoCloseable {
       while (true) {
         SocketChannel channel = server.accept();
         connections.add(channel);
+        accepted.release();
         String answer = answers.get(Math.min(connections.size(), answers.size()) - 1);
         if (!answer.equals(HANGS)) {
           channel.read(ByteBuffer.allocate(1000));
@@ -54,6 +58,11 @@ final class StandInSocket implements AutoCloseable {
     } catch (IOException failure) {
       throw new AssertionError(failure);
     }
+  }
+
+  /** A client that has given up may not have been accepted yet. */
+  boolean awaitConnections(int number) throws InterruptedException {
+    return accepted.tryAcquire(number, 1, TimeUnit.MINUTES);
   }
 
   int count() {
