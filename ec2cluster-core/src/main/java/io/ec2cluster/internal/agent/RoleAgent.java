@@ -199,53 +199,40 @@ final class RoleAgent {
   /** The loops whose first round has to end before the agent counts as started. */
   List<Worker.Loop> samplers() {
     return List.of(
-        new Worker.Loop(engine.id() + " server", server::round, server::awaitNextRound),
-        new Worker.Loop(engine.id() + " role", records::round, records::awaitNextRound));
+        loop("server", server::round, server::awaitNextRound),
+        loop("role", records::round, records::awaitNextRound));
+  }
+
+  private Worker.Loop loop(String name, Worker.Work round, Worker.Work awaitNextRound) {
+    return new Worker.Loop(engine.id() + " " + name, round, awaitNextRound);
   }
 
   /** The loops that decide and act. */
   List<Worker.Loop> actors() {
     List<Worker.Loop> loops = new ArrayList<>();
-    loops.add(new Worker.Loop(engine.id() + " rules", this::decide, reconciler::awaitNextRound));
-    loops.add(new Worker.Loop(engine.id() + " action", runner::round, runner::awaitNextRound));
-    poolers.ifPresent(
-        watch ->
-            loops.add(
-                new Worker.Loop(engine.id() + " poolers", watch::round, watch::awaitNextRound)));
-    ownPooler.ifPresent(
-        one ->
-            loops.add(new Worker.Loop(engine.id() + " pooler", one::round, one::awaitNextRound)));
-    forwarding.ifPresent(
-        one ->
-            loops.add(
-                new Worker.Loop(engine.id() + " forwarding", one::round, one::awaitNextRound)));
-    switchRecovery.ifPresent(
-        one ->
-            loops.add(
-                new Worker.Loop(engine.id() + " migration", one::round, one::awaitNextRound)));
+    loops.add(loop("rules", this::decide, reconciler::awaitNextRound));
+    loops.add(loop("action", runner::round, runner::awaitNextRound));
+    poolers.ifPresent(watch -> loops.add(loop("poolers", watch::round, watch::awaitNextRound)));
+    ownPooler.ifPresent(one -> loops.add(loop("pooler", one::round, one::awaitNextRound)));
+    forwarding.ifPresent(one -> loops.add(loop("forwarding", one::round, one::awaitNextRound)));
+    switchRecovery.ifPresent(one -> loops.add(loop("migration", one::round, one::awaitNextRound)));
     if (Requests.areTaken(settings)) {
-      loops.add(new Worker.Loop(engine.id() + " requests", work::round, work::awaitNextRound));
+      loops.add(loop("requests", work::round, work::awaitNextRound));
     }
-    config.ifPresent(
-        one ->
-            loops.add(
-                new Worker.Loop(engine.id() + " configuration", one::round, one::awaitNextRound)));
+    config.ifPresent(one -> loops.add(loop("configuration", one::round, one::awaitNextRound)));
     if (settings.failover() != FailoverPolicy.OFF) {
-      loops.add(
-          new Worker.Loop(engine.id() + " candidates", members::round, members::awaitNextRound));
+      loops.add(loop("candidates", members::round, members::awaitNextRound));
     }
     if (settings.dns().replicaName().isPresent()) {
       PoolWatch pool = new PoolWatch(engine, samples, MaxAges.of(settings.agent()), time, log);
-      loops.add(new Worker.Loop(engine.id() + " pool", pool::round, pool::awaitNextRound));
+      loops.add(loop("pool", pool::round, pool::awaitNextRound));
     }
     if (settings.agent().openToNetwork() || failover.isPresent()) {
-      loops.add(
-          new Worker.Loop(engine.id() + " siblings", siblings::round, siblings::awaitNextRound));
+      loops.add(loop("siblings", siblings::round, siblings::awaitNextRound));
     }
-    loops.add(new Worker.Loop(engine.id() + " disks", disks::round, disks::awaitNextRound));
+    loops.add(loop("disks", disks::round, disks::awaitNextRound));
     Worker.Work beat = () -> time.sleep(Heartbeat.interval(settings.failoverAfter()));
-    observer.ifPresent(
-        watch -> loops.add(new Worker.Loop(engine.id() + " failover", watch::round, beat)));
+    observer.ifPresent(watch -> loops.add(loop("failover", watch::round, beat)));
     return loops;
   }
 
@@ -258,8 +245,7 @@ final class RoleAgent {
 
   /** The loop that keeps the write lease. It has to end last. */
   Optional<Worker.Loop> heartbeats() {
-    return failover.map(
-        loop -> new Worker.Loop(engine.id() + " failover", loop::round, loop::awaitNextRound));
+    return failover.map(one -> loop("failover", one::round, one::awaitNextRound));
   }
 
   /** Called when all loops have ended. */

@@ -66,15 +66,14 @@ public final class WatchedCluster implements ClusterView {
   public Optional<Primary> primary() {
     return informed()
         .map(PrimaryTracker::primary)
-        .orElseGet(() -> Topology.published(RoleSteps.roleStore(contexts.get()).view().record()));
+        .orElseGet(() -> Topology.published(RoleSteps.readRecord(contexts.get())));
   }
 
   @Override
   public List<Replica> replicas() {
     return informed()
         .map(PrimaryTracker::replicas)
-        .orElseGet(
-            () -> replicas(contexts.get(), RoleSteps.roleStore(contexts.get()).view().record()));
+        .orElseGet(() -> replicas(contexts.get(), RoleSteps.readRecord(contexts.get())));
   }
 
   /** The pool as the zone lists it. All engines of a cluster use the primary's port. */

@@ -32,7 +32,7 @@ public final class AdmissionFacts {
   private Optional<OperationContext> context = Optional.empty();
   private Optional<EngineNode> node = Optional.empty();
   private Supplier<Optional<RoleRecord>> record =
-      Suppliers.memoize(() -> RoleSteps.roleStore(context()).view().record());
+      Suppliers.memoize(() -> RoleSteps.readRecord(context()));
   private Supplier<Standing> standing = Suppliers.memoize(() -> node().standing());
   private Supplier<NodeData> data = Suppliers.memoize(() -> node().data());
   private Supplier<PoolMembers> pool = Suppliers.memoize(() -> PoolMembers.read(context(), node()));

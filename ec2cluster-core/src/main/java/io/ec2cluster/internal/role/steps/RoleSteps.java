@@ -164,7 +164,7 @@ public final class RoleSteps {
   }
 
   private void admitPrimary() {
-    new WriteFence(context).liftForPrimary(() -> roleStore(context).view().record());
+    new WriteFence(context).liftForPrimary(() -> readRecord(context));
   }
 
   /** The same steps, each of which does something else first whenever it acts. */

@@ -80,11 +80,14 @@ public record ArchiveCommands(Server server) {
 
   /** With these options, batches are the user's matter, or would go unseen in another folder. */
   private String archiveCommand() {
-    return Stream.of("archive-async", "spool-path", "lock-path")
-                .anyMatch(server.context().settings().backup().options()::containsKey)
-            || Utf8.encodedLength(adaptivePush()) > LONGEST_COMMAND
-        ? singlePush()
-        : adaptivePush();
+    boolean byUser =
+        Stream.of("archive-async", "spool-path", "lock-path")
+            .anyMatch(server.context().settings().backup().options()::containsKey);
+    if (byUser) {
+      return singlePush();
+    }
+    String adaptive = adaptivePush();
+    return Utf8.encodedLength(adaptive) > LONGEST_COMMAND ? singlePush() : adaptive;
   }
 
   /**
