@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How {@code ec2cluster-disks} reaches CloudWatch, with the real curl. */
 @Tag("ci")
@@ -148,5 +150,21 @@ class DiskReportIT {
     assertThat(machine.run(PROGRAM)).isEqualTo(new StandInPrograms.Outcome(5, "full 49\n"));
     assertThat(requests).hasSize(1);
     assertThat(machine.succeed(PROGRAM)).isEmpty();
+  }
+
+  /** Ten minutes pass between the two runs. */
+  @ParameterizedTest
+  @CsvSource({"76, 0, 76, 1", "76, 0, 77, 2", "76, 5, 76, 2", "80, 0, 80, 2"})
+  void belowTheAlarmAnIdleNodeAsksOnlyOnceWhetherItMayGrow(
+      int first, int exitCode, int second, int questions) throws Exception {
+    String df = "case $* in *size*) echo 51000000 ;; *) echo %d%% ;; esac";
+    machine.add("ec2cluster-grow", "echo >>questions; exit " + exitCode);
+
+    machine.add("df", df.formatted(first));
+    machine.run(PROGRAM + " || true; sed -i 's/^[0-9]*/0/' next-growth");
+    machine.add("df", df.formatted(second));
+    machine.run(PROGRAM);
+
+    assertThat(machine.succeed("cat questions")).hasSize(questions);
   }
 }
