@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,16 @@ class FirstRestoreIT {
     machine.add("ec2cluster", "[ $1 != restore ] || [ -e room ]");
 
     machine.succeed("%s check latest %d".formatted(PROGRAM, SINCE));
+  }
+
+  @Test
+  void messageOfAFailedRestoreOutlastsAnOutageOfSns(@TempDir Path folder) throws Exception {
+    StandInPrograms machine = machine(folder, "i-2", "echo", 5);
+    machine.add("ec2cluster-notify", "printf x >>messages; [ $(wc -c <messages) -ge 3 ]");
+
+    assertThat(machine.run("%s run latest %d".formatted(PROGRAM, SINCE)).exitCode()).isEqualTo(5);
+
+    assertThat(folder.resolve("messages")).hasContent("xxx");
   }
 
   /**
