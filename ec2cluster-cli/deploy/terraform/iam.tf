@@ -191,6 +191,8 @@ resource "aws_iam_role_policy" "node" {
   name     = each.key
   role     = aws_iam_role.node.name
   policy   = each.value
+
+  depends_on = [terraform_data.first_places]
 }
 
 resource "aws_iam_instance_profile" "node" {

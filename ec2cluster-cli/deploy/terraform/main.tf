@@ -246,8 +246,7 @@ resource "aws_autoscaling_lifecycle_hook" "departure" {
 # The provider removes the scale-in protection when it destroys or replaces a group, and prevent_destroy takes no
 # variable. This depends on everything else, so it is destroyed first, and its failure stops the rest.
 resource "terraform_data" "deletion_protection" {
-  input = var.deletion_protection
-  # Running nodes keep their configuration, so a new zone or bucket would only take their permissions away.
+  input            = var.deletion_protection
   triggers_replace = [aws_autoscaling_group.nodes.id, var.engine, var.vpc_id, var.hosted_zone.zone_id, local.zone, local.bucket]
 
   provisioner "local-exec" {

@@ -96,11 +96,11 @@ ephemeral "aws_secretsmanager_random_password" "new" {
 }
 
 resource "aws_ssm_parameter" "pooler" {
-  count          = length(local.pooler_ports)
-  name           = "/ec2cluster/${var.name}/pooler"
+  count          = 1
+  name           = "/ec2cluster/${var.name}/${var.engine == "postgres" ? "pooler" : "origin"}"
   description    = "From its first version a new node learns what its cluster began with"
   type           = "String"
-  insecure_value = "statements"
+  insecure_value = var.engine == "postgres" ? "statements" : "admin"
   tags           = var.tags
 }
 
@@ -126,7 +126,7 @@ resource "aws_secretsmanager_secret_version" "application" {
   secret_string_wo_version = 1
 }
 
-# From its age the user data learns whether an earlier version of this module has made the group.
+# From its age and that of the parameter above, the user data learns whether an earlier version of this module has made the group.
 resource "aws_secretsmanager_secret" "admin" {
   name_prefix = "ec2cluster/${var.name}/users/admin-"
   description = "The password of the user admin"
@@ -149,6 +149,25 @@ resource "terraform_data" "first_certificates" {
     postcondition {
       condition     = var.engine != "redis" || self.input == var.certificates
       error_message = "This Redis cluster was created with certificates = ${self.input}, and nodes with and without TLS cannot talk. Set it back, or restore a backup into a new cluster."
+    }
+  }
+}
+
+locals {
+  places = "the zone ${local.zone} (${var.hosted_zone.zone_id}) and the bucket ${local.bucket}"
+}
+
+# Running nodes keep their configuration, so a new zone or bucket would only take their permissions away.
+resource "terraform_data" "first_places" {
+  input            = local.places
+  triggers_replace = [var.name, var.engine]
+
+  lifecycle {
+    ignore_changes = [input]
+
+    postcondition {
+      condition     = self.input == local.places
+      error_message = "This cluster was created with ${self.input}, and its nodes cannot follow a change. Set that back, or restore a backup into a new cluster."
     }
   }
 }

@@ -72,6 +72,10 @@ class TerraformApplyIT {
       assertThat(passwords(project))
           .containsExactly(passwords.get(0), TAKEN_OVER, passwords.get(2));
 
+      project.configure(ARGUMENTS.formatted("postgres", changes + "\nbackup_bucket = \"other\""));
+      assertThat(project.attempt("plan").err()).contains("This cluster was created with the zone");
+      project.configure(ARGUMENTS.formatted("postgres", changes));
+
       // The state of a module from before Debian 13 was the default.
       assertThat(project.attempt("state", "rm", FIRST_DEBIAN).exitCode()).isZero();
       assertThat(project.attempt("plan").out()).containsPattern("\\+ input += 12\n");
