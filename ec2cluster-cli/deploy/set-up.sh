@@ -13,7 +13,7 @@
 # Sets the node up as docs/getting-started.md does, and reports whether that has worked.
 set -euo pipefail
 export AWS_DEFAULT_REGION='${Region}' GROUP='${Group}' DEBIAN_FRONTEND=noninteractive
-restore=none group_made=0
+restore=none group_made=0 state=new
 imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
 token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
 instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
@@ -37,10 +37,10 @@ signal() {
 # There is no stack to signal: Terraform waits until the instances are in service.
 signal() { :; }
 ## group
-# The group tries again and again, so a node whose units never ran takes its empty volume with it.
+# The group tries again and again, so a node that never got data takes its empty volume with it.
 abandon() {
   echo 'the set-up has failed, see above: the launch is abandoned' >&2
-  [[ -e /var/lib/ec2cluster && $restore != unchecked ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
+  [[ -e /var/lib/ec2cluster && $restore != unchecked && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
     --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
   signal FAILURE
   complete_hook arrival ABANDON && complete_hook departure CONTINUE
@@ -122,6 +122,7 @@ fi
 apt_get install "$server" pgbackrest
 ## group postgres
 watch_disks /var/lib/postgresql
+origin=pooler
 ## redis
 /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
 apt_get install redis-server
@@ -130,17 +131,24 @@ chown -R redis: /var/lib/redis
 chmod 750 /var/lib/redis
 ## group redis
 watch_disks /var/lib/redis
+origin=origin
 ## group database
 packages='${ExtraPackages}'
 # shellcheck disable=SC2086 # a list
 [ -z "$packages" ] || apt_get install $packages
 aws ssm get-parameter --name '${PasswordParameter}' --with-decryption >/dev/null
 
-# A group that is older than the administrator's secret was made by an earlier template. Its new nodes accept what its old ones do.
+# What has been deleted counts as old.
+ask() {
+  { said=$(aws "$@" --output text 2>&1 >&3); } 3>&1 || { echo "$said" >&2; [[ $said = *NotFound* ]] && echo @0; }
+}
+# A group that is older than both of these was made by an earlier template. Its new nodes accept what its old ones do.
 group_made=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names '${Group}' \
   --query 'AutoScalingGroups[0].CreatedTime' --output text | date -f - +%s)
-secret_made=$(aws secretsmanager describe-secret --secret-id '${AdminSecret}' --query CreatedDate --output text | date -f - +%s)
-earlier=$((group_made < secret_made))
+secret_made=$(ask secretsmanager describe-secret --secret-id '${AdminSecret}' --query CreatedDate | date -f - +%s)
+first=$(ask ssm get-parameter --name "/ec2cluster/$GROUP/$origin:1" --query 'Parameter.[LastModifiedDate,Value]')
+origin_made=$(echo "$first" | cut -f 1 | date -f - +%s)
+earlier=$((group_made < secret_made && group_made < origin_made))
 
 # Version 0 of the cluster's configuration: it counts until the store has one.
 cat >/etc/ec2cluster/initial.yaml <<'END'
@@ -156,11 +164,9 @@ if [ "$earlier" = 1 ]; then
   hba: ["host app app 0.0.0.0/0 scram-sha-256"]
 END
 else
-  # The first version of this parameter tells what the cluster began with, unless the group is older.
-  first=$(aws ssm get-parameter --name '/ec2cluster/${Group}/pooler:1' --query 'Parameter.[LastModifiedDate,Value]' --output text)
-  pooler_made=$(echo "$first" | cut -f 1 | date -f - +%s)
+  # The parameter's first version tells what the cluster began with, unless the group is older.
   extensions='' statements=''
-  if ((group_made >= pooler_made)) && [[ $first = *statements ]]; then
+  if ((group_made >= origin_made)) && [[ $first = *statements || $first = @0 ]]; then
     extensions=', extensions: [pg_stat_statements]'
     statements=', shared_preload_libraries: pg_stat_statements, log_min_duration_statement: 1s, log_parameter_max_length: "0"'
   fi
@@ -171,7 +177,7 @@ else
   databases: {app: {owner: app$extensions}}
   settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%$statements}
 END
-  if ((group_made < pooler_made)); then
+  if ((group_made < origin_made)); then
     cat >>/etc/ec2cluster/initial.yaml <<'END'
   hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
 END
@@ -266,10 +272,11 @@ arrive() {
 }
 arrive
 # Route 53 needs a minute to spread a new cluster's names, and a resolver that is asked earlier remembers their absence.
-(($(date +%s) - group_made > 1800)) || sleep "$(printenv DNS_SPREAD || echo 60)"
+young=$(($(date +%s) - group_made <= 1800))
+((!young)) || sleep "$(printenv DNS_SPREAD || echo 60)"
 signal "$result"
-# In service is who has the data. A restore does not wait for that, because the creation of its group would time out.
-while [[ $state = working && $restore = none ]]; do
+# In service is who has the data. A restore's first nodes cannot wait for that: the creation of their group would time out.
+while [[ $state = working && ($restore = none || $young = 0) ]]; do
   aws autoscaling record-lifecycle-action-heartbeat --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
     --lifecycle-hook-name "$GROUP-arrival" || true
   arrive

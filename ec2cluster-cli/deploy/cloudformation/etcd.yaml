@@ -549,7 +549,7 @@ Resources:
                 # Sets the node up as docs/getting-started.md does, and reports whether that has worked.
                 set -euo pipefail
                 export AWS_DEFAULT_REGION='${AWS::Region}' GROUP='${AWS::StackName}' DEBIAN_FRONTEND=noninteractive
-                restore=none group_made=0
+                restore=none group_made=0 state=new
                 imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
                 token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
                 instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
@@ -568,10 +568,10 @@ Resources:
                   aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
                     --unique-id "$instance" --status "$1" || true
                 }
-                # The group tries again and again, so a node whose units never ran takes its empty volume with it.
+                # The group tries again and again, so a node that never got data takes its empty volume with it.
                 abandon() {
                   echo 'the set-up has failed, see above: the launch is abandoned' >&2
-                  [[ -e /var/lib/ec2cluster && $restore != unchecked ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
+                  [[ -e /var/lib/ec2cluster && $restore != unchecked && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
                     --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
                   signal FAILURE
                   complete_hook arrival ABANDON && complete_hook departure CONTINUE

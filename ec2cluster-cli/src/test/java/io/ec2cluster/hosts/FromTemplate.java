@@ -74,6 +74,8 @@ abstract class FromTemplate {
       assertThat(application.request(node.address(), "SHOW shared_buffers")).isNotEqualTo("128MB");
       assertThat(application.request(node.address(), "SELECT count(*) > 0 FROM pg_stat_statements"))
           .isEqualTo("t");
+      application.request(node.address(), "SELECT pg_sleep(1.1) AS slow_query");
+      assertThat(node.run("grep -rh slow_query /var/log/postgresql")).contains("duration: ");
     } else {
       String ask = engine.request("/root/admin.password", node.address(), "INFO memory");
       assertThat(home.run(ask.replace("--user app", "--user admin")))

@@ -35,6 +35,7 @@ class OtherReleaseIT {
 
       assertThat(setUp.output()).contains(primary.instanceId() + REFUSAL, "PostgresVersion to 15");
       assertThat(Stack.signals(vpc, node)).contains("maindb-arrival ABANDON");
+      assertThat(setUp.output()).contains("its volume is empty");
       assertThat(primary.run("ls /var/lib/postgresql/15/main/pg_replslot")).isEmpty();
 
       node.run("systemctl stop ec2cluster-init ec2cluster-agent");

@@ -100,13 +100,19 @@ final class Stack {
     return withoutAdmin(vpc, engine, program, more);
   }
 
-  /** One that an earlier template has made: an update has added the administrator's secret. */
+  /** One that an earlier template has made: an update has added a secret and a parameter. */
   static Stack earlier(Vpc vpc, Engine engine, Path program, Map<String, String> more)
       throws IOException, InterruptedException {
     Stack stack = withoutAdmin(vpc, engine, program, more);
     // The user data compares whole seconds.
     Thread.sleep(1000);
     createAdminSecret(vpc, nameIn(more));
+    String pooler = "/ec2cluster/" + nameIn(more) + "/pooler";
+    try (SsmClient ssm = vpc.client(SsmClient.builder())) {
+      ssm.deleteParameter(request -> request.name(pooler));
+      ssm.putParameter(
+          request -> request.name(pooler).type(ParameterType.STRING).value("statements"));
+    }
     return stack;
   }
 

@@ -65,6 +65,29 @@ class ArrivalIT {
     assertThat(outcome.exitCode()).isEqualTo(verdict);
   }
 
+  /** The primary is i-1. */
+  @ParameterizedTest
+  @CsvSource({
+    "echo i-2, running, 40, empty",
+    "echo i-2, running, 100, failed",
+    "echo i-2, terminated, 40, failed",
+    "echo i-1, running, 40, failed",
+    "exit 5, running, 40, failed"
+  })
+  void volumeIsGivenUpOnlyIfItIsEmptyAndAnotherNodeIsThePrimary(
+      String self, String primary, int megabytes, String word, @TempDir Path folder)
+      throws Exception {
+    StandInPrograms machine = new StandInPrograms(folder, Map.of());
+    machine.add("systemctl", "case $* in *SubState*) echo failed ;; *) echo 2 ;; esac");
+    machine.add("ec2cluster", "echo 'i-1  %s  no  -  published'".formatted(primary));
+    machine.add("ec2cluster-metadata", self);
+    machine.add("du", "echo %d total".formatted(megabytes));
+    machine.add("journalctl", "");
+
+    assertThat(machine.run(PROGRAM + " ec2cluster-init.service 2>/dev/null"))
+        .isEqualTo(new StandInPrograms.Outcome(5, word + "\n"));
+  }
+
   @Test
   void startThatWasCutOffByHandIsNoFailure(@TempDir Path folder) throws Exception {
     StandInPrograms machine = new StandInPrograms(folder, Map.of("PATIENCE", "0"));
