@@ -70,6 +70,10 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
             && Set.of(AgentCommand.RELOAD, "restart").contains(meant.id())) {
           awaitAgent(call, configured);
         }
+        if (!dryRun) {
+          LossCountdown.before(
+              meant.id(), call, () -> change(call, configured, chosen, meant.id(), options, true));
+        }
         return call.printer().report(change(call, configured, chosen, meant.id(), options, dryRun));
       }
       try (Node node = configured.open(chosen, call.progress())) {

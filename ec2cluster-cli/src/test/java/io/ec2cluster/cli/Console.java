@@ -43,6 +43,10 @@ final class Console {
     return new Console(core, true, true, colours, Time.system());
   }
 
+  static Console onTerminal(Core core, Time time) {
+    return new Console(core, true, true, false, time);
+  }
+
   int run(String... arguments) {
     return program.run(List.of(arguments));
   }

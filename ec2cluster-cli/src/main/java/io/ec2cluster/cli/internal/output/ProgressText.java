@@ -56,6 +56,11 @@ public final class ProgressText implements ProgressListener {
     return report;
   }
 
+  /** Whether a person is watching. */
+  public boolean isInteractive() {
+    return terminal.interactive();
+  }
+
   /** The running step, for a message about what the process is waiting for. */
   public Optional<String> activity() {
     return running;

@@ -45,7 +45,9 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
         Optional.ofNullable(MemberFacts.read(context, List.of(id)).get(id));
     String ending = report.filter(MemberFacts::primaryFirst).isPresent() ? ifInPlace : "";
     return Stream.concat(
-            notice(report).map(line -> line + ifInPlace).stream(),
+            notice(report)
+                .map(line -> (ifInPlace.isEmpty() ? "warning: " : "") + line + ifInPlace)
+                .stream(),
             report.stream()
                 .flatMap(facts -> facts.losses().stream())
                 .map(loss -> "warning: " + loss + ending))

@@ -239,7 +239,8 @@ public final class HandoverPlan {
    */
   private void nameSlots(Maintenance engine) {
     try {
-      Interruptible.ask(engine::slots).forEach(slot -> context.progress().note(slot.loss()));
+      Interruptible.ask(engine::slots)
+          .forEach(slot -> context.progress().note("warning: " + slot.loss()));
     } catch (EnvironmentException unanswered) {
       context
           .progress()

@@ -39,7 +39,7 @@ public record UnloggedTables(Server server) {
       return Optional.empty();
     }
     return Optional.of(
-        "a handover or takeover empties the unlogged tables in the database%s %s%s, unless you first run ALTER TABLE with SET LOGGED"
+        "a handover, takeover or restore empties the unlogged tables in the database%s %s%s, unless you first run ALTER TABLE with SET LOGGED"
             .formatted(
                 rows.size() > 1 ? "s" : "",
                 rows.stream()

@@ -1,0 +1,46 @@
+package io.ec2cluster.cli;
+
+import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.Outcome;
+import io.ec2cluster.Report;
+import io.ec2cluster.cli.internal.parser.CommandCall;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Gives a person at a terminal the time to stop a change that would lose something. It asks no
+ * question, which would hold up a script.
+ */
+final class LossCountdown {
+  /** Each warning of these names a loss. */
+  private static final Set<String> OPERATIONS = Set.of("handover", "restart");
+
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+
+  private LossCountdown() {}
+
+  /** Returns at once if the dry run fails, because the change will then say why. */
+  static void before(String operation, CommandCall call, Supplier<Report> dryRun) {
+    if (!OPERATIONS.contains(operation) || !call.progress().isInteractive()) {
+      return;
+    }
+    Report plan = dryRun.get();
+    List<String> warnings =
+        plan.notes().stream().filter(note -> note.startsWith("warning: ")).toList();
+    if (plan.outcome() != Outcome.DONE || warnings.isEmpty()) {
+      return;
+    }
+    warnings.forEach(call.progress()::printAside);
+    call.progress()
+        .printAside(
+            "the %s begins in %d s; Ctrl-C stops it".formatted(operation, PAUSE.toSeconds()));
+    try {
+      call.time().sleep(PAUSE);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedOperationException("interrupted; nothing was changed", stopped);
+    }
+  }
+}
