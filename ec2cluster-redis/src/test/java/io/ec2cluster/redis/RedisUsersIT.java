@@ -12,6 +12,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
+import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +61,22 @@ class RedisUsersIT {
       assertThat(asApp(second, denied)).as(denied).contains("NOPERM");
     }
     assertThat(Files.readString(second.conf())).doesNotContain(SECRET);
+  }
+
+  @Test
+  @Tag("full")
+  void usersThatTheConfigurationLacksAreNamed() {
+    Node node = withApp(11);
+    cluster.start(node);
+    cluster.ask(node, "ACL", "SETUSER", "reports", "on", ">secret", "+@read");
+    Node without = cluster.again(node, settings -> settings.users(Map.of()));
+
+    assertThat(cluster.run(node, "reload", new NoSettings()).notes().toString())
+        .doesNotContain("can still log in");
+    assertThat(cluster.run(without, "reload", new NoSettings()).notes().toString())
+        .contains("can still log in on this node: app. ");
+    assertThat(cluster.run(node, "restart", new RestartOptions(false, false)).notes().toString())
+        .contains("loses these users of ACL SETUSER: reports. ");
   }
 
   @Test

@@ -155,6 +155,15 @@ public final class ApplicationUsers {
         .map(Set::of);
   }
 
+  /** Whether the configuration accounts for this user of the server. */
+  boolean isListed(String name) {
+    return name.equals(AclUser.DEFAULT)
+        || isConfigured(name)
+        || server.settings().users().keySet().stream()
+            .map(Passwords::alternate)
+            .anyMatch(name::equals);
+  }
+
   private boolean isConfigured(String name) {
     RedisSettings settings = server.settings();
     return settings.users().containsKey(name)

@@ -18,6 +18,7 @@ import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.server.SettingsValidator;
+import io.ec2cluster.redis.internal.server.UnlistedUsers;
 import io.ec2cluster.redis.internal.server.UnsavedSettings;
 import io.ec2cluster.redis.internal.server.WritePause;
 import io.ec2cluster.role.Role;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Brings changed settings to the running server. */
 public final class Reload implements Maintenance {
@@ -117,6 +119,7 @@ public final class Reload implements Maintenance {
     new SettingsSteps(server, assignment.role(), () -> assignment).write();
     new SettingsTrial(server).accept();
     new UserSteps(server).apply();
+    new UnlistedUsers(server).accessWarning().ifPresent(text -> step.note("warning: " + text));
     for (Step rotation : PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps())) {
       rotation.action().run(step);
     }
@@ -158,8 +161,10 @@ public final class Reload implements Maintenance {
 
   @Override
   public List<Loss> losses() {
-    return new UnsavedSettings(server)
-        .warning().map(text -> new Loss(text, false)).stream().toList();
+    return Stream.of(new UnsavedSettings(server).warning(), new UnlistedUsers(server).lossWarning())
+        .flatMap(Optional::stream)
+        .map(text -> new Loss(text, false))
+        .toList();
   }
 
   @Override
