@@ -129,6 +129,17 @@ class ConfigCheckTest {
         .contains("synchronous.replicas has no effect");
   }
 
+  @Test
+  void whatLacksTheSettingThatMakesItWorkIsNamed() throws IOException {
+    String failover = "failover: automatic\ncoordination: {table: roles}\n";
+    String pooler = "postgres: {pooler: true}\n";
+
+    assertThat(check(0, HEAD + failover)).contains("set dns.replica-name");
+    assertThat(check(0, HEAD + pooler)).contains("set failover: automatic");
+    assertThat(check(0, HEAD.replace("}", ", replica-name: r.example.com}") + failover + pooler))
+        .doesNotContain("warning");
+  }
+
   private String check(int exitCode, String text, String... options) throws IOException {
     Path file = Files.writeString(folder.resolve("c.yaml"), text);
     Console console =

@@ -19,6 +19,7 @@ import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.migration.MigrationOperations;
+import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
@@ -145,9 +146,11 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public List<String> warnings(ClusterSettings cluster, Record own) {
     PostgresSettings settings = (PostgresSettings) own;
-    return Stream.concat(
-            Durability.warnings(settings.settings(), cluster.synchronous()).stream(),
-            ClusterCertificate.warnings(cluster, settings).stream())
+    return Stream.of(
+            Durability.warnings(settings.settings(), cluster.synchronous()),
+            ClusterCertificate.warnings(cluster, settings),
+            BuiltInPooler.warnings(cluster, settings))
+        .flatMap(List::stream)
         .toList();
   }
 

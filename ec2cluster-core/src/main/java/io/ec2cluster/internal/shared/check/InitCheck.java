@@ -69,7 +69,7 @@ public final class InitCheck {
   }
 
   /**
-   * Returns warnings about what could not be checked here.
+   * Returns warnings about what would not work, or could not be checked here.
    *
    * @throws ConfigurationException with every problem
    */
@@ -81,6 +81,9 @@ public final class InitCheck {
     dns.target().ifPresent(target -> checkTemplate("dns.target", target, WITH_NAMES));
     if (problems.isEmpty()) {
       checkNames(dns);
+    }
+    if (settings.failover() != ClusterSettings.FailoverPolicy.OFF && dns.replicaName().isEmpty()) {
+      warnings.add("no replica can take over without a replica pool: set dns.replica-name");
     }
     Record own = configuration.section(engine.id(), engine.settings());
     attempt(

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Suppliers;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Interruptible;
@@ -42,6 +43,13 @@ public final class BuiltInPooler implements ManagedPooler {
     if (server.settings().pooler() && isOld(server) && new PoolerProcess(server).find().isEmpty()) {
       server.context().progress().note("warning: " + TOO_OLD.found() + ": " + TOO_OLD.fix());
     }
+  }
+
+  /** For {@code config check}. */
+  public static List<String> warnings(ClusterSettings cluster, PostgresSettings settings) {
+    return settings.pooler() && cluster.failover() != FailoverPolicy.AUTOMATIC
+        ? List.of("the pooler cannot hold its clients during a handover: set failover: automatic")
+        : List.of();
   }
 
   /** Throws if there is no usable PgBouncer. */
