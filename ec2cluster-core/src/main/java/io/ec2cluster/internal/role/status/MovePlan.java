@@ -60,10 +60,10 @@ public final class MovePlan {
 
   Plan plan(LeaseMoveOptions options) {
     if (options.to() == LeaseMoveOptions.Store.TABLE) {
-      conclude("in the DynamoDB table (format 2); the DNS zone keeps a copy");
+      conclude("in the DynamoDB table; the DNS zone keeps a copy");
       return toTable();
     }
-    conclude("in the DNS zone (format 1)");
+    conclude("in the DNS zone");
     Optional<Move.Rescue> rescue =
         options.force() ? move.rescue(context.random()) : Optional.empty();
     return rescue.map(this::forced).orElseGet(() -> toZone(options.force()));
@@ -247,7 +247,7 @@ public final class MovePlan {
     }
     if (answer.get().table().isEmpty()) {
       return Optional.of(
-          "does not know format 2: upgrade it, set 'failover: automatic' and restart it");
+          "cannot use a role record in DynamoDB: upgrade it, set 'failover: automatic' and restart it");
     }
     String place = storage.place();
     return answer

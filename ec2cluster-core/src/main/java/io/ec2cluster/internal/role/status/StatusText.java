@@ -140,7 +140,7 @@ final class StatusText {
     report
         .storage()
         .filter(any -> report.present())
-        .ifPresent(storage -> line(text, "format", StorageStatus.format(storage)));
+        .ifPresent(storage -> line(text, "stored", StorageStatus.place(storage)));
     forwardsTo.ifPresent(other -> line(text, "clients", "forwarded to " + other));
     report
         .storage()

@@ -23,9 +23,8 @@ final class StorageStatus {
     return LeaseReport.of(context.names(), view, Optional.of(RoleStorage.of(context).report()));
   }
 
-  static String format(StorageReport storage) {
-    return storage.format()
-        + ": the role record is "
+  static String place(StorageReport storage) {
+    return "the role record is "
         + storage
             .movingTo()
             .map(

@@ -88,8 +88,8 @@ class MovePlanTest {
       assertThat(LeaseQueries.show(context()).text())
           .contains(
               to == Store.TABLE
-                  ? "2: the role record is in the folder that stands in for DynamoDB"
-                  : "1: the role record is in the DNS zone");
+                  ? "the role record is in the folder that stands in for DynamoDB"
+                  : "the role record is in the DNS zone");
     }
   }
 
@@ -119,7 +119,7 @@ class MovePlanTest {
     agents.remove("i-2");
     assertRefused(Store.TABLE, false, "i-2 at 127.0.0.2 does not answer");
     agent(2, false, Optional.empty());
-    assertRefused(Store.TABLE, false, "does not know format 2");
+    assertRefused(Store.TABLE, false, "cannot use a role record in DynamoDB");
     agent(2, false, Optional.of(new TableUse("table other", false)));
     assertRefused(Store.TABLE, false, "uses (table other)");
   }
