@@ -60,6 +60,7 @@ class ElbBadReleaseIT {
 
     assertThat(roll.await().expect(5).text("message"))
         .contains("web1 did not stay healthy", "rolled back: web1");
+    assertThat(roll.output()).content().contains("remove it before they restart");
     assertRolledBack("web1");
     assertThat(List.of(fleet.starts(2), fleet.starts(3))).containsOnly(1);
   }

@@ -408,7 +408,9 @@ final class RestorePlan {
                 ? ""
                 : "; the present data of "
                     + String.join(", ", holders)
-                    + (options.discard() ? " is deleted" : " is replaced, and kept aside")));
+                    + (options.discard()
+                        ? " is deleted"
+                        : " is replaced. This node keeps its own aside")));
   }
 
   private Step lockNode() {

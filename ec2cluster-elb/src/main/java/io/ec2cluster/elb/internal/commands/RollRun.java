@@ -119,6 +119,8 @@ final class RollRun implements RollGuard {
     try {
       List<String> back =
           new FleetRollback(book, journal, rolling.record(), remote, health).run(parallel, step);
+      step.note(
+          "warning: instances that the roll did not reach are left alone. If the release is on their disks, remove it before they restart");
       return "rolled back: " + (back.isEmpty() ? "none" : String.join(", ", back));
     } catch (InterruptedException | Ec2ClusterException unfinished) {
       step.note("the rollback is unfinished: continue it with " + command("--rollback"));

@@ -104,7 +104,8 @@ final class Shutdown {
     GracefulLeave.Result result = within(() -> life.departure().leaveWithin(longest));
     String message =
         switch (result) {
-          case LEFT -> "it idles until it is ended";
+          case LEFT ->
+              "it idles until it is ended. It joins again at its next start: unless you terminate the instance, run 'systemctl disable --now ec2cluster-etcd.service'";
           case LAST -> "this is the last member that votes";
           case NOT_YET -> "not possible within stop-timeout; see the output of 'etcd run'";
         };
