@@ -11,11 +11,13 @@ import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.shared.Sha256;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,6 +40,9 @@ public final class PgBackRest {
   static final int MOST_PROCESSES = 32;
   private static final String PROCESSES = "process-max";
   private static final Pattern COMPLAINT = Pattern.compile("(?:WARN|ERROR: \\[\\d+]): (.*)");
+
+  /** A digest of the program and the file that it last accepted, because one command asks often. */
+  private static final AtomicReference<String> ACCEPTED = new AtomicReference<>("");
 
   private final Server server;
   private final ArchiveCommands commands;
@@ -74,16 +80,21 @@ public final class PgBackRest {
               .formatted(own.get()));
     }
     Map<String, String> unused = options(to());
-    program();
-    if (!settings.options().isEmpty() || !settings.secretOptions().isEmpty()) {
-      Interruptible.ask(this::complaint)
-          .ifPresent(
-              complaint -> {
-                throw new UsageException(
-                    "backup.options: pgBackRest says \"%s\". Expected what its Configuration Reference allows in a file: correct or remove that option"
-                        .formatted(complaint));
-              });
+    File program = program().toFile();
+    if (settings.options().isEmpty() && settings.secretOptions().isEmpty()) {
+      return;
     }
+    String digest = Sha256.of(program + " " + program.lastModified() + " " + configuration());
+    if (digest.equals(ACCEPTED.get())) {
+      return;
+    }
+    Optional<String> complaint = Interruptible.ask(this::complaint);
+    if (complaint.isPresent()) {
+      throw new UsageException(
+          "backup.options: pgBackRest says \"%s\". Expected what its Configuration Reference allows in a file: correct or remove that option"
+              .formatted(complaint.get()));
+    }
+    ACCEPTED.set(digest);
   }
 
   /** What pgBackRest finds wrong with its file. It reads that even to give help for an option. */

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
@@ -9,7 +10,6 @@ import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
-import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -279,15 +279,22 @@ final class ScratchServer implements AutoCloseable {
             start()
                 .withEnvironment(program.environment(stanza.location()))
                 .withEnvironment(ownOptions()));
-    step.await(
-        "the restored server to replay the archived WAL",
-        PostgresBackups.TRANSFER_TIMEOUT,
-        () -> {
-          Optional<PostmasterPidFile> postmaster = server.processes().postmaster();
-          return postmaster.isEmpty() || postmaster.get().status().equals("ready");
-        });
+    awaitEndOfReplay(step);
     new Spool(node, folder).clear();
     return new RecoveryLog(OwnedFiles.read(log));
+  }
+
+  /** Looks more often than {@link StepContext#await}, because it only reads a file. */
+  private void awaitEndOfReplay(StepContext step) throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(step.time(), PostgresBackups.TRANSFER_TIMEOUT, "");
+    while (server.processes().postmaster().filter(up -> !up.status().equals("ready")).isPresent()) {
+      String words = limit.words("waiting for the restored server to replay the archived WAL");
+      if (limit.isOver()) {
+        throw new DeadlineException("gave up " + words + ": running again is safe");
+      }
+      step.progress(words);
+      step.time().sleep(Duration.ofMillis(100));
+    }
   }
 
   private void configure(Map<String, String> recovery) throws InterruptedException {
