@@ -35,6 +35,7 @@ class ElbDemoIT {
   }
 
   @Test
+  @Tag("full")
   void goodReleaseLosesNoRequestAndBadOneOnlyThoseThatItsCanaryAnswers() {
     ToolResult result = demo().await().expect(0);
 

@@ -307,6 +307,7 @@ class PoolerIT {
 
   @Order(7)
   @Test
+  @Tag("full")
   void outlivesTheAgentWhichStartsItAgainIfItDies() throws SQLException {
     try (Connection client = cluster.connect(second, cluster.port, APP)) {
       cluster.agent(second).process().destroy();
