@@ -65,7 +65,9 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   /** Whether what was fetched is from {@code backup.from}. */
   private boolean copy;
 
-  /** The last listing, if it was of {@code backup.to}. Core makes one right before each backup. */
+  /**
+   * The last listing, if it was of {@code backup.to}. Core makes one before a backup or restore.
+   */
   private Optional<Survey> listed = Optional.empty();
 
   /** Whether a restore has treated this node's data as the primary's. */
@@ -112,6 +114,14 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     } finally {
       notes.cancel(true);
     }
+  }
+
+  /** The stanza of the last listing, which serves only once, or else a new reading. */
+  private Stanza justListed(String location) throws InterruptedException {
+    Optional<Stanza> known =
+        listed.map(Survey::stanza).filter(stanza -> stanza.location().equals(location));
+    listed = Optional.empty();
+    return known.isPresent() ? known.get() : read(location);
   }
 
   private Stanza read(String location) throws InterruptedException {
@@ -189,8 +199,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     Server server = servers.get();
     PgBackRest program = program();
     program.configure();
-    Stanza stanza = listed.isPresent() ? listed.get().stanza() : read(program.to());
-    listed = Optional.empty();
+    Stanza stanza = justListed(program.to());
     new StanzaSetUp(server).complete(stanza);
     server.files().write(prepared(), program.to());
     return stanza;
@@ -316,7 +325,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   private Survey forRestore(String location, Optional<Instant> time, OptionalInt own)
       throws InterruptedException {
     Server server = servers.get();
-    Stanza stanza = read(location);
+    // Between a restore's plan and its flush the log has grown, but its backup is still there.
+    Stanza stanza = flushed ? justListed(location) : read(location);
     stanza
         .version()
         .ifPresent(version -> MajorVersion.require(server, "the backup in " + location, version));
