@@ -139,7 +139,7 @@ resource "aws_launch_template" "node" {
   user_data              = base64encode("#!/bin/bash\n${local.user_data}")
   tags                   = var.tags
   # No node gets the user data before it may read what that names.
-  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application, aws_ssm_parameter.pooler]
+  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application, aws_ssm_parameter.pooler, terraform_data.first_certificates]
 
   iam_instance_profile {
     arn = aws_iam_instance_profile.node.arn
