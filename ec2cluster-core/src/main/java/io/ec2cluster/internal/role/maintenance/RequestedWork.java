@@ -80,11 +80,19 @@ public final class RequestedWork {
       return Optional.empty();
     }
     Optional<String> to = options.to().or(() -> self);
+    if (!remote) {
+      return Optional.of(asking(context, engine, found, options, to));
+    }
+    noteLosses(context, engine, found);
     return Optional.of(
-        remote
-            ? RemoteHandoverPlan.toAgent(
-                context, engine.id(), found, new HandoverOptions(to, options.deadline(), false))
-            : asking(context, engine, found, options, to));
+        RemoteHandoverPlan.toAgent(
+            context, engine.id(), found, new HandoverOptions(to, options.deadline(), false)));
+  }
+
+  private static void noteLosses(OperationContext context, RoleEngine engine, RoleRecord record) {
+    new PrimarySlots(context, engine, PoolMembers.of(record.owner()))
+        .notices("")
+        .forEach(context.progress()::note);
   }
 
   private static Plan asking(
@@ -99,9 +107,7 @@ public final class RequestedWork {
               + record.owner());
     }
     if (to.filter(record::isOwnedBy).isEmpty()) {
-      new PrimarySlots(context, engine, PoolMembers.of(record.owner()))
-          .notices("")
-          .forEach(context.progress()::note);
+      noteLosses(context, engine, record);
     }
     context.conclude(
         () ->
