@@ -95,7 +95,9 @@ class TerraformIT {
     assertThat(primary.run(journal))
         .contains("the command 'handover' of process", "ec2cluster has checked this start")
         .doesNotContain(verdict);
-    primary.run("systemctl restart " + engine.unit);
+    // The agent would replace a slow start by one of its own.
+    primary.run("systemctl stop ec2cluster-agent; systemctl restart " + engine.unit);
+    primary.run("systemctl start ec2cluster-agent");
     assertThat(primary.run(journal)).contains(verdict);
   }
 
