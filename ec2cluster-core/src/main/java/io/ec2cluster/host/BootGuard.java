@@ -53,6 +53,12 @@ public final class BootGuard {
   private static final String ENDS =
       "[ \"$SERVICE_RESULT $EXIT_CODE\" != 'success exited' ] || echo " + STOPPED + " >\"$0\"";
 
+  /** A process outside the unit is not meant: the file may be stale, or of a start by hand. */
+  private static final String INTERRUPTS =
+      "exec 2>/dev/null; [ -f \"$0\" ] && read -r pid <\"$0\""
+          + " && [ \"$(cat \"/proc/$pid/cgroup\")\" = \"$(cat /proc/self/cgroup)\" ]"
+          + " && kill -INT \"$pid\"; exit 0";
+
   private final OperationContext context;
   private final Machine machine;
   private final String engine;
@@ -119,6 +125,17 @@ public final class BootGuard {
    */
   public BootGuard stoppingBySignal() {
     return with("ExecStop=");
+  }
+
+  /**
+   * A copy whose drop-in also sends SIGINT to a server that still runs when its unit has stopped.
+   * systemd then sends its own signal once more, to all that is left.
+   *
+   * @param pidFile has the server's process id in its first line
+   */
+  public BootGuard interrupting(Path pidFile) {
+    return with(
+        "ExecStopPost=-/bin/sh -c " + quoted(INTERRUPTS) + " " + quoted(pidFile.toString()));
   }
 
   private BootGuard with(String... lines) {

@@ -236,6 +236,7 @@ class LayoutTest {
     assertThat(Files.getPosixFilePermissions(dropIn)).contains(PosixFilePermission.OTHERS_READ);
     assertThat(Files.readString(dropIn))
         .contains("Before=ec2cluster-init.service\n[Service]")
+        .containsPattern("ExecStopPost=.*kill -INT.*/15/main/postmaster.pid")
         .contains(
             "ExecCondition=+\"/bin/sh\" \"-c\" ",
             "; \\\"$$@\\\"; case $$? in 0) exit 0;; 10) exit 10;; *) exit 255;; esac\" \""

@@ -35,9 +35,19 @@ public final class BootGuardSteps {
         .orElse(guarded);
   }
 
+  /**
+   * Debian's unit still counts as starting for two seconds after its server is up. A stop then
+   * skips {@code ExecStop=} (systemd.service(5)), and sends SIGTERM to every process. That is a
+   * smart shutdown, in which a standby may start a new background writer and then wait for it for
+   * ever (source, {@code process_pm_child_exit}). SIGINT makes the shutdown a fast one.
+   */
   private BootGuard guard() {
-    return new BootGuard(
-        server.context(), server.machine(), Server.ENGINE, server.layout().unit(), advice());
+    BootGuard guard =
+        new BootGuard(
+            server.context(), server.machine(), Server.ENGINE, server.layout().unit(), advice());
+    return server.layout().debian().isPresent()
+        ? guard.interrupting(server.layout().dataDirectory().resolve("postmaster.pid"))
+        : guard;
   }
 
   private String advice() {
