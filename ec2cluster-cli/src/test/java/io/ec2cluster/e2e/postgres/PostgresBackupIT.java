@@ -62,7 +62,10 @@ class PostgresBackupIT {
     backed.restore(first, time, ACCEPT, "--dry-run").expect(0);
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2,3");
 
-    backed.restore(first, time, ACCEPT).expect(0);
+    assertThat(backed.restore(first, time, ACCEPT, "--verbose").expect(0).errors())
+        .as("the data is on disk before the old data is given up")
+        .containsSubsequence("--sync-only", "shut out older data");
+    assertThat(nodes.sql(first, "SHOW wal_recycle")).isEqualTo("on");
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2");
     assertThat(beside(first, "ec2cluster-old")).hasSize(1);
     assertThat(backed.ids(first)).hasSize(2);

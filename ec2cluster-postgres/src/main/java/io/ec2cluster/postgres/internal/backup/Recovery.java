@@ -115,13 +115,7 @@ final class Recovery {
             .resolve("pg_wal")
             .resolve(survey.log().name(route.history(), route.end()));
     if (route.span().latest() && Files.exists(segment)) {
-      node.programs()
-          .require(
-              node.programs()
-                  .as(
-                      List.of(
-                          "cp", segment.toString(), scratch.data().resolve("pg_wal").toString())),
-              "copying " + segment);
+      scratch.addSegment(segment);
     }
   }
 

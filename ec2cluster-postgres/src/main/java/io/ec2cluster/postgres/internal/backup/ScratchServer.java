@@ -70,6 +70,13 @@ final class ScratchServer implements AutoCloseable {
   private static final String FETCH_AHEAD =
       "case %%f in *.history) ;; *) %s --no-config --stanza=%s --spool-path=%s --archive-async --archive-timeout=5 --no-archive-missing-retry archive-get %%f \"%%p\" 2>/dev/null && exit ;; esac; ";
 
+  /**
+   * If the command fails, the server reads the file in its own pg_wal (source, {@code
+   * RestoreArchivedFile}). An empty history there only reserves a number.
+   */
+  private static final String KEEP_LOCAL =
+      "case %%f in %s) [ ! -s pg_wal/%%f ] || exit 1 ;; esac; ";
+
   /** For fewer segments, more processes cost more time than they save. */
   private static final int LONG_REPLAY = 8;
 
@@ -78,6 +85,9 @@ final class ScratchServer implements AutoCloseable {
 
   /** Up to the version before it, max_replication_slots limits the origins too (release notes). */
   private static final int LIMIT_OF_ORIGINS = 18;
+
+  /** The first version with wal_recycle (release notes). */
+  private static final int OPTIONAL_RECYCLING = 12;
 
   /** What the data is restored for. */
   enum Purpose {
@@ -97,6 +107,9 @@ final class ScratchServer implements AutoCloseable {
   private final Path folder;
   private final TemporaryFolder temporary;
   private final Server server;
+
+  /** The name of the segment that was added to the unpacked backup. */
+  private Optional<String> added = Optional.empty();
 
   ScratchServer(Server node, Stanza stanza, Purpose purpose, Path folder) {
     this.node = node;
@@ -202,6 +215,7 @@ final class ScratchServer implements AutoCloseable {
   /** Makes the folder anew, with the files of a backup. Returns the result of pgBackRest. */
   CommandResult unpack(BackupSet set) throws InterruptedException {
     remove(node, folder);
+    added = Optional.empty();
     // A killed server's lock counts until init has reaped the process (source, CreateLockFile).
     OwnedFiles.deleteTree(socket().resolve(".s.PGSQL.%d.lock".formatted(server.layout().port())));
     node.files().createDirectory(folder);
@@ -232,6 +246,13 @@ final class ScratchServer implements AutoCloseable {
     return result;
   }
 
+  /** Lets the recovery read a segment that the archive lacks. */
+  void addSegment(Path segment) throws InterruptedException {
+    List<String> copy = List.of("cp", segment.toString(), data().resolve("pg_wal").toString());
+    node.programs().require(node.programs().as(copy), "copying " + segment);
+    added = Optional.of(String.valueOf(segment.getFileName()));
+  }
+
   /**
    * Replays the log, and leaves the server running as a primary if that works.
    *
@@ -259,7 +280,8 @@ final class ScratchServer implements AutoCloseable {
     String call = ArchiveCommands.quoted(program.program());
     recovery.put(
         "restore_command",
-        (segments < LONG_REPLAY
+        KEEP_LOCAL.formatted("*.history" + added.map(name -> "|" + name).orElse(""))
+            + (segments < LONG_REPLAY
                 ? ""
                 : FETCH_AHEAD.formatted(call, stanza.name(), ArchiveCommands.quoted(folder)))
             + FETCH.formatted(call, stanza.name()));
@@ -316,9 +338,13 @@ final class ScratchServer implements AutoCloseable {
     values.put("wal_log_hints", "on");
     values.put("archive_mode", purpose == Purpose.REPLACEMENT ? "on" : "off");
     values.put("autovacuum", "off");
-    if (purpose == Purpose.TRIAL || purpose == Purpose.EXTRACTION) {
-      // The data is deleted afterwards, and each file would be synced at the start.
+    if (purpose != Purpose.INSPECTION) {
+      // Nobody uses this data after a crash, until finish has synced it. So replayed segments need
+      // never reach the disk.
       values.put("fsync", "off");
+      if (server.layout().version() >= OPTIONAL_RECYCLING) {
+        values.put("wal_recycle", "off");
+      }
     }
     // Subscriptions and the jobs of extensions need them.
     values.put("max_worker_processes", "0");
@@ -367,6 +393,7 @@ final class ScratchServer implements AutoCloseable {
       node.programs().require(yielding(start()), "starting the restored server");
     } else {
       OwnedFiles.rename(keptSettings(), data().resolve(AUTO_CONF));
+      node.programs().sync(data(), PostgresBackups.TRANSFER_TIMEOUT);
     }
   }
 

@@ -97,14 +97,7 @@ final class PgRewind {
 
   /** Syncs everything to disk. pg_rewind does this last and may have been killed before. */
   void sync(Path target) throws InterruptedException {
-    server
-        .programs()
-        .require(
-            withTimeout(
-                server
-                    .programs()
-                    .command("initdb", List.of("--sync-only", "-D", target.toString()))),
-            "bringing " + target + " to the disk");
+    server.programs().sync(target, server.settings().cloneTimeout());
   }
 
   /** Waits for a pg_rewind that a killed run may have left running. */

@@ -11,6 +11,7 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,13 @@ public final class ServerPrograms {
       throw failed(command, purpose, result);
     }
     return result;
+  }
+
+  /** Writes a stopped server's data to disk, with its WAL and tablespaces (initdb(1)). */
+  public void sync(Path data, Duration timeout) throws InterruptedException {
+    require(
+        command("initdb", List.of("--sync-only", "-D", data.toString())).within(timeout),
+        "bringing " + data + " to the disk");
   }
 
   /** The error for a failed command, with the last lines of its output. */
