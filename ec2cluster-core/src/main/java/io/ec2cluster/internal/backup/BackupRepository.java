@@ -169,21 +169,15 @@ public record BackupRepository(OperationContext context, Backups backups, String
    * Takes a backup. The caller holds the lock "backup". A failure is noted for {@code status}.
    *
    * @param keep whether it does not expire
-   */
-  public void take(boolean keep, StepContext step) throws InterruptedException {
-    take(keep, Optional.empty(), step);
-  }
-
-  /**
-   * The same.
-   *
    * @param ifDue the role record, if the backup is wanted only when one is due
+   * @param listed the last {@link #list}, if the caller has just made it
    */
-  public void take(boolean keep, Optional<RoleRecord> ifDue, StepContext step)
+  public void take(
+      boolean keep, Optional<RoleRecord> ifDue, Optional<Inventory> listed, StepContext step)
       throws InterruptedException {
     StateFile failure = failure();
     try {
-      Inventory before = list();
+      Inventory before = listed.isPresent() ? listed.get() : list();
       if (ifDue.isPresent() && !isDue(before, ifDue.get())) {
         return;
       }

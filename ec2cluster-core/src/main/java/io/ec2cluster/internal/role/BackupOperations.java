@@ -173,20 +173,37 @@ public final class BackupOperations {
                 + repository.to()
                 + ", and delete what backup.keep no longer needs")
         .check(step -> isWanted(repository, ifDue) ? Check.State.NEEDED : Check.State.DONE)
-        .action(step -> take(repository, keep, ifDue, step));
+        .action(step -> take(repository, keep, ifDue, Optional.empty(), step));
   }
 
   /**
    * Takes a backup, after one that is under way.
    *
    * @param ifDue the role record, if the backup is wanted only when one is due
+   * @param listed a listing that was just made, which a backup under way outdates
    */
   static void take(
-      BackupRepository repository, boolean keep, Optional<RoleRecord> ifDue, StepContext step)
+      BackupRepository repository,
+      boolean keep,
+      Optional<RoleRecord> ifDue,
+      Optional<Inventory> listed,
+      StepContext step)
       throws InterruptedException {
-    NodeLock lock = repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
+    Optional<NodeLock> free = tryLock(repository);
+    NodeLock lock =
+        free.isPresent()
+            ? free.get()
+            : repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
     try (lock) {
-      repository.take(keep, ifDue, step);
+      repository.take(keep, ifDue, free.isPresent() ? listed : Optional.empty(), step);
+    }
+  }
+
+  private static Optional<NodeLock> tryLock(BackupRepository repository) {
+    try {
+      return Optional.of(repository.lock(LOCK));
+    } catch (RefusedException held) {
+      return Optional.empty();
     }
   }
 

@@ -19,6 +19,7 @@ import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.internal.shared.DaemonThreads;
 import io.ec2cluster.internal.shared.Sizes;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
@@ -51,6 +52,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /**
@@ -83,6 +86,7 @@ final class RestorePlan {
 
   private final List<NodeLock> locks = new ArrayList<>();
   private Optional<RoleRecord> record;
+  private Optional<Inventory> listed = Optional.empty();
   private boolean marked;
   private boolean deleting;
 
@@ -139,11 +143,7 @@ final class RestorePlan {
     return plan.step(
             Step.named("start the restored primary")
                 .description("Start and publish this node as 'init' does")
-                .action(
-                    step -> {
-                      init();
-                      locks.remove(1).close();
-                    }))
+                .action(step -> start()))
         .step(
             Step.named("take a backup")
                 .description("Back the restored primary up to " + repository.to())
@@ -312,10 +312,24 @@ final class RestorePlan {
     }
   }
 
+  /** Lists the repository meanwhile, for the backup that follows. */
+  private void start() throws InterruptedException {
+    Future<Inventory> listing = DaemonThreads.submit("backup-list", repository::list);
+    try {
+      init();
+      locks.remove(1).close();
+      listed = Optional.of(listing.get());
+    } catch (ExecutionException unlisted) {
+      // init may have been creating the repository. The backup asks again, and reports a failure.
+    } finally {
+      listing.cancel(true);
+    }
+  }
+
   /** The restore has worked even if this fails. */
   private void backUp(StepContext step) throws InterruptedException {
     try {
-      BackupOperations.take(repository, false, transfer.observe().record(), step);
+      BackupOperations.take(repository, false, transfer.observe().record(), listed, step);
     } catch (EnvironmentException failed) {
       step.notDone(
           "the restored data has no backup yet, so run 'ec2cluster backup now' soon: "

@@ -169,7 +169,7 @@ class TrialRestoreTest {
 
   private void backUp(boolean keep) throws InterruptedException {
     context.time().sleep(Duration.ofHours(1));
-    repository.take(keep, context.progress());
+    repository.take(keep, Optional.empty(), Optional.empty(), context.progress());
   }
 
   private Report verify() throws InterruptedException {
