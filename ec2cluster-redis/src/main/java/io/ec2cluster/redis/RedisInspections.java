@@ -17,7 +17,7 @@ import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.Server;
-import io.ec2cluster.redis.internal.server.UnsavedSettings;
+import io.ec2cluster.redis.internal.server.UnsavedChanges;
 import io.ec2cluster.redis.internal.steps.BootGuardSteps;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -155,7 +155,7 @@ final class RedisInspections {
                 : WriteSafety.warnings(here.settings()));
     if (here.isRunning()) {
       try {
-        new UnsavedSettings(here).warning().ifPresent(found::add);
+        found.addAll(new UnsavedChanges(here).warnings());
       } catch (EnvironmentException refused) {
         return Finding.notChecked("the running server could not be asked for them");
       }

@@ -81,6 +81,25 @@ class RedisUsersIT {
 
   @Test
   @Tag("full")
+  void onlyARefusedListOfUsersIsPassedOver() throws IOException {
+    Node node = cluster.node(11);
+    RestartOptions restart = new RestartOptions(false, false);
+    String renamed = "rename-command ACL hidden\n";
+    configure(node, renamed);
+    cluster.start(node);
+    // From the next start on, ACL LIST fails for its number of arguments.
+    Files.writeString(
+        node.conf(),
+        Files.readString(node.conf()).replace(renamed, renamed + "rename-command HGET ACL\n"));
+
+    assertThat(cluster.run(node, "restart", restart).orThrow().notes().toString())
+        .doesNotContain("is not known");
+    assertThat(cluster.run(node, "restart", restart).notes().toString())
+        .contains("is not replicated is not known", "can log in on this node is not known");
+  }
+
+  @Test
+  @Tag("full")
   void runningServerTakesNewRulesAndNeverWrongOnes() {
     Node node = withApp(11);
     cluster.start(node);

@@ -26,8 +26,12 @@ final class AclFile {
   record Defined(AclUser user, Path file) {}
 
   AclFile(Server server) {
+    this(server, server.conf());
+  }
+
+  AclFile(Server server, RedisConf conf) {
     this.server = server;
-    this.conf = server.conf();
+    this.conf = conf;
     this.aclFile =
         conf.value("aclfile")
             .map(server.layout().directory()::resolve)

@@ -3,6 +3,7 @@ package io.ec2cluster.redis.internal.server;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.AclUser;
+import io.ec2cluster.redis.internal.format.RedisConf;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -10,8 +11,9 @@ import java.util.function.Predicate;
 /** Finds users who can log in to the running server, although the configuration lacks them. */
 public record UnlistedUsers(Server server) {
   /** Of those that {@code ACL SETUSER} has made, and no file has. */
-  public Optional<String> lossWarning() {
-    return names(isSaved().negate())
+  Optional<String> lossWarning(ServerConnection connection, RedisConf files)
+      throws ServerException {
+    return names(connection, isSaved(files).negate())
         .map(
             names ->
                 "a restart or a change of primary loses these users of ACL SETUSER: %s. To keep them, add them to redis.users"
@@ -20,20 +22,27 @@ public record UnlistedUsers(Server server) {
 
   /** Of those that a file has, as it does after their removal from {@code redis.users}. */
   public Optional<String> accessWarning() {
-    return names(isSaved())
-        .map(
-            names ->
-                "these users are not in redis.users, and can still log in on this node: %s. To lock one out, list it with 'rules: -@all'"
-                    .formatted(names));
+    try (ServerConnection connection = server.open()) {
+      return names(connection, isSaved(server.conf()))
+          .map(
+              names ->
+                  "these users are not in redis.users, and can still log in on this node: %s. To lock one out, list it with 'rules: -@all'"
+                      .formatted(names));
+    } catch (ServerException unasked) {
+      return Optional.of(
+          "whether users that are not in redis.users can log in on this node is not known: "
+              + unasked.text());
+    }
   }
 
-  private Predicate<String> isSaved() {
-    return new AclFile(server).defined().stream().map(line -> line.user().name()).toList()
+  private Predicate<String> isSaved(RedisConf files) {
+    return new AclFile(server, files).defined().stream().map(line -> line.user().name()).toList()
         ::contains;
   }
 
-  private Optional<String> names(Predicate<String> wanted) {
-    try (ServerConnection connection = server.open()) {
+  private Optional<String> names(ServerConnection connection, Predicate<String> wanted)
+      throws ServerException {
+    try {
       List<String> names =
           connection.users().stream()
               .filter(user -> user.rules().contains("on"))
@@ -43,7 +52,10 @@ public record UnlistedUsers(Server server) {
               .toList();
       return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
     } catch (ServerException unasked) {
-      // Without redis.users, redis.admin-user needs no right to ACL.
+      if (unasked.kind() != ServerException.Kind.DENIED) {
+        throw unasked;
+      }
+      // Without redis.users, redis.admin-user needs no right to ACL, and ACL may be renamed.
       return Optional.empty();
     }
   }

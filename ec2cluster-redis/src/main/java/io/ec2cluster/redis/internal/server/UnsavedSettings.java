@@ -1,7 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.RedisConf;
@@ -15,7 +14,7 @@ import java.util.Set;
  * Finds values from {@code CONFIG SET} that no file has. Redis tells neither what was set nor its
  * defaults, so this knows only the settings that clients depend on most.
  */
-public record UnsavedSettings(Server server) {
+record UnsavedSettings(Server server) {
   /** The defaults, from redis.conf. */
   private static final ImmutableMap<String, String> DEFAULTS =
       ImmutableMap.of(
@@ -26,25 +25,18 @@ public record UnsavedSettings(Server server) {
           "notify-keyspace-events", "",
           "timeout", "0");
 
-  /** Asks the running server. */
-  public Optional<String> warning() {
+  Optional<String> warning(ServerConnection connection, RedisConf files) throws ServerException {
     List<String> found = new ArrayList<>();
-    RedisConf files = server.conf();
     Map<String, String> configured = server.sizedSettings();
-    try (ServerConnection connection = server.open()) {
-      Set<String> removed = new RemovedSettings(server).in(connection.info());
-      for (Map.Entry<String, String> usual : DEFAULTS.entrySet()) {
-        String name = usual.getKey();
-        String saved = files.value(name).orElse(usual.getValue());
-        connection
-            .setting(name)
-            .filter(value -> !removed.contains(name) && !RuntimeConfig.isSame(name, value, saved))
-            .filter(
-                value -> !RuntimeConfig.isSame(name, value, configured.getOrDefault(name, saved)))
-            .ifPresent(value -> found.add("%s: \"%s\"".formatted(name, value)));
-      }
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
+    Set<String> removed = new RemovedSettings(server).in(connection.info());
+    for (Map.Entry<String, String> usual : DEFAULTS.entrySet()) {
+      String name = usual.getKey();
+      String saved = files.value(name).orElse(usual.getValue());
+      connection
+          .setting(name)
+          .filter(value -> !removed.contains(name) && !RuntimeConfig.isSame(name, value, saved))
+          .filter(value -> !RuntimeConfig.isSame(name, value, configured.getOrDefault(name, saved)))
+          .ifPresent(value -> found.add("%s: \"%s\"".formatted(name, value)));
     }
     return found.isEmpty()
         ? Optional.empty()

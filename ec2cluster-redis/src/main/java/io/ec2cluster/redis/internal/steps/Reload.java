@@ -19,7 +19,7 @@ import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.server.SettingsValidator;
 import io.ec2cluster.redis.internal.server.UnlistedUsers;
-import io.ec2cluster.redis.internal.server.UnsavedSettings;
+import io.ec2cluster.redis.internal.server.UnsavedChanges;
 import io.ec2cluster.redis.internal.server.WritePause;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Brings changed settings to the running server. */
 public final class Reload implements Maintenance {
@@ -161,10 +160,8 @@ public final class Reload implements Maintenance {
 
   @Override
   public List<Loss> losses() {
-    return Stream.of(new UnsavedSettings(server).warning(), new UnlistedUsers(server).lossWarning())
-        .flatMap(Optional::stream)
-        .map(text -> new Loss(text, false))
-        .toList();
+    return new UnsavedChanges(server)
+        .warnings().stream().map(text -> new Loss(text, false)).toList();
   }
 
   @Override
