@@ -51,7 +51,11 @@ public final class FailoverInspections {
       return List.of();
     }
     List<Inspection> all = new ArrayList<>();
-    all.add(new Inspection("failover", "automatic failover needs Linux", this::configuration));
+    all.add(
+        new Inspection(
+            "failover",
+            "automatic failover needs Linux",
+            () -> missingPool(settings).orElseGet(this::configuration)));
     all.add(new Inspection("role", "", this::role));
     if (settings.cloud() == CloudKind.AWS) {
       all.add(
@@ -78,11 +82,16 @@ public final class FailoverInspections {
     return settings.failover() == FailoverPolicy.AUTOMATIC;
   }
 
+  /** The problem of a failover without a replica pool, which {@code config check} names too. */
+  public static Optional<Finding> missingPool(ClusterSettings settings) {
+    return settings.failover() != FailoverPolicy.OFF && settings.dns().replicaName().isEmpty()
+        ? Optional.of(
+            Finding.problem(
+                "there is no replica pool, whose members could take over", "set dns.replica-name"))
+        : Optional.empty();
+  }
+
   private Finding configuration() {
-    if (settings.dns().replicaName().isEmpty()) {
-      return Finding.problem(
-          "there is no replica pool, whose members could take over", "set dns.replica-name");
-    }
     // Fails where there is no such clock.
     long unused = new BootClock().nanos();
     if (isAutomatic() && isOutOfReach(settings.agent().address().getAddress())) {

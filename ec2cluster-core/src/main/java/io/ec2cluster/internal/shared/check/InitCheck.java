@@ -15,6 +15,7 @@ import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.internal.config.NameSuggestion;
 import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.doctor.FailoverInspections;
 import io.ec2cluster.internal.node.ClusterDnsNames;
 import io.ec2cluster.internal.template.Templates;
 import io.ec2cluster.local.LocalCloud;
@@ -82,9 +83,8 @@ public final class InitCheck {
     if (problems.isEmpty()) {
       checkNames(dns);
     }
-    if (settings.failover() != ClusterSettings.FailoverPolicy.OFF && dns.replicaName().isEmpty()) {
-      warnings.add("no replica can take over without a replica pool: set dns.replica-name");
-    }
+    FailoverInspections.missingPool(settings)
+        .ifPresent(problem -> warnings.add(problem.found() + ": " + problem.fix()));
     Record own = configuration.section(engine.id(), engine.settings());
     attempt(
         engine.id(),

@@ -41,15 +41,26 @@ public final class BuiltInPooler implements ManagedPooler {
    */
   public static void require(Server server) {
     if (server.settings().pooler() && isOld(server) && new PoolerProcess(server).find().isEmpty()) {
-      server.context().progress().note("warning: " + TOO_OLD.found() + ": " + TOO_OLD.fix());
+      server.context().progress().note("warning: " + line(TOO_OLD));
     }
   }
 
   /** For {@code config check}. */
   public static List<String> warnings(ClusterSettings cluster, PostgresSettings settings) {
-    return settings.pooler() && cluster.failover() != FailoverPolicy.AUTOMATIC
-        ? List.of("the pooler cannot hold its clients during a handover: set failover: automatic")
-        : List.of();
+    return withoutPause(cluster).filter(any -> settings.pooler()).map(BuiltInPooler::line).stream()
+        .toList();
+  }
+
+  private static Optional<Finding> withoutPause(ClusterSettings cluster) {
+    return cluster.failover() == FailoverPolicy.AUTOMATIC
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                "the pooler cannot hold its clients during a handover", "set failover: automatic"));
+  }
+
+  private static String line(Finding finding) {
+    return finding.found() + ": " + finding.fix();
   }
 
   /** Throws if there is no usable PgBouncer. */
@@ -65,11 +76,8 @@ public final class BuiltInPooler implements ManagedPooler {
       return Finding.warning(
           "it does not run", "the agent starts it after 'ec2cluster init': see the agent's log");
     }
-    if (server.context().settings().failover() != FailoverPolicy.AUTOMATIC) {
-      return Finding.warning(
-          "it cannot hold its clients during a handover", "set failover: automatic");
-    }
-    return old ? TOO_OLD : Finding.ok("it runs on port " + server.settings().poolerPort());
+    return withoutPause(server.context().settings())
+        .orElse(old ? TOO_OLD : Finding.ok("it runs on port " + server.settings().poolerPort()));
   }
 
   @Override
