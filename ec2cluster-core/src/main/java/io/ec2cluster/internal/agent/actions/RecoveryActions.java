@@ -210,8 +210,7 @@ public final class RecoveryActions {
     report.notes().forEach(note -> log.info(subject + ": " + note));
     Result result = ActionResults.logged(subject, report, log);
     if (result == Result.REFUSED || result == Result.FAILED) {
-      new StoredRoleState(engine.context())
-          .noteObstacle(report.message(), failure -> log.warn("state directory", failure));
+      engine.noteObstacle(report, log);
     }
     return result;
   }

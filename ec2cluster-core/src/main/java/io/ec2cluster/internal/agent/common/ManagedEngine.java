@@ -7,6 +7,7 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.clusterconfig.SharedConfig;
 import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.plan.OperationOptions;
+import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.EngineNode;
@@ -67,6 +68,12 @@ public record ManagedEngine(
   /** The role engine on this node, in a new context. */
   public EngineNode node() {
     return engine().node(context());
+  }
+
+  /** Lets {@code status} say why this attempt to bring the engine back has failed. */
+  public void noteObstacle(Report attempt, AgentLog log) {
+    new StoredRoleState(context())
+        .noteObstacle(attempt.message(), failure -> log.warn("state directory", failure));
   }
 
   /**

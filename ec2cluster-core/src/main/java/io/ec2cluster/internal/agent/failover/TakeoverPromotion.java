@@ -12,7 +12,6 @@ import io.ec2cluster.internal.failover.MachineClock;
 import io.ec2cluster.internal.failover.WriteFence;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleChange;
 import io.ec2cluster.role.RoleRecord;
@@ -156,8 +155,7 @@ final class TakeoverPromotion {
       markFailure();
       log.warn(subject, "not done, will be retried: " + report.message());
       if (report.outcome() == Outcome.REFUSED) {
-        new StoredRoleState(engine.context())
-            .noteObstacle(report.message(), failure -> log.warn("state directory", failure));
+        engine.noteObstacle(report, log);
       }
       if (!state.retriesEnd().isAhead(clock.nanos())
           && engine.node().probe().role().equals(Optional.of(Role.REPLICA))) {
