@@ -71,6 +71,23 @@ final class FakeCore implements Core {
         List.of("the pool is empty"));
   }
 
+  /** A report that names no node. */
+  static Report report(
+      Asked asked, Outcome outcome, String message, List<StepReport> steps, List<String> notes) {
+    return new Report(
+        asked.engine(),
+        asked.operation(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty(),
+        outcome,
+        message,
+        asked.dryRun(),
+        steps,
+        notes);
+  }
+
   static StepReport step(String name, String description, StepOutcome outcome, String detail) {
     return new StepReport(
         name, description, outcome, Duration.ofMillis(1234), detail, Optional.empty());

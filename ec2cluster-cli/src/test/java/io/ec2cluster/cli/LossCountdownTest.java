@@ -9,8 +9,6 @@ import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.testing.FakeTime;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class LossCountdownTest {
@@ -65,17 +63,6 @@ class LossCountdownTest {
   }
 
   private static Report report(FakeCore.Asked asked, String note) {
-    return new Report(
-        asked.engine(),
-        asked.operation(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        OptionalLong.empty(),
-        Outcome.DONE,
-        "handed over",
-        asked.dryRun(),
-        List.of(),
-        List.of(note));
+    return FakeCore.report(asked, Outcome.DONE, "handed over", List.of(), List.of(note));
   }
 }

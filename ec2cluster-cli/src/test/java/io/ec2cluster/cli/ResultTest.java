@@ -11,7 +11,6 @@ import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.spi.EngineCatalog;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -133,16 +132,10 @@ class ResultTest {
   void failedReportDecidesTheExitCode() {
     core.report =
         asked ->
-            new Report(
-                asked.engine(),
-                asked.operation(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
+            FakeCore.report(
+                asked,
                 Outcome.NOT_REACHED,
                 "'wait': nobody published",
-                false,
                 List.of(
                     FakeCore.step("wait", "wait", StepOutcome.FAILED, "nobody published"),
                     FakeCore.step("end the call", "", StepOutcome.FAILED, "no route")),
@@ -233,16 +226,10 @@ class ResultTest {
   void dryRunShowsThePlanWithItsBranchesIndented() {
     core.report =
         asked ->
-            new Report(
-                asked.engine(),
-                asked.operation(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
+            FakeCore.report(
+                asked,
                 Outcome.DONE,
                 "dry run: nothing was changed",
-                true,
                 List.of(
                     FakeCore.step("claim", "claim the role", StepOutcome.PLANNED, ""),
                     FakeCore.planned("primary", "initdb", "make data", StepOutcome.PLANNED, ""),
@@ -278,18 +265,7 @@ class ResultTest {
     String lost = "commits that only this node had, as the former primary: ";
     core.report =
         asked ->
-            new Report(
-                "box",
-                "fill",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Outcome.DONE,
-                "done",
-                false,
-                List.of(),
-                List.of(lost + 0, lost + 7));
+            FakeCore.report(asked, Outcome.DONE, "done", List.of(), List.of(lost + 0, lost + 7));
     Console terminal = Console.onTerminal(core, false);
 
     terminal.run("box", "fill", "x");
