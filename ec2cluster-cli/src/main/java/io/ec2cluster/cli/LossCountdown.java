@@ -4,6 +4,7 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.cli.internal.parser.CommandCall;
+import io.ec2cluster.internal.shared.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,21 +15,23 @@ import java.util.function.Supplier;
  * question, which would hold up a script.
  */
 final class LossCountdown {
-  /** Each warning of these names a loss. */
+  /** Each warning of these names a loss, or says that one could not be ruled out. */
   private static final Set<String> OPERATIONS = Set.of("handover", "restart");
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   private LossCountdown() {}
 
-  /** Returns at once if the dry run fails, because the change will then say why. */
+  /**
+   * Returns at once if the dry run fails, because the change will then say why. The change makes
+   * its own plan: this one is out of date after the pause, which must not hold the node's lock.
+   */
   static void before(String operation, CommandCall call, Supplier<Report> dryRun) {
     if (!OPERATIONS.contains(operation) || !call.progress().isInteractive()) {
       return;
     }
     Report plan = dryRun.get();
-    List<String> warnings =
-        plan.notes().stream().filter(note -> note.startsWith("warning: ")).toList();
+    List<String> warnings = Warnings.among(plan.notes());
     if (plan.outcome() != Outcome.DONE || warnings.isEmpty()) {
       return;
     }

@@ -72,13 +72,7 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
         }
         if (!dryRun) {
           LossCountdown.before(
-              meant.id(),
-              call,
-              () -> {
-                try (Node node = configured.open(chosen, ProgressListener.none())) {
-                  return node.run(chosen, meant.id(), options, true);
-                }
-              });
+              meant.id(), call, () -> change(call, configured, chosen, meant.id(), options, true));
         }
         return call.printer().report(change(call, configured, chosen, meant.id(), options, dryRun));
       }

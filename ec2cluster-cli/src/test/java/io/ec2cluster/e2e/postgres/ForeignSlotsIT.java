@@ -59,7 +59,9 @@ class ForeignSlotsIT {
       assertThat(nodes.sql(first, UNREAD)).isEqualTo("100");
 
       nodes.awaitSuccess(second, "failover");
-      assertThat(nodes.run(second, "handover").expect(0).output()).contains(": barman, feed");
+      nodes.sql(first, "CREATE UNLOGGED TABLE newer_than_any_report AS SELECT 7");
+      assertThat(nodes.run(second, "handover").expect(0).output())
+          .contains(": barman, feed", "empties the unlogged tables");
 
       assertThat(nodes.run(second, "status").output())
           .contains("nobody reads the replication slot barman")
@@ -89,6 +91,19 @@ class ForeignSlotsIT {
         assertThat(nodes.run(node, "handover", "--dry-run").expect(0).output())
             .contains("empties the unlogged tables in the database 'postgres'");
       }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aReplicaSaysThatItCouldNotAskThePrimary() throws IOException {
+    try (PostgresNodes nodes = withStore()) {
+      nodes.init(nodes.node(11)).expect(0);
+      Node second = nodes.node(12);
+      nodes.init(second).expect(0);
+
+      assertThat(nodes.run(second, "handover", "--dry-run").expect(0).output())
+          .contains("warning: what a handover loses is not known", "its agent did not answer");
     }
   }
 

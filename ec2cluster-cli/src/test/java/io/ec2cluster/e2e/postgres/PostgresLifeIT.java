@@ -134,8 +134,10 @@ class PostgresLifeIT {
     nodes.run(third, "pool", "check").expect(0);
     assertHealthy(second, List.of(first, third));
 
+    nodes.sql(second, "CREATE UNLOGGED TABLE carts AS SELECT 7");
     try (Writers writers = new Writers(nodes, all)) {
-      nodes.run(third, "handover").expect(0);
+      assertThat(nodes.run(third, "handover").expect(0).output())
+          .contains("empties the unlogged tables");
 
       writers.finish().assertOnePrimary().assertNothingLost(third);
       writers.print("handover from the replica", third);

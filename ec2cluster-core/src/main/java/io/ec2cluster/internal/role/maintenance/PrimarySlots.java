@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.role.steps.Membership;
+import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 
 /** The slots that a handover would leave behind, as any machine can learn them. */
 record PrimarySlots(OperationContext context, RoleEngine engine, Member primary) {
+  private static final String IN_PLACE = ". So the primary restarts in place";
+
   /** Their names from the server itself; empty if this machine cannot ask it. */
   private Optional<List<String>> ask() {
     try {
@@ -33,25 +36,29 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
         .orElseGet(this::engineHasSlots);
   }
 
-  /**
-   * Lines that name them, and what else a handover loses. They decide nothing, so the agent's last
-   * report is good enough.
-   *
-   * @param ifInPlace is added to each line that speaks for a restart in place
-   */
-  List<String> notices(String ifInPlace) {
-    String id = primary.instanceId();
-    Optional<MemberFacts> report =
-        Optional.ofNullable(MemberFacts.read(context, List.of(id)).get(id));
-    String ending = report.filter(MemberFacts::primaryFirst).isPresent() ? ifInPlace : "";
+  /** Lines that name them, and what else a handover loses according to the agent's report. */
+  List<String> warningsOfHandover(Optional<MemberFacts> report) {
+    return Stream.concat(notice(report).stream(), losses(report)).map(Warnings::of).toList();
+  }
+
+  /** The same for a rolling restart, which keeps the slots. */
+  List<String> noticesOfRestart() {
+    Optional<MemberFacts> report = lastReport();
+    String ending = report.filter(MemberFacts::primaryFirst).isPresent() ? IN_PLACE : "";
     return Stream.concat(
-            notice(report)
-                .map(line -> (ifInPlace.isEmpty() ? "warning: " : "") + line + ifInPlace)
-                .stream(),
-            report.stream()
-                .flatMap(facts -> facts.losses().stream())
-                .map(loss -> "warning: " + loss + ending))
+            notice(report).map(line -> line + IN_PLACE).stream(),
+            losses(report).map(loss -> Warnings.of(loss + ending)))
         .toList();
+  }
+
+  /** It can be minutes old. */
+  Optional<MemberFacts> lastReport() {
+    String id = primary.instanceId();
+    return Optional.ofNullable(MemberFacts.read(context, List.of(id)).get(id));
+  }
+
+  private static Stream<String> losses(Optional<MemberFacts> report) {
+    return report.stream().flatMap(facts -> facts.losses().stream());
   }
 
   private Optional<String> notice(Optional<MemberFacts> report) {

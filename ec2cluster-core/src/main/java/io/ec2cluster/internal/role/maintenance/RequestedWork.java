@@ -6,9 +6,11 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -24,6 +26,7 @@ import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
@@ -83,16 +86,30 @@ public final class RequestedWork {
     if (!remote) {
       return Optional.of(asking(context, engine, found, options, to));
     }
-    noteLosses(context, engine, found);
+    noteLosses(context, engine, found, new Requests(context, context.cloud().records()));
     return Optional.of(
         RemoteHandoverPlan.toAgent(
             context, engine.id(), found, new HandoverOptions(to, options.deadline(), false)));
   }
 
-  private static void noteLosses(OperationContext context, RoleEngine engine, RoleRecord record) {
-    new PrimarySlots(context, engine, PoolMembers.of(record.owner()))
-        .notices("")
-        .forEach(context.progress()::note);
+  /**
+   * A failed question does not stop the handover, which is the remedy for a server that does not
+   * answer.
+   */
+  private static void noteLosses(
+      OperationContext context, RoleEngine engine, RoleRecord record, Requests requests) {
+    Member primary = PoolMembers.of(record.owner());
+    PrimarySlots slots = new PrimarySlots(context, engine, primary);
+    Optional<MemberFacts> report;
+    try {
+      report =
+          Optional.of(
+              Interruptible.ask(() -> requests.report(engine.id(), primary, record.epoch())));
+    } catch (DeadlineException | EnvironmentException | RefusedException | UsageException unasked) {
+      context.progress().note(LossWarnings.unasked(primary, unasked));
+      report = slots.lastReport();
+    }
+    slots.warningsOfHandover(report).forEach(context.progress()::note);
   }
 
   private static Plan asking(
@@ -106,8 +123,9 @@ public final class RequestedWork {
           "--deadline: a request to the primary's agent has none; leave it out, or run this on "
               + record.owner());
     }
+    Requests requests = new Requests(context, context.cloud().records());
     if (to.filter(record::isOwnedBy).isEmpty()) {
-      noteLosses(context, engine, record);
+      noteLosses(context, engine, record, requests);
     }
     context.conclude(
         () ->
@@ -129,14 +147,13 @@ public final class RequestedWork {
                 .action(
                     step ->
                         Requests.require(
-                            new Requests(context, context.cloud().records())
-                                .ask(
-                                    engine.id(),
-                                    WorkRequest.Kind.HANDOVER,
-                                    PoolMembers.of(record.owner()),
-                                    record.epoch(),
-                                    to,
-                                    step))))
+                            requests.ask(
+                                engine.id(),
+                                WorkRequest.Kind.HANDOVER,
+                                PoolMembers.of(record.owner()),
+                                record.epoch(),
+                                to,
+                                step))))
         .build();
   }
 

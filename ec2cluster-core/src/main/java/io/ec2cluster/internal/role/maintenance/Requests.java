@@ -19,6 +19,8 @@ import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +30,9 @@ import java.util.function.Predicate;
 public final class Requests {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration BETWEEN_WAKES = Duration.ofSeconds(3);
+
+  /** Enough for an agent that cannot be woken, which polls every 20 s. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(25);
 
   private final OperationContext context;
   private final RecordStore store;
@@ -86,7 +91,15 @@ public final class Requests {
   public void askOwn(String engine, WorkRequest.Kind kind, long epoch, StepContext step)
       throws InterruptedException {
     String self = context.cloud().metadata().instanceId();
-    require(ask(AgentClient.own(context, engine), kind, self, epoch, Optional.empty(), step));
+    require(
+        ask(
+            AgentClient.own(context, engine),
+            kind,
+            self,
+            epoch,
+            Optional.empty(),
+            step,
+            step::progress));
   }
 
   /** Has a member's agent carry a request out, and returns the answer. */
@@ -99,18 +112,56 @@ public final class Requests {
       StepContext step)
       throws InterruptedException {
     return ask(
-        AgentClient.of(context, engine, member), kind, member.instanceId(), epoch, successor, step);
+        AgentClient.of(context, engine, member),
+        kind,
+        member.instanceId(),
+        epoch,
+        successor,
+        step,
+        step::progress);
   }
 
+  /** What a member says of its server now. For a planner, which has no step that shows the wait. */
+  MemberFacts report(String engine, Member member, long epoch) throws InterruptedException {
+    StepContext planner = context.progress();
+    TimeLimit limit = TimeLimit.of(planner.time(), REPORT_TIMEOUT, "");
+    AtomicBoolean shown = new AtomicBoolean();
+    Consumer<String> waiting =
+        message -> {
+          if (limit.isOver()) {
+            throw new DeadlineException(
+                "its agent did not answer within " + TimeLimit.rounded(REPORT_TIMEOUT));
+          }
+          if (limit.waited().compareTo(BETWEEN_WAKES) > 0 && !shown.getAndSet(true)) {
+            planner.progress(limit.words("waiting for a report from " + member.instanceId()));
+          }
+        };
+    WorkRequest answer =
+        ask(
+            AgentClient.of(context, engine, member),
+            WorkRequest.Kind.REPORT,
+            member.instanceId(),
+            epoch,
+            Optional.empty(),
+            planner,
+            waiting);
+    require(answer);
+    return MemberFacts.parse(answer.message());
+  }
+
+  /**
+   * Tells {@code waiting} the reason before each pause. If that throws, the request is withdrawn.
+   */
   private WorkRequest ask(
       AgentClient agent,
       WorkRequest.Kind kind,
       String member,
       long epoch,
       Optional<String> successor,
-      StepContext step)
+      StepContext step,
+      Consumer<String> waiting)
       throws InterruptedException {
-    Optional<StoredRecord> seen = awaitFree(step);
+    Optional<StoredRecord> seen = awaitFree(step, waiting);
     WorkRequest request =
         new WorkRequest(
             Nonces.fresh(context.random()),
@@ -127,7 +178,7 @@ public final class Requests {
         throw rival();
       }
       ownId = request.id();
-      WorkRequest answer = awaitAnswer(request, agent, step);
+      WorkRequest answer = awaitAnswer(request, agent, step, waiting);
       if (!answer.isQuestion() && answer.outcome().equals(Optional.of(Outcome.DONE))) {
         answer.message().lines().forEach(note -> step.note("on " + answer.member() + ": " + note));
       }
@@ -141,7 +192,8 @@ public final class Requests {
    * The request of a run that was interrupted may still be carried out. Another run's answer is
    * left for a second, in which that run reads it.
    */
-  private Optional<StoredRecord> awaitFree(StepContext step) throws InterruptedException {
+  private Optional<StoredRecord> awaitFree(StepContext step, Consumer<String> waiting)
+      throws InterruptedException {
     TimeLimit limit = TimeLimit.of(step.time(), context.settings().roleDeadline(), "role-deadline");
     Optional<StoredRecord> before = Optional.empty();
     while (true) {
@@ -158,7 +210,7 @@ public final class Requests {
         throw rival();
       }
       if (recent.get().outcome().isEmpty()) {
-        step.progress(
+        waiting.accept(
             limit.words("waiting for the end of an earlier request to " + recent.get().member()));
       }
       before = seen;
@@ -167,7 +219,8 @@ public final class Requests {
   }
 
   /** An agent that works renews the request, and each of its steps has a deadline. */
-  private WorkRequest awaitAnswer(WorkRequest request, AgentClient agent, StepContext step)
+  private WorkRequest awaitAnswer(
+      WorkRequest request, AgentClient agent, StepContext step, Consumer<String> waiting)
       throws InterruptedException {
     WorkRequest last = request;
     TimeLimit silence = TimeLimit.of(step.time(), WorkRequest.LIFE, "");
@@ -185,7 +238,7 @@ public final class Requests {
         agent.wake();
         woken = TimeLimit.of(step.time(), BETWEEN_WAKES, "");
       }
-      step.progress(
+      waiting.accept(
           last.taken()
               ? "the agent of " + last.member() + " is working on it"
               : "waiting for the agent of " + last.member());

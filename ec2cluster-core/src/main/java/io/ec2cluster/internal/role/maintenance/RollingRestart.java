@@ -172,7 +172,7 @@ public final class RollingRestart {
                     replica ->
                         NodeRestart.warning(context, replicas.size() - 1, replica.instanceId())
                             .stream()),
-            slots.notices(". So the primary restarts in place").stream())
+            slots.noticesOfRestart().stream())
         .toList();
   }
 

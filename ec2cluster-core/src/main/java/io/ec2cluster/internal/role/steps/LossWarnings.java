@@ -1,8 +1,11 @@
 package io.ec2cluster.internal.role.steps;
 
+import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.spi.Maintenance;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.StepContext;
 import java.util.function.Predicate;
 
@@ -18,17 +21,25 @@ public final class LossWarnings {
     note(local, loss -> !loss.survivesRestart());
   }
 
+  /** The warning of a machine that got no answer from the primary. */
+  public static String unasked(Member primary, Ec2ClusterException why) {
+    return Warnings.of(
+        "what a handover loses is not known, because %s could not be asked: %s"
+            .formatted(primary.instanceId(), why.getMessage()));
+  }
+
   private static void note(LocalEngine local, Predicate<Maintenance.Loss> applies) {
     StepContext report = local.context().progress();
     try {
       local.node().maintenance().stream()
           .flatMap(engine -> Interruptible.ask(engine::losses).stream())
           .filter(applies)
-          .forEach(loss -> report.note("warning: " + loss.text()));
+          .forEach(loss -> report.note(Warnings.of(loss.text())));
     } catch (EnvironmentException unanswered) {
       report.note(
-          "whether the server has something that is not replicated is not known: "
-              + unanswered.getMessage());
+          Warnings.of(
+              "whether the server has something that is not replicated is not known: "
+                  + unanswered.getMessage()));
     }
   }
 }

@@ -18,6 +18,7 @@ import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
@@ -137,7 +138,7 @@ public final class HandoverPlan {
     if (takesPart) {
       steps.end(plan);
     } else {
-      elsewhere.add(plan, record);
+      elsewhere.add(plan, record, node);
     }
     return plan.build();
   }
@@ -240,11 +241,14 @@ public final class HandoverPlan {
   private void nameSlots(Maintenance engine) {
     try {
       Interruptible.ask(engine::slots)
-          .forEach(slot -> context.progress().note("warning: " + slot.loss()));
+          .forEach(slot -> context.progress().note(Warnings.of(slot.loss())));
     } catch (EnvironmentException unanswered) {
       context
           .progress()
-          .note("whether a replication slot stays behind is not known: " + unanswered.getMessage());
+          .note(
+              Warnings.of(
+                  "whether a replication slot stays behind is not known: "
+                      + unanswered.getMessage()));
     }
   }
 

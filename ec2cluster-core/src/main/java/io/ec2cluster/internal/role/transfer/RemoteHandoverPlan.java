@@ -1,19 +1,30 @@
 package io.ec2cluster.internal.role.transfer;
 
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,6 +33,8 @@ import java.util.function.Supplier;
  * The plan of {@code handover} on a node that is not the primary. It makes the primary hand over.
  */
 public final class RemoteHandoverPlan {
+  private static final Duration DRY_RUN_TIMEOUT = Duration.ofSeconds(30);
+
   private final OperationContext context;
   private final NodeCommand command;
   private final HandoverOptions options;
@@ -63,12 +76,15 @@ public final class RemoteHandoverPlan {
    * Adds the call to the primary. If the role is to go to this node, its own promotion runs at the
    * same time.
    */
-  void add(Plan.Builder plan, RoleRecord record) {
+  void add(Plan.Builder plan, RoleRecord record, EngineNode node) {
     if (record.isOwnedBy(self) || !RolePhase.isPublished(record)) {
       throw notPublished(record);
     }
     String to = options.to().orElse(self);
     requireWay(context, command, record, to);
+    if (node.maintenance().isPresent()) {
+      noteLosses(context, command, record, Optional.of(to));
+    }
     if (!to.equals(self)) {
       plan.step(calling(context, command, record, options));
       return;
@@ -102,6 +118,7 @@ public final class RemoteHandoverPlan {
           "this machine is no member, and no 'remote' in the configuration says how to run a command on the primary: run %s on %s"
               .formatted(command.shown("handover"), record.owner()));
     }
+    noteLosses(context, command, record, options.to());
     return Plan.builder().step(calling(context, command, record, options)).build();
   }
 
@@ -133,9 +150,7 @@ public final class RemoteHandoverPlan {
   private static Step calling(
       OperationContext context, NodeCommand command, RoleRecord record, HandoverOptions options) {
     OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
-    List<String> words =
-        command.arguments(
-            options.to().map(to -> List.of("handover", "--to", to)).orElse(List.of("handover")));
+    List<String> words = command.arguments(handover(options.to()));
     context.conclude(
         () ->
             options
@@ -148,6 +163,33 @@ public final class RemoteHandoverPlan {
     return Step.named("let the primary hand over")
         .description("On " + record.owner() + ": " + primary.shown(words))
         .action(step -> primary.require(primary.run(words, timeout(context, options)), words));
+  }
+
+  private static List<String> handover(Optional<String> to) {
+    return to.map(id -> List.of("handover", "--to", id)).orElse(List.of("handover"));
+  }
+
+  /** Passes on the warnings of a dry run on the primary. Its failure stops nothing. */
+  private static void noteLosses(
+      OperationContext context, NodeCommand command, RoleRecord record, Optional<String> to) {
+    Member owner = PoolMembers.of(record.owner());
+    OtherNode primary = OtherNode.of(context, owner);
+    List<String> words = new ArrayList<>(command.arguments(handover(to)));
+    words.addAll(List.of("--dry-run", "--output", "json"));
+    try {
+      CommandResult result = Interruptible.ask(() -> primary.run(words, DRY_RUN_TIMEOUT));
+      primary.require(result, words);
+      Warnings.among(notes(JsonTree.parse(result.output()))).forEach(context.progress()::note);
+    } catch (DeadlineException | EnvironmentException | RefusedException | UsageException unasked) {
+      context.progress().note(LossWarnings.unasked(owner, unasked));
+    }
+  }
+
+  private static List<String> notes(JsonTree report) {
+    if (report.find("notes").orElse(report) instanceof JsonTree.Items notes) {
+      return notes.items().stream().flatMap(note -> note.scalar().stream()).toList();
+    }
+    throw new EnvironmentException("the output of its dry run is no report");
   }
 
   private static Duration timeout(OperationContext context, HandoverOptions options) {
