@@ -19,6 +19,7 @@ final class LossCountdown {
   private static final Set<String> OPERATIONS = Set.of("handover", "restart");
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final String STOPPED = "nothing was changed";
 
   private LossCountdown() {}
 
@@ -30,7 +31,10 @@ final class LossCountdown {
     if (!OPERATIONS.contains(operation) || !call.progress().isInteractive()) {
       return;
     }
-    Report plan = dryRun.get();
+    Report plan = call.progress().showTransiently("look for losses", dryRun);
+    if (plan.outcome() == Outcome.INTERRUPTED) {
+      throw new InterruptedOperationException(STOPPED);
+    }
     List<String> warnings = Warnings.among(plan.notes());
     if (plan.outcome() != Outcome.DONE || warnings.isEmpty()) {
       return;
@@ -43,7 +47,7 @@ final class LossCountdown {
       call.time().sleep(PAUSE);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted; nothing was changed", stopped);
+      throw new InterruptedOperationException(STOPPED, stopped);
     }
   }
 }

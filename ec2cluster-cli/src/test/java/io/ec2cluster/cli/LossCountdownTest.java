@@ -52,6 +52,14 @@ class LossCountdownTest {
   }
 
   @Test
+  void norDoesCtrlCWhileThePrimaryIsAsked() {
+    core.report = asked -> FakeCore.report(asked, Outcome.INTERRUPTED, "", List.of(), List.of());
+
+    assertThat(Console.onTerminal(core, time).run("shop", "handover")).isEqualTo(130);
+    assertThat(core.asked).extracting(FakeCore.Asked::dryRun).containsExactly(true);
+  }
+
+  @Test
   void nobodyWaitsWithoutALossOrWithoutATerminal() {
     core.report = asked -> report(asked, "the pool is empty");
     assertThat(Console.onTerminal(core, time).run("shop", "handover")).isZero();

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Shows the progress of an operation: a line for each step that has ended, and the messages of the
@@ -54,6 +55,16 @@ public final class ProgressText implements ProgressListener {
     Report report = change.apply(new FailureDeduplicator(summary));
     summary.end(report.outcome());
     return report;
+  }
+
+  /** Runs a dry run whose messages leave no line on a terminal. */
+  public Report showTransiently(String title, Supplier<Report> dryRun) {
+    stepStarted(title, "");
+    try {
+      return dryRun.get();
+    } finally {
+      endSilently();
+    }
   }
 
   /** Whether a person is watching. */

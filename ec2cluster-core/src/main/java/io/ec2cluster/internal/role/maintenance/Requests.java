@@ -133,7 +133,7 @@ public final class Requests {
                 "its agent did not answer within " + TimeLimit.rounded(REPORT_TIMEOUT));
           }
           if (limit.waited().compareTo(BETWEEN_WAKES) > 0 && !shown.getAndSet(true)) {
-            planner.progress(limit.words("waiting for a report from " + member.instanceId()));
+            planner.progress("waiting for a report from " + member.instanceId());
           }
         };
     WorkRequest answer =
