@@ -154,7 +154,7 @@ resource "terraform_data" "first_certificates" {
 }
 
 locals {
-  places = "the zone ${local.zone} (${var.hosted_zone.zone_id}) and the bucket ${local.bucket}"
+  places = { zone = local.zone, zone_id = var.hosted_zone.zone_id, bucket = local.bucket }
 }
 
 # Running nodes keep their configuration, so a new zone or bucket would only take their permissions away.
@@ -167,7 +167,7 @@ resource "terraform_data" "first_places" {
 
     postcondition {
       condition     = self.input == local.places
-      error_message = "This cluster was created with ${self.input}, and its nodes cannot follow a change. Set that back, or restore a backup into a new cluster."
+      error_message = "This cluster was created with the zone ${self.input.zone} (${self.input.zone_id}) and the bucket ${self.input.bucket}, and its nodes cannot follow a change. Set that back, or restore a backup into a new cluster."
     }
   }
 }

@@ -97,6 +97,11 @@ run "defaults_are_safe" {
 }
 
 run "policies_name_only_this_cluster" {
+  assert {
+    condition     = terraform_data.first_places.input == { zone = "example.org", zone_id = "Z0123456789ABC", bucket = "maindb-backups-1" }
+    error_message = "Existing states hold these keys, so another form would refuse every existing cluster."
+  }
+
   command = plan
 
   assert {
