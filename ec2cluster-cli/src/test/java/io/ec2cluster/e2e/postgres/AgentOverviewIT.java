@@ -42,14 +42,21 @@ class AgentOverviewIT {
         assertThat(browser.evaluate("getComputedStyle(document.querySelector('article')).display"))
             .as("the style is let in")
             .contains("\"grid\"");
+        browser.awaitShown(
+            "Writers\\n" + databaseUrl(nodes, first), "Readers\\n" + databaseUrl(nodes, second));
         browser.evaluate("var opened = 'once'");
 
         nodes.run(first, "handover", "--to", second.id()).expect(0);
 
         browser.awaitShown(
             "Healthy", "i-12 has been the primary", "2 replicas follow it", "handed over by i-11");
+        browser.awaitShown("Writers\\n" + databaseUrl(nodes, second));
         assertThat(browser.evaluate("opened")).as("not loaded anew").contains("\"once\"");
       }
     }
+  }
+
+  private static String databaseUrl(PostgresNodes nodes, Node node) {
+    return "postgresql://USER@%s:%d/DATABASE".formatted(node.address(), nodes.port());
   }
 }

@@ -34,7 +34,8 @@ class AgentOverviewTest {
     assertThat(overview.page()).contains("Asking the members");
 
     assertThat(answer(overview))
-        .contains("<b>i-2</b> <span>at most 5 MiB", "<small>Writers</small> <code>");
+        .contains(
+            "<b>i-2</b> <span>at most 5 MiB", "<small>Writers</small> <code>10.0.0.1:5432</code>");
 
     nodes.promoteSecond();
     nodes.time.advance(Duration.ofSeconds(30));

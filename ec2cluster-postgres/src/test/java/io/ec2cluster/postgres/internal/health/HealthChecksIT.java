@@ -172,6 +172,27 @@ class HealthChecksIT {
   }
 
   @Test
+  void aReplicaOfAnotherArchitectureIsAProblem() {
+    cluster.sql(
+        primary,
+        """
+        ALTER FUNCTION version RENAME TO real_version;
+        CREATE FUNCTION pg_catalog.version() RETURNS text LANGUAGE sql AS $$
+          SELECT CASE WHEN pg_is_in_recovery() THEN 'PostgreSQL on s390x-linux' ELSE real_version() END $$;
+        """);
+    String replaced = "SELECT count(*) FROM pg_proc WHERE proname IN ('version', 'real_version');";
+    cluster.awaitSql(replica, replaced, "2");
+    assertFound(
+        HealthCheck.PLATFORM_DIFFERS,
+        "on i-12 the processor architecture is s390x, and on the primary");
+
+    cluster.sql(
+        primary,
+        "BEGIN; DROP FUNCTION version; ALTER FUNCTION real_version RENAME TO version; COMMIT;");
+    cluster.awaitSql(replica, replaced, "1");
+  }
+
+  @Test
   void aCertificateIsJudgedUntilTheServerHasItsSuccessor() {
     certificate(300);
     cluster.append(replica, "postgresql.conf", "ssl = on\n");
