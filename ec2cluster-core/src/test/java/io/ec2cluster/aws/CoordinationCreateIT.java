@@ -13,6 +13,7 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.testing.standin.TestSettings;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,7 @@ class CoordinationCreateIT {
 
     assertThat(made.message()).startsWith("done");
     assertThat(again.message()).startsWith("already so");
+    assertThat(again.notes()).isEmpty();
     assertThat(DYNAMO_DB.table("made-here").read(KEY)).isEmpty();
   }
 
@@ -59,13 +61,43 @@ class CoordinationCreateIT {
     assertThat(DYNAMO_DB.table("not-made").isReady()).isFalse();
   }
 
+  @Test
+  void globalTableIsAWarning() {
+    try (ScriptedEndpoint endpoint = ScriptedEndpoint.start()) {
+      endpoint.success(
+          """
+          {"Table": {"TableStatus": "ACTIVE",
+            "KeySchema": [{"AttributeName": "key", "KeyType": "HASH"}],
+            "AttributeDefinitions": [{"AttributeName": "key", "AttributeType": "S"}],
+            "Replicas": [{"RegionName": "eu-west-1"}, {"RegionName": "us-east-2"}]}}
+          """);
+      Coordination settings = new Coordination(Optional.empty(), "wide", Optional.empty());
+
+      for (boolean dryRun : new boolean[] {true, false}) {
+        Report report = create(settings, dryRun, endpoint.environment());
+
+        assertThat(report.outcome()).isEqualTo(Outcome.DONE);
+        assertThat(report.notes())
+            .singleElement()
+            .asString()
+            .contains(
+                "warning: the DynamoDB table wide is a global table, replicated to us-east-2.");
+      }
+    }
+  }
+
   private static Report create(Coordination coordination, boolean dryRun) {
+    return create(coordination, dryRun, DYNAMO_DB.environment());
+  }
+
+  private static Report create(
+      Coordination coordination, boolean dryRun, Map<String, String> environment) {
     ClusterSettings settings = TestSettings.onAws().with(coordination);
     try (Ec2Cluster cluster =
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(new Coordinating()))
             .settings(settings)
-            .environment(DYNAMO_DB.environment())
+            .environment(environment)
             .build()) {
       return cluster.run("coordinating", "coordination create", new NoSettings(), dryRun);
     }

@@ -74,6 +74,12 @@ final class ScriptedEndpoint implements AutoCloseable {
     return this;
   }
 
+  /** The next answer is a success with this body. */
+  synchronized ScriptedEndpoint success(String body) {
+    script.add(new Response(200, body));
+    return this;
+  }
+
   /** The connection is closed without an answer. */
   synchronized ScriptedEndpoint silence() {
     script.add(new Response(0, ""));
@@ -84,6 +90,7 @@ final class ScriptedEndpoint implements AutoCloseable {
   Map<String, String> environment() {
     return Map.of(
         "AWS_ENDPOINT_URL_EC2", "http://127.0.0.1:" + server.getAddress().getPort(),
+        "AWS_ENDPOINT_URL_DYNAMODB", "http://127.0.0.1:" + server.getAddress().getPort(),
         "AWS_ACCESS_KEY_ID", "testing",
         "AWS_SECRET_ACCESS_KEY", "testing",
         "AWS_REGION", "eu-west-1");

@@ -5,6 +5,7 @@ import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.config.ClusterSettings.Coordination;
 import io.ec2cluster.config.ClusterSettings.CoordinationProvider;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.aws.network.GlobalTable;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Operation;
@@ -41,6 +42,7 @@ public final class CoordinationOperations {
       return Plan.empty();
     }
     DynamoDbTable table = aws.get().dynamoDb();
+    GlobalTable.warning(aws.get(), settings.table()).ifPresent(context.progress()::note);
     return Plan.builder()
         .step(
             Step.named("make the table")

@@ -88,7 +88,7 @@ public final class MovePlan {
       context
           .progress()
           .progress(
-              "other machines that run ec2cluster or its library for this cluster will need this release, and dynamodb:GetItem on the table. 'ec2cluster lease move --to zone' goes back");
+              "other machines that run ec2cluster or its library for this cluster will need this release, and dynamodb:GetItem on the table, which must not be a global table. 'ec2cluster lease move --to zone' goes back");
     }
     return Plan.builder()
         .step(
