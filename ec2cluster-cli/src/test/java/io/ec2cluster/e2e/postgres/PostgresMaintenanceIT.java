@@ -451,14 +451,17 @@ class PostgresMaintenanceIT {
     awaitCandidates(first);
     edit(one, "primray.", "primary.");
 
+    edit(all, "  settings:", "  users: {gone: {}}\n  settings:");
     nodes.sql(third, "ALTER SYSTEM SET work_mem = '7MB'");
     assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
         .contains(
             "on i-13: postgres.settings.work_mem has no effect", "ALTER SYSTEM RESET work_mem");
     assertThat(ask("SHOW work_mem")).containsExactly("9MB", "9MB", "7MB");
 
+    edit(all, "  users: {gone: {}}\n", "");
     nodes.die(third, agent(third));
     assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
+        .contains("on i-11: warning: the user 'gone' stays")
         .doesNotContain("on i-13");
   }
 

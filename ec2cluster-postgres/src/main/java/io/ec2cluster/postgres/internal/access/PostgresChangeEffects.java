@@ -33,9 +33,7 @@ public final class PostgresChangeEffects {
     PostgresSettings.User now = after.users().get(name);
     String role = SqlQuoting.identifier(name);
     if (now == null) {
-      warnings.add(
-          "the user '%s' stays%s, and can still log in wherever a line of hba lets it. To end that, run ALTER ROLE %s NOLOGIN on the primary"
-              .formatted(name, before.admin() ? " without its rights as admin" : "", role));
+      warnings.add(RemovedUsers.stays(name, before.admin()));
     } else if (before.password().isPresent() && now.password().isEmpty()) {
       warnings.add(
           "the password of the user '%s' stays valid. To remove it, run ALTER ROLE %s PASSWORD NULL on the primary"

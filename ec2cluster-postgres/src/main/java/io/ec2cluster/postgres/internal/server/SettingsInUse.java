@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.server;
 
+import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -282,6 +283,16 @@ public final class SettingsInUse {
     return server.context().cloud().metadata().localIpv4().orElse("")
         + ":"
         + server.layout().port();
+  }
+
+  /**
+   * The users of the configuration that last worked: the first list that {@link #users} wrote. It
+   * quotes nothing, so a name that contains a separator comes back in pieces.
+   */
+  public List<String> notedUsers() {
+    String text = noted().map(kept -> kept.detail(USERS)).orElse("");
+    int end = text.indexOf("] [");
+    return end > 1 ? Splitter.on(", ").splitToList(text.substring(1, end)) : List.of();
   }
 
   private String users() {

@@ -211,7 +211,7 @@ public final class Reload implements Maintenance {
       server.control().reload();
       throw refused;
     }
-    new SettingsTrial(server, assignment.role()).accept();
+    new SettingsTrial(server, assignment.role()).accept(step);
     server
         .config()
         .overridden(server.sizedSettings())

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.access.RemovedUsers;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
@@ -52,7 +53,7 @@ public final class SettingsTrial {
   private void prove(Action proof, StepContext step) throws InterruptedException {
     orTakeBack(proof, step);
     if (!inUse.keepsWorking()) {
-      accept();
+      accept(step);
       return;
     }
     inUse.confirm();
@@ -74,8 +75,11 @@ public final class SettingsTrial {
    * Notes that the running server works with the configuration, if it has been given that. A
    * handover that is taken back starts the server without.
    */
-  void accept() throws InterruptedException {
+  void accept(StepContext step) throws InterruptedException {
     if (server.settings().manage() && unwritten().isEmpty()) {
+      // 'restart --all' shows a member's notes only if a step was not done. One member is enough.
+      boolean passedOn = role == Role.PRIMARY && inUse.source() == SettingsInUse.Source.RELOADED;
+      RemovedUsers.warnings(server).forEach(passedOn ? step::notDone : step::note);
       inUse.accept(new Reload(server).state().pending());
     }
   }
@@ -161,7 +165,7 @@ public final class SettingsTrial {
           before);
     }
     step.note("the settings that last worked did not start the server, and the configuration did");
-    accept();
+    accept(step);
   }
 
   /** Puts the settings in use into the files, and leaves those of the role as they are. */

@@ -57,7 +57,7 @@ public final class StartSteps {
     trial.orTakeBack(this::startOrApply, step);
     // A primary has yet to prove that it takes writes.
     if (role == Role.REPLICA && !server.inUse().keepsWorking()) {
-      trial.accept();
+      trial.accept(step);
     }
   }
 
