@@ -4,6 +4,7 @@ import static io.ec2cluster.documents.ShownOutput.assertPrinted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
+import com.sun.net.httpserver.HttpServer;
 import io.ec2cluster.documents.Document;
 import io.ec2cluster.e2e.elb.WebFleet;
 import io.ec2cluster.e2e.etcd.EtcdRunNodes;
@@ -20,6 +21,8 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -479,11 +482,14 @@ class ShownCommandsIT {
 
   @Test
   void rdsHasTheReplicasThatAreAskedFor() throws IOException {
+    HttpServer cloudWatch = cloudWatchWithoutMetrics();
     // No node is needed.
     Terminal anywhere =
         beforeMoto("rds")
             .with(
                 Map.of(
+                    "AWS_ENDPOINT_URL_CLOUDWATCH",
+                    "http://127.0.0.1:" + cloudWatch.getAddress().getPort(),
                     "EC2CLUSTER_METADATA",
                     "",
                     "AWS_EC2_METADATA_SERVICE_ENDPOINT",
@@ -518,13 +524,17 @@ class ShownCommandsIT {
       assertThat(instances(rds)).contains("cluster1s02");
       anywhere.type(RDS, "ec2cluster rds modify-instance cluster1m01 db.r6g.xlarge");
       assertThat(anywhere.type(RDS, "ec2cluster rds status").output()).contains("db.r6g.xlarge");
-      assertThat(anywhere.type(RDS, "ec2cluster rds run --dry-run").output())
-          .contains("the schedule asks for");
+      assertThat(anywhere.type(RDS, "ec2cluster rds run --dry-run"))
+          .satisfies(
+              dry -> assertThat(dry.output()).contains("drain cluster1s02"),
+              dry -> assertThat(dry.errors()).contains("the schedule asks for"));
       assertThat(anywhere.type(RDS, "ec2cluster rds run --once").errors())
           .contains("the schedule asks for");
       Terminal.terminate(
           anywhere.serve(
               UNITS + "rds.service", "/usr/bin/ec2cluster rds run", "the schedule asks for"));
+    } finally {
+      cloudWatch.stop(0);
     }
   }
 
@@ -597,6 +607,24 @@ class ShownCommandsIT {
         .filter(text -> ("\n" + text).contains("\n" + line))
         .findFirst()
         .orElseThrow();
+  }
+
+  /** Moto does not answer the SDK's requests in CBOR. This answers each with an empty map. */
+  private static HttpServer cloudWatchWithoutMetrics() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().add("smithy-protocol", "rpc-v2-cbor");
+            exchange.sendResponseHeaders(200, 1);
+            exchange.getResponseBody().write(0xa0);
+          }
+        });
+    server.start();
+    return server;
   }
 
   private RdsClient rdsWithMaster() {
