@@ -156,6 +156,7 @@ class ChangedSettingsIT {
 
     assertThat(reload(with(first, LOCKS_OUT, "missing"), 2).message())
         .contains("lets no session in");
+    reload(with(first, LOCKS_OUT, "auto_explain, plpgsql"), 0);
     reload(with(first, "default_transaction_read_only", "on"), 5);
     assertThat(init(with(first, LOCKS_OUT, "missing"), 5).message())
         .contains("its earlier " + LOCKS_OUT);

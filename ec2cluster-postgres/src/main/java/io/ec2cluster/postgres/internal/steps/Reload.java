@@ -72,6 +72,9 @@ public final class Reload implements Maintenance {
       UNION ALL SELECT 'server_version', false, split_part(current_setting('server_version'), ' ', 1);
       """;
 
+  private static final String LOCKED_OUT =
+      "with the new settings the server lets no session in: %s. The old settings are back";
+
   private final Server server;
 
   public Reload(Server server) {
@@ -200,6 +203,7 @@ public final class Reload implements Maintenance {
         Optional.of(server.config().hbaFile()).filter(Files::exists).map(OwnedFiles::read);
     try {
       run(new SettingsSteps(server, assignment.role(), () -> assignment).steps(), step);
+      requireSessionLibraries(assignment.role());
       signal(step);
       requireTls();
       if (assignment.role() == Role.PRIMARY) {
@@ -253,13 +257,19 @@ public final class Reload implements Maintenance {
         () -> hasLoadedSince(before));
   }
 
-  /** A setting such as a missing session_preload_libraries locks out every new session. */
+  private void requireSessionLibraries(Role role) throws InterruptedException {
+    try {
+      new SettingsTrial(server, role).trySessionLibraries();
+    } catch (EnvironmentException refused) {
+      throw new UsageException(LOCKED_OUT.formatted(refused.getMessage()), refused);
+    }
+  }
+
+  /** Fails if the settings lock out every new session. */
   private boolean hasLoadedSince(long before) {
     Reply<ServerState> reply = Interruptible.ask(() -> ServerState.replyInNewSession(server));
     if (reply instanceof Reply.Refusal<ServerState> refusal) {
-      throw new UsageException(
-          "with the new settings the server lets no session in: %s. The old settings are back"
-              .formatted(refusal.why()));
+      throw new UsageException(LOCKED_OUT.formatted(refusal.why()));
     }
     return loadedMillis(reply) > before;
   }

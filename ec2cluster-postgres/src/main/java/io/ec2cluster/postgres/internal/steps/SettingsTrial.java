@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.RemovedUsers;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
@@ -23,6 +24,8 @@ import java.util.Set;
  * counts as working once the server has run with it and has let a new session in.
  */
 public final class SettingsTrial {
+  private static final String LIBRARIES = "session_preload_libraries";
+
   private final Server server;
   private final SettingsInUse inUse;
   private final Role role;
@@ -81,6 +84,25 @@ public final class SettingsTrial {
       boolean passedOn = role == Role.PRIMARY && inUse.source() == SettingsInUse.Source.RELOADED;
       RemovedUsers.warnings(server).forEach(passedOn ? step::notDone : step::note);
       inUse.accept(new Reload(server).state().pending());
+    }
+  }
+
+  /**
+   * Logs in with newly written session libraries. A missing one locks out every client, but not our
+   * other sessions, which load none.
+   */
+  void trySessionLibraries() throws InterruptedException {
+    if (inUse.source() == SettingsInUse.Source.WORKING) {
+      return;
+    }
+    String written = server.config().ownedValues().getOrDefault(LIBRARIES, "");
+    if (!written.isEmpty() && inUse.untried().contains(LIBRARIES)) {
+      server
+          .sql()
+          .rowsIn(
+              ServerConnection.DATABASE,
+              server.sql().options().with(LIBRARIES, written),
+              "SELECT;");
     }
   }
 

@@ -73,6 +73,7 @@ public final class StartSteps {
       applySettings(awaitAnswer(step), step);
     }
     requireOwnAddress();
+    trial.trySessionLibraries();
   }
 
   /** Starts a stopped server and waits until it answers. */
