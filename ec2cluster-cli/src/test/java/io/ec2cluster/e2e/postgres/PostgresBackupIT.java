@@ -64,7 +64,7 @@ class PostgresBackupIT {
 
     assertThat(backed.restore(first, time, ACCEPT, "--verbose").expect(0).errors())
         .as("the data is on disk before the old data is given up")
-        .containsSubsequence("--sync-only", "shut out older data");
+        .containsSubsequence("--sync-only", "done: fetch the data");
     assertThat(nodes.sql(first, "SHOW wal_recycle")).isEqualTo("on");
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2");
     assertThat(beside(first, "ec2cluster-old")).hasSize(1);
