@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class RemovedUsers {
       return List.of();
     }
     return server.sql().probeOrFail(LOGINS.formatted(removed)).stream()
-        .map(row -> "warning: " + stays(row.get(0), false))
+        .map(row -> Warnings.of(stays(row.get(0), false)))
         .toList();
   }
 
