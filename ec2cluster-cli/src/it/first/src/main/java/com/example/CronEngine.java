@@ -76,6 +76,16 @@ public final class CronEngine implements RoleEngine {
     }
 
     @Override
+    public boolean hasCrashed() {
+      return Files.notExists(crontab) && Files.exists(started());
+    }
+
+    /** Only a planned stop removes this file. Cron ignores it. */
+    private Path started() {
+      return crontab.resolveSibling("." + crontab.getFileName() + ".started");
+    }
+
+    @Override
     public List<String> killCommand() {
       return List.of("rm", "-f", crontab.toAbsolutePath().toString());
     }
@@ -96,6 +106,7 @@ public final class CronEngine implements RoleEngine {
                         String text = role == Role.PRIMARY ? Files.readString(jobs) : NO_JOBS;
                         Path whole = Files.writeString(crontab.resolveSibling(".cluster"), text);
                         Files.move(whole, crontab, StandardCopyOption.ATOMIC_MOVE);
+                        Files.writeString(started(), "");
                       })));
     }
 
@@ -117,6 +128,8 @@ public final class CronEngine implements RoleEngine {
     @Override
     public List<Step> stop() {
       return List.of(
+          Step.named("note the planned stop")
+              .action(Action.io(step -> Files.deleteIfExists(started()))),
           Step.named("remove the crontab")
               .action(Action.io(step -> Files.deleteIfExists(crontab))));
     }

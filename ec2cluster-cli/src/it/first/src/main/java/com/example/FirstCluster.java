@@ -12,12 +12,25 @@ public class FirstCluster {
     Path folder = Files.createTempDirectory("first-cluster");
     try (Ec2Cluster first = start(folder, "i-1", "127.0.0.31");
         Ec2Cluster second = start(folder, "i-2", "127.0.0.32")) {
-      while (first.node().failover().next().isEmpty()) {
-        Thread.sleep(200); // until a replica would take over
-      }
-      first.node().handover().orThrow();
-      System.out.println("after the handover, i-2 has: " + second.ask("cron", "jobs", new NoSettings()).text());
+      awaitCandidate(first, "i-2"); // without one, a crashed primary is restarted in place
+      Files.delete(folder.resolve("i-1/crontab")); // this engine's crash
+      awaitCandidate(second, "i-1"); // i-2 has taken over, and i-1 is back as its replica
+      System.out.println("after the crash of i-1, i-2 has: " + jobs(second));
+
+      second.node().handover().orThrow();
+      System.out.println("after the handover, i-1 has: " + jobs(first));
+    } // close() is a planned stop of the agent, which causes no takeover
+  }
+
+  /** Waits until this replica would take over. */
+  static void awaitCandidate(Ec2Cluster cluster, String id) throws InterruptedException {
+    while (!cluster.node().failover().next().equals(Optional.of(id))) {
+      Thread.sleep(200);
     }
+  }
+
+  static String jobs(Ec2Cluster cluster) {
+    return cluster.ask("cron", "jobs", new NoSettings()).text();
   }
 
   static Ec2Cluster start(Path folder, String id, String address) throws Exception {

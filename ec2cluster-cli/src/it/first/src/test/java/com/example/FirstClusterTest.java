@@ -26,7 +26,8 @@ class FirstClusterTest {
         """
         i-1 is the primary
         i-2 is the replica
-        after the handover, i-2 has: @daily root /opt/report
+        after the crash of i-1, i-2 has: @daily root /opt/report
+        after the handover, i-1 has: @daily root /opt/report
         """);
     assertThat(System.getProperty("java.class.path")).contains("jedis").doesNotContain("awssdk");
   }
