@@ -21,6 +21,7 @@ class UsageErrorTest {
     "box fill --forse x, unknown option '--forse', '--force', ec2cluster box fill --help",
     "--conf x box fill x, unknown option '--conf', '--config', ec2cluster --help",
     "config shwo, unknown command 'shwo', 'show', ec2cluster config --help",
+    "demo dry-run, unknown command 'dry-run', '--dry-run', ec2cluster demo --help",
     "demo postgrse, unknown command 'postgrse', 'postgres', ec2cluster demo --help",
   })
   void anUnknownNameIsRefusedWithASuggestion(
@@ -38,6 +39,7 @@ class UsageErrorTest {
   @ParameterizedTest
   @CsvSource({
     "start, unknown command 'start': type 'ec2cluster init' (",
+    "demo ghost, unknown command 'ghost'",
     "logs, journalctl -u ec2cluster-agent",
   })
   void wordsOfOtherToolsLeadToTheCommand(String arguments, String problem) {

@@ -3,6 +3,7 @@ package io.ec2cluster.cli.internal.parser;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.cli.internal.output.CommandFailure;
+import io.ec2cluster.config.ConfigurationProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +87,27 @@ public record UsageError(String message, String hint) {
                 known ->
                     ": type '" + known.qualifiedName() + "' (" + CommandSpecs.summary(known) + ")")
             .orElseGet(
-                () -> didYouMean(ofEngines.isEmpty() ? unmatched.getSuggestions() : ofEngines));
+                () -> didYouMean(ofEngines.isEmpty() ? similar(command, unmatched) : ofEngines));
+  }
+
+  /** For a command, picocli would suggest any name that has two letters in a row in common. */
+  private static List<String> similar(CommandSpec command, UnmatchedArgumentException unmatched) {
+    if (unmatched.isUnknownOption()) {
+      return unmatched.getSuggestions();
+    }
+    String typed = unmatched.getUnmatched().get(0);
+    if (command.optionsMap().containsKey("--" + typed)) {
+      return List.of("--" + typed);
+    }
+    return ConfigurationProblem.of("", "", "")
+        .suggesting(typed, command.subcommands().keySet())
+        .suggestion()
+        .map(name -> List.of(name))
+        .orElseGet(
+            () ->
+                unmatched.getSuggestions().stream()
+                    .filter(name -> name.contains(typed) || typed.contains(name))
+                    .toList());
   }
 
   private static String didYouMean(List<String> suggestions) {
