@@ -23,12 +23,13 @@ public record DemoOptions(
         boolean fetch,
     @Setting("where the demo creates its directory; by default /tmp") Optional<Path> directory,
     @Setting(
-            value = "then kill the primary's server, and watch a replica take over",
+            value =
+                "then kill the primary's server, and watch a replica take over (not for elb and etcd)",
             defaultValue = "false")
         boolean failover,
     @Setting(
             value =
-                "kill the primary's server in the cluster that --keep left running; the path is optional",
+                "kill the primary's server in the cluster that --keep left running (not for elb and etcd); the path is optional",
             implicitValue = KeptDemos.KEPT)
         Optional<Path> killPrimary) {
   /** Options without {@code killPrimary}. */
