@@ -12,6 +12,8 @@ import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandCall.Action;
 import io.ec2cluster.cli.internal.parser.OptionRecord;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.shared.CommandText;
+import io.ec2cluster.internal.shared.demo.KeptDemos;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;
@@ -156,7 +158,7 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
         .orElseThrow(
             () ->
                 new UsageException(
-                    "no engine is configured: %s, or name it: 'ec2cluster ENGINE %s'. Engines: %s"
+                    "no engine is configured: %s, or name it: 'ec2cluster ENGINE %s'. Engines: %s%s"
                         .formatted(
                             configured
                                 .file()
@@ -167,7 +169,15 @@ record OperationCommand(Core core, Optional<String> engine, Operation<?> operati
                                 .orElse(
                                     "found no configuration file; name yours by --config or EC2CLUSTER_CONFIG"),
                             operation.id(),
-                            engines())));
+                            engines(),
+                            keptDemos())));
+  }
+
+  private String keptDemos() {
+    return core.catalog().entries().stream()
+        .flatMap(entry -> KeptDemos.environment(entry.module().id()).stream())
+        .map(file -> "\nTo use your demo, first run: . " + CommandText.word(file.toString()))
+        .collect(Collectors.joining());
   }
 
   private Operation<?> operationOf(String chosen) {

@@ -67,6 +67,9 @@ class DemoIT {
     assertThat(shell(0, write)).isEqualTo("1");
     assertThat(shell(0, client + wordAfter("readers", guide) + " INCR t")).contains("READONLY");
     assertThat(guide).endsWith(shell(0, inDemo + "ec2cluster demo redis --keep"));
+    assertThat(shell(0, inDemo + "printenv EC2CLUSTER_DEMO_URL"))
+        .isEqualTo(wordAfter("writers", guide));
+    assertThat(shell(2, LAUNCHER + " status")).endsWith("run: . " + wordAfter("\\.", guide));
 
     // The node is the primary in at least one of the two.
     String onTerminal =
@@ -87,6 +90,45 @@ class DemoIT {
     assertThat(shell(0, inDemo + "ec2cluster demo --stop && ec2cluster demo --stop"))
         .containsSubsequence("stopped the servers", "nothing to stop");
     assertNothingLeft();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"redis", "postgres"})
+  @Tag("ci")
+  @Tag("full")
+  void deletedDemoIsStoppedButNotAShellInIt(String engine) throws Exception {
+    String demo = LAUNCHER + " demo " + engine;
+    shell(0, demo + " --keep");
+    Path kept = onlyEntryOf(folder);
+    Process bystander =
+        new ProcessBuilder("cat").directory(kept.resolve("i-demo-1/data").toFile()).start();
+    started.add(bystander);
+    shell(0, "until rm -rf " + kept + "; do :; done; sleep 3");
+
+    assertThat(shell(0, "! " + demo + " --keep")).contains("were deleted", "--stop");
+    assertThat(shell(0, demo + " --stop")).contains("stopped the servers");
+
+    assertThat(processesOf(folder)).containsExactly(bystander.toHandle());
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "t m p, '', 'letters, digits'",
+    "a-name-that-leaves-no-room-for-a-socket, '', at most 107 bytes",
+    "here, /nope, found no such directory"
+  })
+  @Tag("ci")
+  @Tag("full")
+  void unusablePlaceIsRefusedBeforeAnythingIsMade(String name, String below, String why)
+      throws Exception {
+    Path place = Files.createDirectory(folder.resolve(name));
+    Files.setPosixFilePermissions(place, Files.getPosixFilePermissions(folder));
+
+    assertThat(shell(2, LAUNCHER + " demo --keep --directory '" + place + below + "'"))
+        .contains(why, "choose another place");
+
+    assertThat(onlyEntryOf(folder)).isEmptyDirectory();
   }
 
   private String shell(int exitCode, String line) throws Exception {

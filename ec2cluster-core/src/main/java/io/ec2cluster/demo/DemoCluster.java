@@ -40,7 +40,7 @@ public final class DemoCluster {
   private final DemoDirectory directory;
   private final List<DemoNode> nodes;
 
-  private DemoCluster(
+  DemoCluster(
       OperationContext context, String engine, DemoDirectory directory, int nodes, int port) {
     this.context = context;
     this.engine = engine;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The directory of one demonstration. It holds all files of the demo. Everybody can enter it,
@@ -30,10 +31,9 @@ import java.util.random.RandomGenerator;
 record DemoDirectory(Path path) {
 
   /**
-   * A file with the engine's id. A directory without it was not created by a demo and is never
-   * deleted.
+   * A file with the engine's id. A directory without it is deleted only as a {@link DeletedDemo}.
    */
-  private static final String MARK = "ec2cluster-demo";
+  static final String MARK = "ec2cluster-demo";
 
   private static final Set<PosixFilePermission> ENTERED_BY_ALL =
       PosixFilePermissions.fromString("rwxr-xr-x");
@@ -125,6 +125,27 @@ record DemoDirectory(Path path) {
       throw noDemo(given, "there is no such directory");
     } catch (IOException failure) {
       throw new EnvironmentException("cannot read " + given + ": " + reason(failure), failure);
+    }
+  }
+
+  /** Where a kept demo would be, unless that place has a mark or is another user's. */
+  static Optional<DemoDirectory> findUnmarked(String engine) {
+    try {
+      Path kept = KeptDemos.place().toRealPath().resolve(KeptDemos.of(engine).getFileName());
+      Path path =
+          Files.isSymbolicLink(kept) ? kept.resolveSibling(Files.readSymbolicLink(kept)) : kept;
+      boolean own =
+          Stream.of(kept, path)
+              .allMatch(
+                  entry ->
+                      Files.notExists(entry, LinkOption.NOFOLLOW_LINKS) || KeptDemos.isOwn(entry));
+      return own
+              && !Files.isSymbolicLink(path)
+              && Files.notExists(path.resolve(MARK), LinkOption.NOFOLLOW_LINKS)
+          ? Optional.of(new DemoDirectory(path))
+          : Optional.empty();
+    } catch (IOException noPlace) {
+      return Optional.empty();
     }
   }
 

@@ -1,8 +1,10 @@
 package io.ec2cluster.demo;
 
+import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.TextTable;
 import io.ec2cluster.internal.shared.CommandText;
 import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.shared.demo.KeptDemos;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +15,24 @@ import java.util.Optional;
  * The two files by which a developer uses a kept demo: its instructions, and a shell's environment.
  */
 record DemoGuide(DemoCluster cluster) {
+  /** The variables for scripts, by the labels of their URLs. */
+  private static final ImmutableMap<String, String> URL_VARIABLES =
+      ImmutableMap.of(
+          "writers",
+          "EC2CLUSTER_DEMO_URL",
+          "readers",
+          "EC2CLUSTER_DEMO_READER_URL",
+          "pgjdbc",
+          "EC2CLUSTER_DEMO_JDBC_URL",
+          "page",
+          "EC2CLUSTER_DEMO_PAGE_URL");
+
+  /** The command that takes the demo's variables out of a shell. */
+  static String unset() {
+    return "unset EC2CLUSTER_CONFIG EC2CLUSTER_METADATA "
+        + String.join(" ", URL_VARIABLES.values());
+  }
+
   /** The instructions; empty unless the demo has come up completely. */
   Optional<String> find() {
     return Optional.of(instructions())
@@ -34,7 +54,7 @@ record DemoGuide(DemoCluster cluster) {
         """
         The cluster is running. These addresses stay the same after a failover:
         %s
-        To point this shell's commands at it, run this line, with its dot:
+        To point this shell's commands at it and set $EC2CLUSTER_DEMO_URL, run this line, with its dot:
           . %s
 
         Then try:
@@ -45,13 +65,25 @@ record DemoGuide(DemoCluster cluster) {
                 TextTable.of(commands).indent(2)));
   }
 
-  void writeEnvironment() {
+  void writeEnvironment(Map<String, String> urls) {
     DemoNode node = cluster.nodes().get(0);
-    DemoDirectory.write(
-        environment(),
-        "export EC2CLUSTER_CONFIG=%s\nexport EC2CLUSTER_METADATA=%s\n"
-                .formatted(word(node.configFile()), word(node.metadataFile()))
-            + cluster.launcher().map(DemoGuide::onPath).orElse(""));
+    // The shell may still have a URL of another engine's demo.
+    StringBuilder text = new StringBuilder(unset() + "\n");
+    text.append(export("EC2CLUSTER_CONFIG", node.configFile().toString()));
+    text.append(export("EC2CLUSTER_METADATA", node.metadataFile().toString()));
+    urls.forEach(
+        (label, url) -> {
+          String variable = URL_VARIABLES.get(label);
+          if (variable != null) {
+            text.append(export(variable, url));
+          }
+        });
+    cluster.launcher().map(DemoGuide::onPath).ifPresent(text::append);
+    DemoDirectory.write(environment(), text.toString());
+  }
+
+  private static String export(String variable, String value) {
+    return "export " + variable + "=" + CommandText.word(value) + "\n";
   }
 
   /**
@@ -78,7 +110,7 @@ record DemoGuide(DemoCluster cluster) {
   }
 
   private Path environment() {
-    return cluster.directory().resolve("env");
+    return cluster.directory().resolve(KeptDemos.ENVIRONMENT);
   }
 
   private static String word(Path path) {

@@ -8,6 +8,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.host.LogTail;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.shared.demo.KeptDemos;
 import io.ec2cluster.spi.TimeLimit;
 import java.io.File;
 import java.nio.file.Path;
@@ -65,6 +66,24 @@ final class DemoProcesses {
     return marks().stream().noneMatch(mark -> find(List.of(mark)).isEmpty());
   }
 
+  boolean isAnyRunning() {
+    return !find(marks()).isEmpty() || !find(commandMarks()).isEmpty();
+  }
+
+  /** Kills whatever this program runs as one of the nodes, such as {@code etcd run}. */
+  void killCommands() {
+    kill(commandMarks());
+  }
+
+  private List<String> commandMarks() {
+    return cluster.nodes().stream()
+        .map(
+            node ->
+                "\0--config\0%s\0--metadata\0%s\0"
+                    .formatted(node.configFile(), node.metadataFile()))
+        .toList();
+  }
+
   /** Call this before the servers are stopped, or the agents would start them again. */
   void stop() throws InterruptedException {
     find(marks()).forEach(ProcessHandle::destroy);
@@ -114,6 +133,7 @@ final class DemoProcesses {
   private static List<ProcessHandle> find(List<String> marks) {
     return ProcessHandle.allProcesses()
         .filter(process -> marks.stream().anyMatch(Proc.read(process.pid(), "cmdline")::contains))
+        .filter(process -> KeptDemos.isOwn(Path.of("/proc/" + process.pid())))
         .toList();
   }
 

@@ -54,9 +54,13 @@ public final class Demonstration {
               .formatted(options.failover() ? "--failover" : "--kill-primary", play.id()));
     }
     if (options.stop().isPresent()) {
-      find(options.stop().get())
-          .ifPresentOrElse(this::stop, () -> print(noneKept() + ": nothing to stop"));
-    } else if (options.killPrimary().isPresent()) {
+      stopKept(options.stop().get());
+      return;
+    }
+    if (options.keep() || options.killPrimary().filter(Demonstration::meansKept).isPresent()) {
+      DeletedDemo.find(context, play).ifPresent(DeletedDemo::refuseIfRunning);
+    }
+    if (options.killPrimary().isPresent()) {
       killPrimary(options.killPrimary().get());
     } else if (options.keep() && options.directory().isEmpty() && KeptDemos.exists(play.id())) {
       showAgain(open(KeptDemos.of(play.id())));
@@ -77,8 +81,12 @@ public final class Demonstration {
     }
   }
 
+  private static boolean meansKept(Path given) {
+    return given.equals(Path.of(KeptDemos.KEPT));
+  }
+
   private Optional<DemoCluster> find(Path given) {
-    return given.equals(Path.of(KeptDemos.KEPT))
+    return meansKept(given)
         ? Optional.of(KeptDemos.of(play.id())).filter(Files::exists).map(this::open)
         : Optional.of(open(given));
   }
@@ -89,6 +97,27 @@ public final class Demonstration {
 
   private String noneKept() {
     return "this user has no demo of " + play.id() + " running";
+  }
+
+  private void stopKept(Path given) throws InterruptedException {
+    Optional<DeletedDemo> deleted =
+        DeletedDemo.find(context, play)
+            .filter(
+                demo ->
+                    meansKept(given)
+                        || given.toAbsolutePath().normalize().equals(demo.cluster().directory()));
+    Optional<DemoCluster> intact = deleted.isPresent() ? Optional.empty() : find(given);
+    if (intact.isPresent()) {
+      stop(intact.get());
+    } else if (deleted.isPresent() && deleted.get().stop()) {
+      print("stopped the servers of the deleted " + deleted.get().cluster().directory());
+    } else {
+      print(noneKept() + ": nothing to stop");
+      return;
+    }
+    if (play instanceof RoleDemo) {
+      print("if a shell has read the demo's 'env', run this there:\n  " + DemoGuide.unset());
+    }
   }
 
   private void stop(DemoCluster cluster) {
@@ -120,19 +149,22 @@ public final class Demonstration {
     boolean complete = new DemoGuide(cluster).find().isPresent();
     if (!complete || !new DemoProcesses(cluster, context.time()).areRunning()) {
       throw new RefusedException(
-          "found an earlier demo in %s%s. Remove it with '%s', then start a new one"
+          "found an earlier demo in %s%s with '%s', then start a new one"
               .formatted(
                   cluster.directory(),
-                  complete ? ", some of whose processes have ended" : "",
+                  complete
+                      ? ", some of whose processes have ended. Remove it"
+                      : ". It may still be starting: then wait for its 'demo --keep' to end. Otherwise remove it",
                   cluster.commandLine(cluster.arguments("--stop"))));
     }
   }
 
   private void demonstrate() throws InterruptedException {
     long begin = context.time().nanos();
+    DemoPlace place = DemoPlace.of(options, play.id());
     Function<DemoCluster, DemoShow> prepared =
-        options.keep() && play instanceof RoleDemo roles
-            ? roles.prepareKept(context, options.fetch())
+        play instanceof RoleDemo roles
+            ? roles.prepareIn(place, context, options)
             : play.prepare(context, options.fetch());
     DemoCluster cluster =
         options.keep()

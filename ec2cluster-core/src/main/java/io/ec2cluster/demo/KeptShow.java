@@ -74,15 +74,16 @@ final class KeptShow implements DemoShow {
     configure(agents);
     new DemoProcesses(cluster, context.time()).startProxy(writers, readers);
     show.elect();
-    guide.writeEnvironment();
-    show.startAgents(agents, guide.inEnvironment()).awaitHealth(cluster.nodes().get(0));
-    guide.write(
+    Map<String, String> urls =
         ImmutableMap.<String, String>builder()
             .putAll(
                 application.urls(
                     NameProxy.ADDRESS + ":" + writers, NameProxy.ADDRESS + ":" + readers, ports))
             .put("page", "http://%s:%d/overview".formatted(ports.addresses().get(0), agents))
-            .buildOrThrow());
+            .buildOrThrow();
+    guide.writeEnvironment(urls);
+    show.startAgents(agents, guide.inEnvironment()).awaitHealth(cluster.nodes().get(0));
+    guide.write(urls);
   }
 
   @Override

@@ -50,14 +50,18 @@ public final class RoleDemo implements DemoPlay {
     return cluster -> new RoleShow(context, cluster, servers, this);
   }
 
-  /** The same for a demo that is left running. */
-  Function<DemoCluster, DemoShow> prepareKept(OperationContext context, boolean fetch)
-      throws InterruptedException {
-    DemoServers servers = engine.prepare(context, fetch);
-    return cluster ->
-        servers instanceof DemoApplication application
-            ? new KeptShow(context, cluster, servers, application, this)
-            : new RoleShow(context, cluster, servers, this);
+  /** The same, but it refuses a place that the servers cannot use, and may leave them running. */
+  Function<DemoCluster, DemoShow> prepareIn(
+      DemoPlace place, OperationContext context, DemoOptions options) throws InterruptedException {
+    DemoServers servers = engine.prepare(context, options.fetch());
+    if (servers instanceof DemoApplication application) {
+      application.checkPlace(place.parent(), place.nodeDirectory());
+      if (options.keep()) {
+        place.requirePlainName();
+        return cluster -> new KeptShow(context, cluster, servers, application, this);
+      }
+    }
+    return cluster -> new RoleShow(context, cluster, servers, this);
   }
 
   @Override

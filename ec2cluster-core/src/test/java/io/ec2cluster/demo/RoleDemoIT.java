@@ -18,11 +18,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoleDemoIT {
   private static final List<String> NODES = List.of("i-demo-1", "i-demo-2", "i-demo-3");
@@ -136,11 +139,50 @@ class RoleDemoIT {
     demo(options(true));
 
     assertThatThrownBy(() -> demo(new DemoOptions(true, Optional.empty(), false, Optional.empty())))
-        .hasMessageContaining("found an earlier demo in " + left().get(0));
+        .hasMessageContaining("found an earlier demo in " + left().get(0))
+        .hasMessageContaining("may still be starting");
     demo(stop(Path.of(KeptDemos.KEPT)));
 
     assertThat(left()).isEmpty();
     assertThat(Files.isSymbolicLink(KeptDemos.of("box"))).isFalse();
+    assertThat(output).last().asString().contains("unset EC2CLUSTER_CONFIG EC2CLUSTER_METADATA");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cloud, true, true", "precious, true, false", "cloud, false, false"})
+  void deletedDemoIsStoppedAndOnlyWhatItsProcessesMadeIsRemoved(
+      String entry, boolean runs, boolean removed) throws Exception {
+    demo(options(true));
+    Path kept = left().get(0).toRealPath();
+    Files.move(kept, folder.resolve("trash"));
+    Path made = Files.createDirectories(kept.resolve(entry));
+    Process process =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "echo; read line",
+                kept + "/i-demo-1/metadata.json",
+                runs ? "agent" : "editor")
+            .start();
+    try {
+      assertThat(process.getInputStream().read()).isPositive();
+
+      Throwable failure = catchThrowable(() -> demo(stop(Path.of(KeptDemos.KEPT))));
+
+      assertThat(engine.stopped).isEqualTo(NODES);
+      assertThat(process.waitFor(runs ? 10 : 0, TimeUnit.SECONDS)).isEqualTo(runs);
+      if (removed) {
+        assertThat(failure).isNull();
+        assertThat(kept).doesNotExist();
+      } else {
+        assertThat(failure)
+            .isInstanceOf(UsageException.class)
+            .hasMessageContaining("was not removed");
+        assertThat(made).isDirectory();
+      }
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   @Test

@@ -6,10 +6,12 @@ import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PackageCache;
+import io.ec2cluster.internal.shared.Proc;
 import io.ec2cluster.postgres.internal.server.ImmediateShutdown;
 import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -58,7 +60,9 @@ final class PostgresDemo implements DemoEngine {
 
   @Override
   public void stop(OperationContext context, DemoNode node) throws InterruptedException {
-    new ImmediateShutdown(context, PostgresDemoServers.dataDirectory(node)).stop();
+    Path data = PostgresDemoServers.dataDirectory(node);
+    new ImmediateShutdown(context, data).stop();
+    new ImmediateShutdown(context, Proc.deleted(data)).stop();
   }
 
   /** PostgreSQL refuses to run as root. */

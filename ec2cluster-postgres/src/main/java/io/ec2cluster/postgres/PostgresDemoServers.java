@@ -2,7 +2,7 @@ package io.ec2cluster.postgres;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Longs;
-import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.demo.DemoNode;
 import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.Machine;
@@ -72,14 +72,14 @@ final class PostgresDemoServers implements DemoServers, DemoApplication {
   }
 
   @Override
-  public void check(DemoNode node) throws InterruptedException {
-    requireOwnSocket(node);
-    List<String> enter = List.of("test", "-x", node.directory().toString());
+  public void checkPlace(Path parent, Path nodeDirectory) throws InterruptedException {
+    requireOwnSocket(nodeDirectory);
+    List<String> enter = List.of("test", "-x", parent.toString());
     if (!commands.run(Command.of(enter).as(Optional.of(user))).succeeded()) {
-      throw new EnvironmentException(
+      throw new UsageException(
           ("user '%s', as whom the servers run, cannot enter %s: choose a place with "
                   + "--directory that every user can enter")
-              .formatted(user, node.directory()));
+              .formatted(user, parent));
     }
   }
 
@@ -116,7 +116,7 @@ final class PostgresDemoServers implements DemoServers, DemoApplication {
             Stream.of(
                 psql.toString(),
                 "-h",
-                socketDirectory(node).toString(),
+                socketDirectory(node.directory()).toString(),
                 "-p",
                 String.valueOf(node.port()),
                 "-U",
@@ -137,12 +137,15 @@ final class PostgresDemoServers implements DemoServers, DemoApplication {
     return 18008;
   }
 
-  /** An application is tried with the server's usual memory and durability. */
+  /**
+   * An application is tried with the server's usual memory and durability. Its tests may create
+   * databases.
+   */
   @Override
   public Map<String, Object> keys(String address, Path passwordFile, Ports ports) {
     return ImmutableMap.of(
         "settings", Map.of("jit", "off"),
-        "users", Map.of(USER, Map.of("password-file", passwordFile.toString())),
+        "users", Map.of(USER, Map.of("password-file", passwordFile.toString(), "admin", true)),
         "databases", Map.of(USER, Map.of("owner", USER)),
         "hba", List.of("host all " + USER + " 127.0.0.0/8 scram-sha-256"));
   }
@@ -181,19 +184,19 @@ final class PostgresDemoServers implements DemoServers, DemoApplication {
   }
 
   /** A server outside the package's place has its socket directory beside its data. */
-  private static Path socketDirectory(DemoNode node) {
-    return node.directory().resolve("data.socket");
+  private static Path socketDirectory(Path nodeDirectory) {
+    return nodeDirectory.resolve("data.socket");
   }
 
   /** In a shared directory, the sockets of servers with the same port would collide. */
-  private void requireOwnSocket(DemoNode node) {
-    Path socket = socketDirectory(node).resolve(".s.PGSQL." + node.port());
+  private void requireOwnSocket(Path nodeDirectory) {
+    Path socket = socketDirectory(nodeDirectory).resolve(".s.PGSQL." + port());
     int length = socket.toString().getBytes(StandardCharsets.UTF_8).length;
     if (length > LONGEST_SOCKET_PATH || socket.startsWith(machine.at("/var/lib"))) {
-      throw new EnvironmentException(
-          ("the socket %s cannot be used: expected a place outside of /var/lib and a name of at "
+      throw new UsageException(
+          ("the socket %s cannot be used: found %s bytes, expected a place outside of /var/lib and a name of at "
                   + "most %s bytes; choose another place with --directory")
-              .formatted(socket, LONGEST_SOCKET_PATH));
+              .formatted(socket, length, LONGEST_SOCKET_PATH));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PackageCache;
+import io.ec2cluster.internal.shared.Proc;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.RedisPackages;
 import io.ec2cluster.redis.internal.server.ServerProcesses;
@@ -61,10 +62,15 @@ final class RedisDemo implements DemoEngine {
   /** Nothing is saved, because the data is removed afterwards. */
   @Override
   public void stop(OperationContext context, DemoNode node) throws InterruptedException {
+    Path data = RedisDemoServers.dataDirectory(node);
+    kill(context, data);
+    kill(context, Proc.deleted(data));
+  }
+
+  private static void kill(OperationContext context, Path data) throws InterruptedException {
     ServerProcesses processes =
         new ServerProcesses(
-            RedisDemoServers.dataDirectory(node),
-            context.settings(RedisSettings.class).program().orElse(Path.of("redis-server")));
+            data, context.settings(RedisSettings.class).program().orElse(Path.of("redis-server")));
     processes.all().stream()
         .flatMap(pid -> ProcessHandle.of(pid).stream())
         .forEach(ProcessHandle::destroyForcibly);
@@ -74,7 +80,7 @@ final class RedisDemo implements DemoEngine {
         throw new EnvironmentException(
             ("processes %s of the server of %s are still there after SIGKILL: see what they "
                     + "wait for (ps -o stat,wchan), then stop the demo again")
-                .formatted(processes.all(), RedisDemoServers.dataDirectory(node)));
+                .formatted(processes.all(), data));
       }
       context.time().sleep(POLL_INTERVAL);
     }

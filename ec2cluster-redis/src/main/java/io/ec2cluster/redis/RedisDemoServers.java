@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.demo.DemoNode;
 import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.LogTail;
@@ -67,13 +68,13 @@ final class RedisDemoServers implements DemoServers, DemoApplication {
   }
 
   @Override
-  public void check(DemoNode node) throws InterruptedException {
-    List<String> enter = List.of("test", "-x", node.directory().toString());
+  public void checkPlace(Path parent, Path nodeDirectory) throws InterruptedException {
+    List<String> enter = List.of("test", "-x", parent.toString());
     if (!commands.run(Command.of(enter).as(Optional.of(user))).succeeded()) {
-      throw new EnvironmentException(
+      throw new UsageException(
           ("user '%s', as whom the servers run, cannot enter %s: choose a place with "
                   + "--directory that every user can enter")
-              .formatted(user, node.directory()));
+              .formatted(user, parent));
     }
   }
 

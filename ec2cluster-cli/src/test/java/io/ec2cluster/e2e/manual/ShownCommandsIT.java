@@ -189,6 +189,10 @@ class ShownCommandsIT {
     ToolResult kept = reader.type(README, "ec2cluster demo --keep");
     try {
       String url = first("jdbc:postgresql:\\S+", kept.output() + kept.errors());
+      try (Connection client = DriverManager.getConnection(url);
+          Statement statement = client.createStatement()) {
+        statement.execute("CREATE DATABASE test");
+      }
       String killed = primaryAt(url);
       reader.type(README, "ec2cluster demo --kill-primary");
       String successor = primaryAt(url);

@@ -48,6 +48,11 @@ public final class Proc {
     }
   }
 
+  /** What {@link #link} shows for a path that has been deleted. */
+  public static Path deleted(Path path) {
+    return Path.of(path + " (deleted)");
+  }
+
   /**
    * The fields of a {@code stat} file, from the state on. The name before it may contain spaces.
    */

@@ -13,6 +13,14 @@ public interface DemoApplication {
   /** It is no secret: the demo listens only on loopback addresses. */
   String PASSWORD = "demo";
 
+  /**
+   * Throws a {@link io.ec2cluster.UsageException} if the servers cannot work in a place.
+   *
+   * @param parent where the demo will create its directory
+   * @param nodeDirectory as long as a node's directory will be; it does not exist
+   */
+  void checkPlace(Path parent, Path nodeDirectory) throws InterruptedException;
+
   /** The usual port of the servers. */
   int port();
 

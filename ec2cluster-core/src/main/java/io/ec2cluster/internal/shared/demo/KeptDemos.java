@@ -2,8 +2,11 @@ package io.ec2cluster.internal.shared.demo;
 
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.Proc;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Where {@code demo --keep} leaves its files, so that later commands need no path. */
 public final class KeptDemos {
@@ -12,6 +15,9 @@ public final class KeptDemos {
 
   /** The value of an option that takes a demo's directory, if it is given none. */
   public static final String KEPT = "kept";
+
+  /** The file in a demo's directory that points a shell at it. */
+  public static final String ENVIRONMENT = "env";
 
   private KeptDemos() {}
 
@@ -22,6 +28,22 @@ public final class KeptDemos {
 
   public static boolean exists(String engine) {
     return Proc.isMounted() && Files.exists(of(engine));
+  }
+
+  /** The file for a shell, if the demo is this user's own: anybody can take a name in /tmp. */
+  public static Optional<Path> environment(String engine) {
+    return exists(engine) && isOwn(of(engine))
+        ? Optional.of(of(engine).resolve(ENVIRONMENT)).filter(KeptDemos::isOwn)
+        : Optional.empty();
+  }
+
+  /** Whether a file, or a link itself, exists and belongs to this user. */
+  public static boolean isOwn(Path file) {
+    try {
+      return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(user());
+    } catch (IOException absent) {
+      return false;
+    }
   }
 
   /** Where temporary files are kept. */

@@ -36,6 +36,10 @@ public final class ImmediateShutdown {
     Optional<PostmasterPidFile> postmaster = processes.postmaster();
     if (postmaster.isPresent()) {
       quit(postmaster.get().pid());
+    } else {
+      for (long pid : processes.all()) {
+        quit(pid);
+      }
     }
     if (!haveEnded()) {
       processes.all().stream()
