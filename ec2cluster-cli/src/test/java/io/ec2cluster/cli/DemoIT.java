@@ -108,7 +108,7 @@ class DemoIT {
     assertThat(shell(0, "! " + demo + " --keep")).contains("were deleted", "--stop");
     assertThat(shell(0, demo + " --stop")).contains("stopped the servers");
 
-    assertThat(processesOf(folder)).containsExactly(bystander.toHandle());
+    assertThat(processesOf(folder)).map(DemoIT::commandLine).containsExactly("cat ");
     assertThat(folder).isEmptyDirectory();
   }
 

@@ -9,6 +9,7 @@ import io.ec2cluster.host.LogTail;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.Proc;
 import io.ec2cluster.internal.shared.demo.KeptDemos;
+import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.spi.TimeLimit;
 import java.io.File;
 import java.nio.file.Path;
@@ -93,7 +94,8 @@ final class DemoProcesses {
     }
     kill(marks());
     // A watchdog outlives its agent, and would kill the servers of the next demo in this directory.
-    kill(List.of("\0ec2cluster-watchdog\0" + cluster.directory() + "/"));
+    // Its arguments are the write lease, which may be in /run, and then the state directory.
+    kill(List.of(NodeFile.WRITE_LEASE.extension() + "\0" + cluster.directory() + "/"));
   }
 
   private static Path log(DemoNode node) {
