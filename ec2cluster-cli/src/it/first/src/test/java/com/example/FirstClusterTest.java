@@ -15,11 +15,16 @@ class FirstClusterTest {
   void theExampleRunsWithoutTheLibrariesOfAws() throws Exception {
     PrintStream console = System.out;
     ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream errors = System.err;
+    ByteArrayOutputStream logged = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(logged, true));
     System.setOut(new PrintStream(said, true));
     try {
       FirstCluster.main(new String[0]);
     } finally {
       System.setOut(console);
+      System.setErr(errors);
+      errors.print(logged);
     }
 
     assertThat(said.toString()).isEqualToNormalizingNewlines(
@@ -29,6 +34,7 @@ class FirstClusterTest {
         after the crash of i-1, i-2 has: @daily root /opt/report
         after the handover, i-1 has: @daily root /opt/report
         """);
+    assertThat(logged.toString()).contains("takes over").doesNotContain("could not be notified");
     assertThat(System.getProperty("java.class.path")).contains("jedis").doesNotContain("awssdk");
   }
 

@@ -576,7 +576,8 @@ public final class FailoverLoop {
       handOn();
     } else if (needsCandidates()) {
       boolean unused = promotion.spareUntouchedServer();
-    } else if (!node.onAgentExit().join()) {
+    } else if (!node.onAgentExit().join() && !writeLease.isRetired()) {
+      // With a retired write lease, this node has just handed over and has nothing to withdraw.
       log.warn(
           "the other nodes could not be notified that this agent ends: unless it is "
               + "started again at once, a replica may take over");
