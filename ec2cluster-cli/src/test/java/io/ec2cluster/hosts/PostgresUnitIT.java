@@ -39,7 +39,7 @@ class PostgresUnitIT {
       assertThat(replica.run("grep -rh 'shut *down' /var/log/postgresql"))
           .contains("received smart shutdown request")
           .doesNotContain("abnormal");
-      replica.run("systemctl start ec2cluster-agent");
+      replica.run("systemctl start %s ec2cluster-agent".formatted(engine.unit));
       cluster.awaitAll();
     }
   }
