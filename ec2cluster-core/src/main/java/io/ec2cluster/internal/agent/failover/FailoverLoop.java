@@ -577,7 +577,7 @@ public final class FailoverLoop {
     } else if (needsCandidates()) {
       boolean unused = promotion.spareUntouchedServer();
     } else if (!node.onAgentExit().join() && !writeLease.isRetired()) {
-      // With a retired write lease, this node has just handed over and has nothing to withdraw.
+      // A node that has just handed over fails too, but it has no role to lose.
       log.warn(
           "the other nodes could not be notified that this agent ends: unless it is "
               + "started again at once, a replica may take over");
