@@ -493,10 +493,11 @@ public abstract class GroupTemplateContract {
       throws IOException, InterruptedException {
     String lines =
         script
-            .substring(script.indexOf("\ngroup_made="), script.indexOf("\nec2cluster config check"))
+            .substring(script.indexOf("\nask() {"), script.indexOf("\nec2cluster config check"))
             .replace("/etc/ec2cluster", directory.toString());
     String aws =
         """
+        GROUP=maindb origin=origin
         apt_get() { :; }; systemctl() { :; }
         aws() { case $1 in
           autoscaling) echo 2026-02-01T10:00:00.123000+00:00 ;;
