@@ -58,8 +58,23 @@ record ConfigCommand(Core core) {
     String text =
         warnings.stream().map(warning -> "warning: " + warning + "\n").collect(Collectors.joining())
             + configured.file().orElse("no configuration file")
-            + ": no problems";
+            + ": no problems"
+            + untried(configured).orElse("");
     return call.printer().listing(text, new Checked(configured.file(), List.of(), warnings));
+  }
+
+  /** The names and values of a server's own settings depend on its version and its machine. */
+  private static Optional<String> untried(Configured configured) {
+    return configured
+        .engine()
+        .map(engine -> engine + ".settings")
+        .filter(
+            key -> configured.effective().stream().anyMatch(one -> one.key().startsWith(key + ".")))
+        .map(
+            key ->
+                "\nonly the server can check "
+                    + key
+                    + ": on a node, run 'ec2cluster reload --dry-run'");
   }
 
   /** Shows the values in force, with secrets hidden. */

@@ -38,7 +38,7 @@ class ConfigCheckTest {
       max_connections 200                   | max_connections: 200
       shared_buffers: {DBInstanceClassMemory/32768}         | shared_buffers: 25%
       effective_cache_size: "{DBInstanceClassMemory/16384}" | effective_cache_size: 50%
-      maintenance_work_mem: GREATEST({DBInstanceClassMemory*1024/63963136},65536) | maintenance_work_mem: 1.64%
+      maintenance_work_mem: {DBInstanceClassMemory/65536}   | maintenance_work_mem: 1.56%
       """)
   void aPastedLineGetsAFormThatIsAccepted(String pasted, String right) throws IOException {
     for (String lines : List.of(pasted, "jit: off\n" + pasted, pasted + "\njit: off")) {
@@ -65,6 +65,28 @@ class ConfigCheckTest {
     assertThat(check(2, "redis:\n  settings:\n" + lines.indent(4)))
         .contains("c.yaml:3", "save: 900 1", "5 problems")
         .doesNotContain("hush");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          work_mem: LEAST({DBInstanceClassMemory/4096},65536)           | 25%, but at most 64MB: write the one that is smaller
+          work_mem: GREATEST({DBInstanceClassMemory*1024/63963136},100) | 1.64%, but at least 100kB: write the one that is greater
+          work_mem: SUM({DBInstanceClassMemory/4096},-65536)            | such as 4GB or 25%
+          max_connections: GREATEST({DBInstanceClassMemory/1048576},3)  | 1020 for each GiB of memory, but at least 3
+          max_worker_processes: GREATEST(${DBInstanceVCPU*2},8)         | a formula of RDS for max_worker_processes
+          """)
+  void theBoundOfAFormulaIsNotDropped(String line, String advice) throws IOException {
+    assertThat(check(2, SETTINGS + line.indent(4))).contains(advice).doesNotContain("Write:");
+  }
+
+  @Test
+  void saysWhatOnlyTheServerCanCheck() throws IOException {
+    assertThat(check(0, SETTINGS + "    shared_bufers: 1GB\n"))
+        .contains("postgres.settings", "ec2cluster reload --dry-run");
+    assertThat(check(0, HEAD)).doesNotContain("reload");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.ec2cluster.internal.config.ScalarTypes.ScalarType;
 import io.ec2cluster.internal.config.text.ConfigNode;
 import io.ec2cluster.internal.config.text.Problems;
 import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.shared.RdsFormula;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -83,7 +84,9 @@ final class ScalarBinder {
   }
 
   private Optional<String> expanded(ConfigNode.Scalar node, String path) {
-    return node.style() == ConfigNode.Style.VERBATIM
+    // RDS writes some formulas with a dollar sign. The engine explains them.
+    boolean formula = path.startsWith("postgres.settings") && RdsFormula.isIn(node.text());
+    return node.style() == ConfigNode.Style.VERBATIM || formula
         ? Optional.of(node.text())
         : references.expand(
             node.text(), expected -> addProblem(node, path, shown(node.text(), path), expected));

@@ -10,7 +10,19 @@ public final class RdsFormula {
       Pattern.compile("[{(*/]\\s*+(DBInstanceClassMemory|DBInstanceVCPU|AllocatedStorage)");
   private static final Pattern OF_MEMORY =
       Pattern.compile(
-          "\\{DBInstanceClassMemory(?:\\*([1-9]\\d{0,11}))?/([1-9]\\d{0,14})(?:\\*([1-9]\\d{0,11}))?}");
+          "\\$?\\{DBInstanceClassMemory(?:\\*([1-9]\\d{0,11}))?/([1-9]\\d{0,14})(?:\\*([1-9]\\d{0,11}))?}");
+  private static final Pattern BOUNDED =
+      Pattern.compile("(LEAST|GREATEST)\\(([^,]++),(\\d{1,12})\\)", Pattern.CASE_INSENSITIVE);
+
+  /**
+   * A formula that grows with the memory.
+   *
+   * @param perByte what it yields for each byte
+   */
+  public record Proportion(double perByte, Optional<Bound> bound) {}
+
+  /** The number in {@code LEAST}, which is an upper bound, or in {@code GREATEST}. */
+  public record Bound(boolean upper, long value) {}
 
   private RdsFormula() {}
 
@@ -18,14 +30,20 @@ public final class RdsFormula {
     return VARIABLE.matcher(text).find();
   }
 
-  /**
-   * What a formula yields for each byte of memory, without the bounds or offsets of a function
-   * around it; empty if it is no plain proportion.
-   */
-  public static Optional<Double> perByte(String text) {
-    Matcher formula = OF_MEMORY.matcher(text.replace(" ", ""));
-    return formula.find()
-        ? Optional.of(factor(formula, 1) / factor(formula, 2) * factor(formula, 3))
+  /** Empty if the formula has anything more than a proportion and one bound. */
+  public static Optional<Proportion> proportion(String text) {
+    String whole = text.replace(" ", "");
+    Matcher function = BOUNDED.matcher(whole);
+    Optional<Bound> bound =
+        function.matches()
+            ? Optional.of(
+                new Bound(
+                    function.group(1).equalsIgnoreCase("LEAST"), Long.parseLong(function.group(3))))
+            : Optional.empty();
+    Matcher formula = OF_MEMORY.matcher(bound.isPresent() ? function.group(2) : whole);
+    return formula.matches()
+        ? Optional.of(
+            new Proportion(factor(formula, 1) / factor(formula, 2) * factor(formula, 3), bound))
         : Optional.empty();
   }
 

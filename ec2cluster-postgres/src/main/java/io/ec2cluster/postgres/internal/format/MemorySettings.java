@@ -60,7 +60,7 @@ public final class MemorySettings {
   }
 
   private static String insteadOf(String name, String formula) {
-    Optional<Double> perByte = RdsFormula.perByte(formula);
+    Optional<RdsFormula.Proportion> proportion = RdsFormula.proportion(formula);
     // A formula counts in the setting's own unit, as in pg_settings.
     int unit =
         switch (name) {
@@ -68,20 +68,39 @@ public final class MemorySettings {
           default -> name.endsWith("work_mem") ? 1024 : 0;
         };
     if (unit == 0) {
-      return "a plain number"
-          + perByte
-              .map(
-                  one ->
-                      ". It comes to about %s for each GiB of memory"
-                          .formatted(rounded(one * (1 << 30))))
-              .orElse("");
+      return "a plain number" + proportion.map(MemorySettings::asNumber).orElse("");
     }
     return "a size or a share of the memory"
-        + perByte
-            .map(one -> one * unit * 100)
-            .filter(percent -> percent <= 100)
-            .map(percent -> ". Write: %s: %s%%".formatted(name, rounded(percent)))
+        + proportion
+            .filter(share -> share.perByte() * unit <= 1)
+            .map(share -> asShare(name, share, unit))
             .orElse(", such as 4GB or 25%");
+  }
+
+  private static String asNumber(RdsFormula.Proportion formula) {
+    return ". It comes to about %s for each GiB of memory%s"
+        .formatted(
+            rounded(formula.perByte() * (1 << 30)),
+            formula.bound().map(bound -> but(bound) + bound.value()).orElse(""));
+  }
+
+  private static String asShare(String name, RdsFormula.Proportion formula, int unit) {
+    String share = rounded(formula.perByte() * unit * 100) + "%";
+    if (formula.bound().isEmpty()) {
+      return ". Write: %s: %s".formatted(name, share);
+    }
+    RdsFormula.Bound bound = formula.bound().get();
+    long kilobytes = bound.value() * unit / 1024;
+    return ". It comes to %s%s%s: write the one that is %s on your instances"
+        .formatted(
+            share,
+            but(bound),
+            kilobytes % 1024 == 0 ? kilobytes / 1024 + "MB" : kilobytes + "kB",
+            bound.upper() ? "smaller" : "greater");
+  }
+
+  private static String but(RdsFormula.Bound bound) {
+    return bound.upper() ? ", but at most " : ", but at least ";
   }
 
   private static String rounded(double number) {
