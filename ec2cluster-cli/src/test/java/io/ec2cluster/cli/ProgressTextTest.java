@@ -111,8 +111,9 @@ class ProgressTextTest {
 
     assertThat(err.toString())
         .isEqualTo(
-            "\r\u001b[Kclone …\r\u001b[Kclone: 12% of much\r\u001b[Kclone: "
-                + "x".repeat(72)
+            unwrapped("clone …")
+                + unwrapped("clone: 12% of much")
+                + unwrapped("clone: " + "x".repeat(72))
                 + "\r\u001b[K✓ clone (1.2 s)\n");
   }
 
@@ -123,7 +124,7 @@ class ProgressTextTest {
     progress.stepStarted("clone", "");
     progress.printAside("ending");
 
-    assertThat(err.toString()).isEqualTo("\r\u001b[Kclone …\r\u001b[Kending\n");
+    assertThat(err.toString()).isEqualTo(unwrapped("clone …") + "\r\u001b[Kending\n");
   }
 
   @Test
@@ -136,7 +137,13 @@ class ProgressTextTest {
 
     assertThat(err.toString())
         .endsWith(
-            "\u001b[Kcheck that the replica follows: waiti… (5 s of 24 h; limit: redis.sync-timeout)");
+            unwrapped(
+                "check that the replica follows: waiti… (5 s of 24 h; limit: redis.sync-timeout)"));
+  }
+
+  /** A line that stays one line, however narrow the terminal is. */
+  private static String unwrapped(String text) {
+    return "\r\u001b[K\u001b[?7l" + text + "\u001b[?7h";
   }
 
   @Test

@@ -25,6 +25,9 @@ public final class ProgressText implements ProgressListener {
   private static final int LINE = 79;
   private static final String CLEAR = "\r\u001b[K";
 
+  /** A line that a narrow terminal has wrapped could not be cleared (DECAWM). */
+  private static final String UNWRAPPED = "\u001b[?7l%s\u001b[?7h";
+
   private final PrintWriter err;
   private final Terminal terminal;
   private final Colours colours;
@@ -102,7 +105,7 @@ public final class ProgressText implements ProgressListener {
     running = Optional.of(StepTitles.of(name));
     lastMessage = "";
     lastShown = time.nanos();
-    printTransientLine(StepTitles.of(name) + " …");
+    printTransientLine(StepTitles.of(name) + " " + ellipsis());
   }
 
   @Override
@@ -157,7 +160,7 @@ public final class ProgressText implements ProgressListener {
   private void printTransientLine(String text) {
     if (terminal.interactive()) {
       String oneLine = text.replace('\n', ' ');
-      err.print(CLEAR + fitting(oneLine));
+      err.print(CLEAR + UNWRAPPED.formatted(fitting(oneLine)));
       err.flush();
     }
   }
@@ -166,15 +169,19 @@ public final class ProgressText implements ProgressListener {
    * Shortens a line. A message about waiting ends with the waiting time in brackets, so the text
    * before the brackets is cut and not the time.
    */
-  private static String fitting(String line) {
+  private String fitting(String line) {
     if (line.length() <= LINE) {
       return line;
     }
     int bracket = line.endsWith(")") ? line.lastIndexOf(" (") : -1;
-    int head = LINE - 1 - (line.length() - bracket);
+    int head = LINE - ellipsis().length() - (line.length() - bracket);
     return bracket < 0 || head < LINE / 4
         ? line.substring(0, LINE)
-        : line.substring(0, head) + "…" + line.substring(bracket);
+        : line.substring(0, head) + ellipsis() + line.substring(bracket);
+  }
+
+  private String ellipsis() {
+    return terminal.utf8() ? "…" : "...";
   }
 
   private void clear() {
