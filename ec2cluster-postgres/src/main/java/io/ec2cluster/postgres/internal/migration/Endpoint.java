@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A server's address and a login for it.
@@ -42,6 +44,10 @@ record Endpoint(
   private static final Set<String> SSL_MODES =
       Set.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
+  /** {@link URI} finds no host in a name with an underscore, which libpq accepts. */
+  private static final Pattern AUTHORITY =
+      Pattern.compile("(?<user>[^@]++)@(?<host>\\[[^]]++]|[\\w.-]++)(?::(?<port>\\d{1,5})?)?");
+
   Endpoint {
     tls = ImmutableSortedMap.copyOf(tls);
   }
@@ -57,24 +63,31 @@ record Endpoint(
     } catch (URISyntaxException malformed) {
       throw wrong("a malformed URL", "Write special characters as %XX");
     }
-    if (uri.getHost() == null
-        || uri.getRawUserInfo() == null
-        || uri.getRawUserInfo().isEmpty()
-        || uri.getPort() > HIGHEST_PORT) {
+    Matcher authority = AUTHORITY.matcher(Strings.nullToEmpty(uri.getRawAuthority()));
+    if (!authority.matches() || port(authority) > HIGHEST_PORT) {
       throw wrong("no user, no single host, or a wrong port", "Correct the URL");
     }
-    if (uri.getRawUserInfo().contains(":")) {
+    if (authority.group("user").contains(":")) {
       throw wrong(
           "a password in the URL, where every user of this machine can read it",
           "Use --password-file or --password");
     }
 
     return new Endpoint(
-        CharMatcher.anyOf("[]").trimFrom(uri.getHost()),
-        uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(),
-        uri.getUserInfo(),
+        CharMatcher.anyOf("[]").trimFrom(authority.group("host")),
+        port(authority),
+        decoded(authority.group("user")),
         password,
         parameters(Strings.nullToEmpty(uri.getRawQuery())));
+  }
+
+  private static int port(Matcher authority) {
+    String port = authority.group("port");
+    return port == null ? DEFAULT_PORT : Integer.parseInt(port);
+  }
+
+  private static String decoded(String part) {
+    return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
   /** The database to move, if the text is a URL that {@link #parse} accepts and names one. */
@@ -91,10 +104,7 @@ record Endpoint(
     Map<String, String> parameters = new HashMap<>();
     for (String pair : Splitter.on('&').omitEmptyStrings().split(query)) {
       List<String> parts = Splitter.on('=').limit(2).splitToList(pair);
-      String value =
-          parts.size() < 2
-              ? ""
-              : URLDecoder.decode(parts.get(1).replace("+", "%2B"), StandardCharsets.UTF_8);
+      String value = parts.size() < 2 ? "" : decoded(parts.get(1));
       boolean known =
           switch (parts.get(0)) {
             case "sslmode" -> SSL_MODES.contains(value);

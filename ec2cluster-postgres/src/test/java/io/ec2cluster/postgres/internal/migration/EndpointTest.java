@@ -7,6 +7,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,12 @@ class EndpointTest {
         .isEqualTo(
             "postgresql://b%C3%B6%3As%40s@[::1]:5432/a%2Fb?sslmode=verify-full&sslrootcert=%2Fa%20b%2Bc");
     assertThat(Endpoint.parse(endpoint.url(""), endpoint.password())).isEqualTo(endpoint);
+  }
+
+  @Test
+  void hostMayHaveAnUnderscore() {
+    assertThat(Endpoint.parse("postgresql://a+b%40corp@old_db:5544/shop", Optional.empty()))
+        .isEqualTo(new Endpoint("old_db", 5544, "a+b@corp", Optional.empty(), Map.of()));
   }
 
   @ParameterizedTest
