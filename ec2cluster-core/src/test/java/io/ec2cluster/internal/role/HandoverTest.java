@@ -67,6 +67,8 @@ class HandoverTest {
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.role()).contains("replica");
+    assertThat(report.conclusion())
+        .contains("i-2 (10.0.0.2:5432) is the primary now, and i-1 is its replica");
     assertThat(promotions).extracting(Report::outcome).containsExactly(Outcome.DONE);
     assertThat(cluster.engine(1).acts)
         .containsExactly("stop", "demote", "start replica", "verify replica");

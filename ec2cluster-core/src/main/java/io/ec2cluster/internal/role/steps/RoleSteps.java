@@ -432,14 +432,33 @@ public final class RoleSteps {
     context.conclude(() -> assignment.get().map(this::summary));
   }
 
+  /** The same for a handover, after which people look for the new primary. */
+  public void endHandover(Plan.Builder plan) {
+    end(plan);
+    context.conclude(
+        () ->
+            assignment
+                .get()
+                .map(given -> given.role() == Role.PRIMARY ? summary(given) : succession(given)));
+  }
+
+  private String succession(Assignment given) {
+    return "%s is the primary now, and %s is its replica"
+        .formatted(primaryOf(given), context.cloud().metadata().instanceId());
+  }
+
+  private static Member primaryOf(Assignment given) {
+    PrimaryLocation primary = given.primary();
+    return new Member(primary.instanceId(), primary.address(), primary.port());
+  }
+
   /** The last line of a command that gave this node a role: who is what now, and how to connect. */
   private String summary(Assignment given) {
     String self = context.cloud().metadata().instanceId();
-    PrimaryLocation primary = given.primary();
     String role =
         given.role() == Role.PRIMARY
             ? "the primary of %s (%s)".formatted(context.cluster(), context.names().primary())
-            : "a replica of " + new Member(primary.instanceId(), primary.address(), primary.port());
+            : "a replica of " + primaryOf(given);
     List<String> client = node.client();
     return self + " is " + role + (client.isEmpty() ? "" : "; connect: " + CommandText.of(client));
   }

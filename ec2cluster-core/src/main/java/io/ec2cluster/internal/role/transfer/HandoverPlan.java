@@ -136,7 +136,7 @@ public final class HandoverPlan {
     boolean takesPart =
         isOwn(record) ? addAsOwner(plan, view, record) : addAsFormerOwner(plan, view, record);
     if (takesPart) {
-      steps.end(plan);
+      steps.endHandover(plan);
     } else {
       elsewhere.add(plan, record, node);
     }
