@@ -153,7 +153,7 @@ public final class Demonstration {
               .formatted(
                   cluster.directory(),
                   complete
-                      ? ", some of whose processes have ended. Remove it"
+                      ? ", some of whose processes have ended. It cannot be resumed: remove it and its data"
                       : ". It may still be starting: then wait for its 'demo --keep' to end. Otherwise remove it",
                   cluster.commandLine(cluster.arguments("--stop"))));
     }

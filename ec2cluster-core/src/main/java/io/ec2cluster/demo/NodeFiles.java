@@ -40,6 +40,8 @@ final class NodeFiles {
         .put("zone", DemoCluster.ZONE.text())
         .put("primary-name", DemoCluster.PRIMARY_NAME.text())
         .put("replica-name", DemoCluster.REPLICA_NAME.text())
+        // No resolver caches these names, so a restart need not wait for one.
+        .put("replica-ttl", "1s")
         .put("target", "local-ipv4")
         .buildOrThrow();
   }
