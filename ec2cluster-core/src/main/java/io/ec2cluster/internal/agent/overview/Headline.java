@@ -48,7 +48,8 @@ record Headline(Severity level, String text, String detail) {
       return new Headline(Severity.UNKNOWN, "The cluster's state is not known", detail);
     }
     if (status.isEmpty()) {
-      return new Headline(Severity.UNKNOWN, "Asking the members", detail);
+      return new Headline(
+          Severity.UNKNOWN, "Asking the members", detail + " The rest follows in a few seconds.");
     }
     int code = status.get().exitCode();
     if (code == StatusQuery.HEALTHY) {
