@@ -24,7 +24,10 @@ public class FirstCluster {
 
   /** Waits until this replica would take over. */
   static void awaitCandidate(Ec2Cluster cluster, String id) throws InterruptedException {
-    while (!cluster.node().failover().next().equals(Optional.of(id))) {
+    for (int tries = 0; !cluster.node().failover().next().equals(Optional.of(id)); tries++) {
+      if (tries == 300) {
+        throw new IllegalStateException(id + " would not take over: " + cluster.node().failover());
+      }
       Thread.sleep(200);
     }
   }
