@@ -273,7 +273,7 @@ class DemoIT {
             line -> line.matches("primary\\.demo\\.example\\.com\\. 60 IN A 127\\.0\\.0\\.1[123]"))
         .hasSize(1);
     assertThat(lines)
-        .filteredOn(line -> line.startsWith("replica.demo.example.com. 60 IN A 127.0.0.1"))
+        .filteredOn(line -> line.startsWith("replica.demo.example.com. 1 IN A 127.0.0.1"))
         .hasSize(2);
   }
 
