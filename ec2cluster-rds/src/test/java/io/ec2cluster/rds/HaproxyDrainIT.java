@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.rds.standin.CloudWatchStandIn;
 import io.ec2cluster.rds.standin.Durations;
 import io.ec2cluster.rds.standin.RdsStandIn;
 import io.ec2cluster.rds.standin.StandInInstance;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,13 @@ class HaproxyDrainIT {
   private static final int ENOUGH = 100;
 
   private final int door = LoopbackPorts.free();
+  private final FakeTime time = new FakeTime();
+  private final CloudWatchStandIn cloudWatch = CloudWatchStandIn.start(time);
+
+  @AfterEach
+  void stopCloudWatch() {
+    cloudWatch.close();
+  }
 
   @Test
   void readersUnderLoadSeeNoFailureWhileAReplicaIsDrainedAndDeleted(@TempDir Path folder)
@@ -190,6 +199,8 @@ class HaproxyDrainIT {
         Map.of(
             "AWS_ENDPOINT_URL_RDS",
             rds.endpoint().toString(),
+            "AWS_ENDPOINT_URL_CLOUDWATCH",
+            cloudWatch.endpoint().toString(),
             "AWS_REGION",
             "eu-west-1",
             "AWS_ACCESS_KEY_ID",
@@ -199,8 +210,6 @@ class HaproxyDrainIT {
         new PacedTime(time),
         1);
   }
-
-  private final FakeTime time = new FakeTime();
 
   private RdsStandIn rds(Servers servers) {
     RdsStandIn rds =
