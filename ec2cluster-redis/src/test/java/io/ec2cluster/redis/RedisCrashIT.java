@@ -276,7 +276,8 @@ class RedisCrashIT {
     awaitRewrite(primary);
     awaitRewrite(replica);
     cluster.ask(primary, "SET", "last", "torn-value");
-    cluster.await(replica, "torn-value", "GET", "last");
+    awaitLogged(primary, "torn-value");
+    awaitLogged(replica, "torn-value");
     cluster.kill(replica);
     cluster.kill(primary);
     Path log = lastLog(primary.data().resolve("appendonlydir"));
@@ -318,6 +319,13 @@ class RedisCrashIT {
 
   private void awaitRewrite(Node node) {
     while (cluster.info(node).writesAppendOnlyFile()) {
+      RedisTestCluster.pause();
+    }
+  }
+
+  /** While an fsync runs, Redis answers before it writes (aof.c, {@code flushAppendOnlyFile}). */
+  private static void awaitLogged(Node node, String value) throws IOException {
+    while (!Files.readString(lastLog(node.data().resolve("appendonlydir"))).contains(value)) {
       RedisTestCluster.pause();
     }
   }
