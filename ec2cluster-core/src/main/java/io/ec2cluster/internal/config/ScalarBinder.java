@@ -85,8 +85,7 @@ final class ScalarBinder {
 
   private Optional<String> expanded(ConfigNode.Scalar node, String path) {
     // RDS writes some formulas with a dollar sign. The engine explains them.
-    boolean formula = path.startsWith("postgres.settings") && RdsFormula.isIn(node.text());
-    return node.style() == ConfigNode.Style.VERBATIM || formula
+    return node.style() == ConfigNode.Style.VERBATIM || RdsFormula.isPasted(path, node.text())
         ? Optional.of(node.text())
         : references.expand(
             node.text(), expected -> addProblem(node, path, shown(node.text(), path), expected));

@@ -30,6 +30,11 @@ public final class RdsFormula {
     return VARIABLE.matcher(text).find();
   }
 
+  /** Whether the text is a formula, at a key of the configuration where people paste one. */
+  public static boolean isPasted(String path, String text) {
+    return (path + ".").startsWith("postgres.settings.") && isIn(text);
+  }
+
   /** Empty if the formula has anything more than a proportion and one bound. */
   public static Optional<Proportion> proportion(String text) {
     String whole = text.replace(" ", "");

@@ -91,11 +91,8 @@ final class TreeReader {
    * it.
    */
   private static ConfigNode unlessFormula(ConfigNode.Mapping section, String path) {
-    if (!path.startsWith("postgres.settings.")) {
-      return section;
-    }
     String text = "{" + String.join(",", section.entries().keySet()) + "}";
-    return RdsFormula.isIn(text)
+    return RdsFormula.isPasted(path, text)
         ? new ConfigNode.Scalar(section.origin(), text, ConfigNode.Style.WRITTEN)
         : section;
   }
