@@ -8,12 +8,16 @@ import io.ec2cluster.config.EffectiveSetting;
 import io.ec2cluster.spi.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code config}: the commands about the configuration, of this machine and of the cluster. */
 record ConfigCommand(Core core) {
   static final String NAME = "config";
+
+  /** A plug-in's key {@code settings} may mean anything, and it may have no {@code reload}. */
+  private static final Set<String> WITH_SERVER_SETTINGS = Set.of("postgres", "redis");
 
   /** The JSON answer of {@code check} for a configuration without problems. */
   record Checked(Optional<String> file, List<Record> problems, List<String> warnings) {}
@@ -67,6 +71,7 @@ record ConfigCommand(Core core) {
   private static Optional<String> untried(Configured configured) {
     return configured
         .engine()
+        .filter(WITH_SERVER_SETTINGS::contains)
         .map(engine -> engine + ".settings")
         .filter(
             key -> configured.effective().stream().anyMatch(one -> one.key().startsWith(key + ".")))
