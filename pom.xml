@@ -111,6 +111,8 @@
          engine, because three engines are built at once (.mvn/maven.config). -->
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
+    <!-- A service for which a test has no stand-in must not be looked for on the internet. -->
+    <test.aws.nowhere>http://127.0.0.1:1</test.aws.nowhere>
     <test.jvm.flags>-Xmx1g -XX:+UseSerialGC</test.jvm.flags>
     <!-- For short runs; the long simulations take three times as long with it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
@@ -459,6 +461,9 @@
             <!-- The same everywhere, and happens to have the longest classes early enough that the forks end together. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <AWS_ENDPOINT_URL>${test.aws.nowhere}</AWS_ENDPOINT_URL>
+            </environmentVariables>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
               <!-- Forks that shared this file of past failures would find it half written. -->
@@ -478,6 +483,9 @@
             <!-- The same everywhere, and happens to have the longest classes early enough that the forks end together. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <AWS_ENDPOINT_URL>${test.aws.nowhere}</AWS_ENDPOINT_URL>
+            </environmentVariables>
             <systemPropertyVariables>
               <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
               <!-- Forks that shared this file of past failures would find it half written. -->

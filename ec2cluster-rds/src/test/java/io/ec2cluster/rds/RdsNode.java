@@ -11,10 +11,8 @@ import io.ec2cluster.config.OptionBinder;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;
-import io.ec2cluster.testing.LoopbackPorts;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,12 +41,9 @@ public final class RdsNode implements AutoCloseable {
    *
    * @param section the configuration's section
    * @param more the rest of the configuration
-   * @param given endpoints, region and keys
+   * @param environment endpoints, region and keys
    */
-  RdsNode(String section, String more, Map<String, String> given, Time time, long seed) {
-    // A service that the test has forgotten must not be looked for on the internet.
-    Map<String, String> environment = new HashMap<>(given);
-    environment.putIfAbsent("AWS_ENDPOINT_URL", "http://127.0.0.1:" + LoopbackPorts.free());
+  RdsNode(String section, String more, Map<String, String> environment, Time time, long seed) {
     ConfigurationScope scope = ConfigurationScope.of(environment, Map.of("rds", RdsSettings.class));
     Configuration configuration =
         Configuration.parse("config.yaml", "rds: " + section + "\n" + more, scope);
