@@ -276,6 +276,7 @@ class RedisCrashIT {
     awaitRewrite(primary);
     awaitRewrite(replica);
     cluster.ask(primary, "SET", "last", "torn-value");
+    cluster.await(replica, "torn-value", "GET", "last");
     awaitLogged(primary, "torn-value");
     awaitLogged(replica, "torn-value");
     cluster.kill(replica);
@@ -325,9 +326,12 @@ class RedisCrashIT {
 
   /** While an fsync runs, Redis answers before it writes (aof.c, {@code flushAppendOnlyFile}). */
   private static void awaitLogged(Node node, String value) throws IOException {
-    while (!Files.readString(lastLog(node.data().resolve("appendonlydir"))).contains(value)) {
+    Path log = lastLog(node.data().resolve("appendonlydir"));
+    long end = System.nanoTime() + RedisTestCluster.TIMEOUT.toNanos();
+    while (!Files.readString(log).contains(value) && System.nanoTime() - end < 0) {
       RedisTestCluster.pause();
     }
+    assertThat(log).content().contains(value);
   }
 
   private static Path lastLog(Path folder) throws IOException {

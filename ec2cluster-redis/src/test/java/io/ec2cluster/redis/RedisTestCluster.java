@@ -69,7 +69,7 @@ public final class RedisTestCluster implements AutoCloseable {
   /** The same as a configuration holds it. */
   static final String QUOTED = "\"it's \\\"" + TestSecrets.MARK + "\\\"\"";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Path folder;
   private final int port;
