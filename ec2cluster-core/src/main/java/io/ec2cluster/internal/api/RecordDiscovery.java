@@ -6,9 +6,9 @@ import io.ec2cluster.api.Primary;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Backoff;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.view.PrimaryTracker;
 import io.ec2cluster.internal.view.ProblemLog;
 import io.ec2cluster.role.RoleRecord;
@@ -106,7 +106,7 @@ final class RecordDiscovery {
       Optional<RoleRecord> record = RoleSteps.readRecord(context);
       tracker.onReading(
           before,
-          record.map(found -> PoolMembers.of(found.owner())),
+          record.map(found -> Members.of(found.owner())),
           Topology.published(record),
           WatchedCluster.replicas(context, record));
       inRoute53 =

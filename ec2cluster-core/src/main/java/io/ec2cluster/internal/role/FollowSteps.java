@@ -3,10 +3,10 @@ package io.ec2cluster.internal.role;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.role.steps.EnginePresence;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -67,7 +67,7 @@ final class FollowSteps {
   }
 
   private boolean isOwnerDown(RoleRecord record) {
-    return node.standingOf(PoolMembers.of(record.owner())).answer() == Standing.Answer.NO;
+    return node.standingOf(Members.of(record.owner())).answer() == Standing.Answer.NO;
   }
 
   /** A replica that had more than the new primary is brought back like the old one. */

@@ -12,12 +12,12 @@ import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Dissolution;
 import io.ec2cluster.role.Leader;
@@ -131,7 +131,7 @@ final class LeavePlan {
 
   /** Whether the primary keeps something for this node, which may have lost all its files. */
   private boolean isAwaited(RoleRecord record) {
-    return node.absentFollowersOf(PoolMembers.of(record.owner())).contains(self);
+    return node.absentFollowersOf(Members.of(record.owner())).contains(self);
   }
 
   private String shutDown() {

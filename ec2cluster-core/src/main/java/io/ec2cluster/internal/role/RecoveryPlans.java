@@ -8,10 +8,10 @@ import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.transfer.Promotion;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;
@@ -289,7 +289,7 @@ public final class RecoveryPlans {
                   record ->
                       RolePhase.isClaimed(record)
                           && node.standing().role().equals(Optional.of(Role.REPLICA)))
-              .filter(record -> node.standingOf(PoolMembers.of(record.owner())).isPrimary())
+              .filter(record -> node.standingOf(Members.of(record.owner())).isPrimary())
               .ifPresent(claim -> plan.steps(followUnpublished(context, node, claim)));
           return plan.build();
         });

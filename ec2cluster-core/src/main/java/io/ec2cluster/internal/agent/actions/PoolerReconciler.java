@@ -14,10 +14,10 @@ import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StopNote;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.ClusterAddress;
@@ -180,7 +180,7 @@ public final class PoolerReconciler {
   }
 
   private Destination ownerOf(RoleRecord record) {
-    return new Destination(PoolMembers.of(record.owner()), false, record.isOwnedBy(samples.self()));
+    return new Destination(Members.of(record.owner()), false, record.isOwnedBy(samples.self()));
   }
 
   private boolean isNew(Destination primary) {

@@ -15,8 +15,8 @@ import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
@@ -169,7 +169,7 @@ public final class RecoveryActions {
 
   /** Gives a running replica a fresh copy, if its engine proves that nothing else helps. */
   Result repair() {
-    Member primary = PoolMembers.of(samples.record().orElseThrow().owner());
+    Member primary = Members.of(samples.record().orElseThrow().owner());
     Optional<String> proof = engine.node().needsCopy(primary);
     if (proof.isEmpty()) {
       return Result.DONE;

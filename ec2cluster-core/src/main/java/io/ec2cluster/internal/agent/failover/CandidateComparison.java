@@ -19,6 +19,7 @@ import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.TimeLimiter;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -211,7 +212,7 @@ final class CandidateComparison {
 
   private TakeoverPriority compare(Heartbeat free, RoleRecord record, EngineNode node) {
     Standing own = node.standing();
-    Member old = PoolMembers.of(record.owner());
+    Member old = Members.of(record.owner());
     AdmissionFacts facts =
         new AdmissionFacts(self, own)
             .withRecord(record)

@@ -16,9 +16,9 @@ import io.ec2cluster.internal.role.admission.PrimaryAdmission.Cause;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission.Moment;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.TimeLimiter;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Candidate;
@@ -228,8 +228,7 @@ final class RoleRecordClient implements RoleRecordStore {
           transfer.judge(new RoleView(last.stored(), Optional.of(found), last.primary()));
       if (verdict instanceof PromotionVerdict.Allowed allowed) {
         if (allowed.resumed()) {
-          if (heartbeat.get().isEmpty()
-              && engine.node().hasRestarted(PoolMembers.of(found.owner()))) {
+          if (heartbeat.get().isEmpty() && engine.node().hasRestarted(Members.of(found.owner()))) {
             // Only the heartbeat can show that a restarted server has lost nothing.
             return Optional.empty();
           }

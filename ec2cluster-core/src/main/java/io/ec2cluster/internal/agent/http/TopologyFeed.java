@@ -6,7 +6,7 @@ import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +87,7 @@ public final class TopologyFeed {
         writers,
         health.replica(OptionalLong.empty()).yes(),
         Stream.concat(
-                samples.record().map(record -> PoolMembers.of(record.owner())).stream(),
+                samples.record().map(record -> Members.of(record.owner())).stream(),
                 members.get().stream())
             .distinct()
             .toList(),

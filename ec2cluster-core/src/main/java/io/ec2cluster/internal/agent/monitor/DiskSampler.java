@@ -13,7 +13,7 @@ import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.disk.Volume;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ public final class DiskSampler {
     try {
       return node.hasDiskError()
           || samples.record().filter(samples::isPublished).stream()
-              .flatMap(own -> node.writeFindings(PoolMembers.of(own.owner())).stream())
+              .flatMap(own -> node.writeFindings(Members.of(own.owner())).stream())
               .anyMatch(finding -> finding.verdict() == Finding.Verdict.PROBLEM);
     } catch (EnvironmentException | RefusedException notAsked) {
       // The probe reports a server that cannot be asked.

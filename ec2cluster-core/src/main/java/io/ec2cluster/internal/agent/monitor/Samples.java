@@ -9,9 +9,9 @@ import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.clusterconfig.CopyState;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -272,7 +272,7 @@ public final class Samples {
   public void recordLease(LeaseSample sample, long now) {
     failover = sample;
     if (sample.state().leads() != term.isPresent()) {
-      term = sample.state().role().map(role -> new PrimaryTerm(PoolMembers.of(role.owner()), now));
+      term = sample.state().role().map(role -> new PrimaryTerm(Members.of(role.owner()), now));
       probeWanted.raise();
     }
     changed.raise();

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.agent.monitor;
 
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
@@ -33,7 +33,7 @@ public final class SiblingSampler {
     samples
         .record()
         .filter(record -> !record.isOwnedBy(samples.self()))
-        .map(record -> AgentClient.of(context, samples.engine(), PoolMembers.of(record.owner())))
+        .map(record -> AgentClient.of(context, samples.engine(), Members.of(record.owner())))
         .flatMap(AgentClient::topology)
         .filter(Topology::servesWriters)
         .ifPresent(answer -> siblings = answer.members());

@@ -5,7 +5,7 @@ import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.InstanceState;
@@ -75,7 +75,7 @@ public final class PromotionChecks {
 
   /** The init system may have restarted the claimant's server as a replica, from older files. */
   static Optional<String> overtakenByRestart(AdmissionFacts facts) {
-    if (!facts.node().hasRestarted(PoolMembers.of(facts.record().orElseThrow().owner()))) {
+    if (!facts.node().hasRestarted(Members.of(facts.record().orElseThrow().owner()))) {
       return Optional.empty();
     }
     return TakeoverChecks.belowFinalPosition(facts).or(() -> notTheBest(facts));

@@ -3,7 +3,7 @@ package io.ec2cluster.internal.role.admission;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Previous;
@@ -168,7 +168,7 @@ public final class TakeoverChecks {
             .minimumPosition()
             .or(() -> facts.record().flatMap(TakeoverPriority::finalPosition));
     return minimum.isPresent()
-        && facts.node().hasRestarted(PoolMembers.of(facts.record().orElseThrow().owner()))
+        && facts.node().hasRestarted(Members.of(facts.record().orElseThrow().owner()))
         && facts.node().isProvenReplica()
         && facts.standing().position().isPresent()
         && !facts.reaches(minimum.get());
@@ -198,7 +198,7 @@ public final class TakeoverChecks {
     return facts
         .record()
         .flatMap(RoleRecord::previous)
-        .map(old -> PoolMembers.of(old.owner()))
+        .map(old -> Members.of(old.owner()))
         .stream();
   }
 

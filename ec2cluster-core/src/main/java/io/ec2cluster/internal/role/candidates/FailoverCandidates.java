@@ -6,6 +6,7 @@ import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
@@ -96,7 +97,7 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
   private static Optional<Position> position(PoolMembers pool, EngineNode node, Owner primary) {
     return primary.instanceId().equals(pool.self())
         ? node.standing().position()
-        : new MemberProbe(node, pool.places()).of(PoolMembers.of(primary)).position();
+        : new MemberProbe(node, pool.places()).of(Members.of(primary)).position();
   }
 
   private static Row row(

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.role.candidates;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.role.steps.MemberProbe;
-import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
@@ -46,10 +46,10 @@ public final class FormerPrimaryCheck {
   private Optional<String> answering(List<RoleRecord> asked) {
     Map<Member, Standing> standings =
         new MemberProbe(node, List.of())
-            .all(asked.stream().map(doubt -> PoolMembers.of(doubt.owner())).toList());
+            .all(asked.stream().map(doubt -> Members.of(doubt.owner())).toList());
     for (RoleRecord doubt : asked) {
       Standing standing =
-          Optional.ofNullable(standings.get(PoolMembers.of(doubt.owner()))).orElseThrow();
+          Optional.ofNullable(standings.get(Members.of(doubt.owner()))).orElseThrow();
       if (standing.isPrimary() && !isOtherData(doubt, standing)) {
         return Optional.of(
             doubt.owner()

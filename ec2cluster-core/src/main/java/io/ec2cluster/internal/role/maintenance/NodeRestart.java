@@ -21,6 +21,7 @@ import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.schedule.Schedule;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;
@@ -31,7 +32,6 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
-import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
@@ -308,8 +308,7 @@ public final class NodeRestart {
   /** Fails when the primary is gone, because a takeover needs this node's lock. */
   private boolean await(String what, TimeLimit limit, BooleanSupplier condition, StepContext step)
       throws InterruptedException {
-    PrimaryLocation at = assignment.primary();
-    Member primary = new Member(at.instanceId(), at.address(), at.port());
+    Member primary = Members.of(assignment.primary());
     long heard = step.time().nanos();
     while (!condition.getAsBoolean()) {
       if (limit.isOver()) {

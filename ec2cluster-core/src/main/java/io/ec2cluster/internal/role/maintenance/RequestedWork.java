@@ -12,12 +12,12 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.Membership;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.shared.process.ExitText;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
@@ -98,7 +98,7 @@ public final class RequestedWork {
    */
   private static void noteLosses(
       OperationContext context, RoleEngine engine, RoleRecord record, Requests requests) {
-    Member primary = PoolMembers.of(record.owner());
+    Member primary = Members.of(record.owner());
     PrimarySlots slots = new PrimarySlots(context, engine, primary);
     Optional<MemberFacts> report;
     try {
@@ -150,7 +150,7 @@ public final class RequestedWork {
                             requests.ask(
                                 engine.id(),
                                 WorkRequest.Kind.HANDOVER,
-                                PoolMembers.of(record.owner()),
+                                Members.of(record.owner()),
                                 record.epoch(),
                                 to,
                                 step))))

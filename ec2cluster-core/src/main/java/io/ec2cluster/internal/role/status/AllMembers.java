@@ -7,6 +7,7 @@ import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.ReplicaPool;
@@ -113,7 +114,7 @@ final class AllMembers {
 
   private void collect() {
     record.ifPresent(
-        found -> known.put(found.owner().instanceId(), Optional.of(PoolMembers.of(found.owner()))));
+        found -> known.put(found.owner().instanceId(), Optional.of(Members.of(found.owner()))));
     for (RecordSet set : pool) {
       known.putIfAbsent(
           set.weighted().orElseThrow().setIdentifier(), PoolMembers.member(set, node.port()));
@@ -121,7 +122,7 @@ final class AllMembers {
     known.putIfAbsent(self, Optional.empty());
     Optional<Owner> former = record.flatMap(RoleRecord::former);
     former.ifPresent(
-        owner -> known.putIfAbsent(owner.instanceId(), Optional.of(PoolMembers.of(owner))));
+        owner -> known.putIfAbsent(owner.instanceId(), Optional.of(Members.of(owner))));
     enrolled().forEach(member -> known.putIfAbsent(member.instanceId(), Optional.of(member)));
     followers.forEach(follower -> known.putIfAbsent(follower.instanceId(), Optional.empty()));
     fetchStates(known.keySet());
@@ -181,7 +182,7 @@ final class AllMembers {
   private Map<Member, Standing> standings() {
     List<Member> certain =
         Stream.concat(
-                record.stream().map(found -> PoolMembers.of(found.owner())),
+                record.stream().map(found -> Members.of(found.owner())),
                 Stream.concat(
                         context.cloud().metadata().address().stream(),
                         ReplicaPool.of(pool, self).stream().flatMap(set -> set.target().stream()))
@@ -198,7 +199,7 @@ final class AllMembers {
   /** The replicas that the primary keeps something for and that are not connected. */
   private Set<String> absent(Map<Member, Standing> standings) {
     return record
-        .map(found -> PoolMembers.of(found.owner()))
+        .map(found -> Members.of(found.owner()))
         .filter(
             owner ->
                 owner.instanceId().equals(self)

@@ -12,10 +12,10 @@ import io.ec2cluster.internal.failover.TakeoverHistory.Entry;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.MemberCaveats;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.RefusedLogin;
 import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
@@ -177,7 +177,7 @@ public final class FailoverQuery {
         MemberCaveats.ask(
             node.get(),
             Stream.concat(
-                    Stream.of(PoolMembers.of(record.owner())),
+                    Stream.of(Members.of(record.owner())),
                     candidates.rows().stream()
                         .filter(FailoverCandidates.Row::alive)
                         .map(FailoverCandidates.Row::member))

@@ -5,9 +5,9 @@ import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.authority.RoleStorage;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.shared.Parallel;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.spi.EngineNode;
@@ -35,7 +35,7 @@ final class ServerFindings {
         members.stream().anyMatch(one -> one.owner() && one.answers().equals("denied"));
     List<HealthFinding> found = new ArrayList<>();
     if (record.isPresent() && (serves || refuses)) {
-      found.addAll(node.clusterFindings(PoolMembers.of(record.get().owner()), replicas(members)));
+      found.addAll(node.clusterFindings(Members.of(record.get().owner()), replicas(members)));
     }
     node.managedPooler()
         .map(pooler -> poolers(pooler, members, record.filter(any -> serves)))
@@ -74,7 +74,7 @@ final class ServerFindings {
     Optional<Member> destination =
         primary
             .filter(any -> RoleStorage.of(context).forwardsTo().isEmpty())
-            .map(record -> PoolMembers.of(record.owner()));
+            .map(record -> Members.of(record.owner()));
     return Interruptible.ask(
             () -> Parallel.flatMap(asked, one -> pooler.findings(one, destination)))
         .sorted(Comparator.comparing(Finding::found))

@@ -12,9 +12,9 @@ import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.Membership;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
@@ -269,7 +269,7 @@ public final class StatusQuery {
         members.stream().anyMatch(StatusQuery::isRunningOwner)
             ? view.record()
                 .filter(RolePhase::isPublished)
-                .flatMap(record -> node.followersOf(PoolMembers.of(record.owner())))
+                .flatMap(record -> node.followersOf(Members.of(record.owner())))
             : Optional.empty();
     // An outdated primary has lost its replicas to the published one.
     boolean published =

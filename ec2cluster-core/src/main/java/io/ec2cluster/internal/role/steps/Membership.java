@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -150,7 +151,7 @@ public final class Membership {
 
   private static Optional<Set<String>> followers(EngineNode node, RoleRecord record) {
     return RolePhase.isPublished(record)
-        ? node.followersOf(PoolMembers.of(record.owner()))
+        ? node.followersOf(Members.of(record.owner()))
         : Optional.empty();
   }
 
@@ -173,7 +174,7 @@ public final class Membership {
     int port = view.record().map(record -> record.owner().port()).orElse(0);
     Map<String, Member> members = new LinkedHashMap<>();
     Consumer<Member> add = member -> members.putIfAbsent(member.instanceId(), member);
-    view.record().map(record -> PoolMembers.of(record.owner())).ifPresent(add);
+    view.record().map(record -> Members.of(record.owner())).ifPresent(add);
     pool.forEach(set -> PoolMembers.member(set, port).ifPresent(add));
     try {
       context

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.steps;
 
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -31,7 +32,7 @@ public record PoolMembers(String self, List<Member> places, List<Member> pool) {
     LocalCandidate local = new LocalCandidate(context);
     Owner own = local.self(node);
     List<Member> places =
-        List.of(of(own), new Member(own.instanceId(), local.target(), own.port()));
+        List.of(Members.of(own), new Member(own.instanceId(), local.target(), own.port()));
     if (context.names().replica().isEmpty()) {
       return new PoolMembers(own.instanceId(), places, List.of());
     }
@@ -91,10 +92,5 @@ public record PoolMembers(String self, List<Member> places, List<Member> pool) {
   /** The member with this id. */
   public Optional<Member> find(String instanceId) {
     return pool.stream().filter(member -> member.instanceId().equals(instanceId)).findFirst();
-  }
-
-  /** The owner of a record as a member. */
-  public static Member of(Owner owner) {
-    return new Member(owner.instanceId(), owner.address(), owner.port());
   }
 }

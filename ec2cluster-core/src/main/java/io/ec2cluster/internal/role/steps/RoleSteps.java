@@ -19,6 +19,7 @@ import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.internal.shared.CommandText;
 import io.ec2cluster.internal.shared.Nonces;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.shared.state.StartPermit;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Leader;
@@ -47,6 +48,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -424,32 +426,26 @@ public final class RoleSteps {
    * and tell the user the node's role.
    */
   public void end(Plan.Builder plan) {
+    end(plan, this::summary);
+  }
+
+  private void end(Plan.Builder plan, Function<Assignment, String> conclusion) {
     presence.reportAtEndOf(plan);
     if (context.settings().failover() == FailoverPolicy.AUTOMATIC) {
       // Each write of the role record disarms failover, until the agent has noticed it.
       plan.finalizer("wake the agent", step -> AgentClient.own(context, engine).wake());
     }
-    context.conclude(() -> assignment.get().map(this::summary));
+    context.conclude(() -> assignment.get().map(conclusion));
   }
 
   /** The same for a handover, after which people look for the new primary. */
   public void endHandover(Plan.Builder plan) {
-    end(plan);
-    context.conclude(
-        () ->
-            assignment
-                .get()
-                .map(given -> given.role() == Role.PRIMARY ? summary(given) : succession(given)));
+    end(plan, given -> given.role() == Role.PRIMARY ? summary(given) : succession(given));
   }
 
   private String succession(Assignment given) {
     return "%s is the primary now, and %s is its replica"
-        .formatted(primaryOf(given), context.cloud().metadata().instanceId());
-  }
-
-  private static Member primaryOf(Assignment given) {
-    PrimaryLocation primary = given.primary();
-    return new Member(primary.instanceId(), primary.address(), primary.port());
+        .formatted(Members.of(given.primary()), context.cloud().metadata().instanceId());
   }
 
   /** The last line of a command that gave this node a role: who is what now, and how to connect. */
@@ -458,7 +454,7 @@ public final class RoleSteps {
     String role =
         given.role() == Role.PRIMARY
             ? "the primary of %s (%s)".formatted(context.cluster(), context.names().primary())
-            : "a replica of " + primaryOf(given);
+            : "a replica of " + Members.of(given.primary());
     List<String> client = node.client();
     return self + " is " + role + (client.isEmpty() ? "" : "; connect: " + CommandText.of(client));
   }

@@ -19,6 +19,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.Durations;
 import io.ec2cluster.internal.shared.Warnings;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
@@ -171,7 +172,7 @@ public final class HandoverPlan {
             .instanceId()
             .equals(candidate.self().instanceId())) {
       plan.steps(node.stop());
-      awaitTaken(plan, () -> PoolMembers.of(record.owner()), Optional.empty());
+      awaitTaken(plan, () -> Members.of(record.owner()), Optional.empty());
     } else if (isTaken(view) && candidate.data().madeFor().equals(Optional.of(Role.PRIMARY))) {
       recordOutcome(view, record);
       plan.steps(node.stop());

@@ -14,6 +14,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.DaemonThreads;
 import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.internal.shared.QueryString;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Candidate;
@@ -244,8 +245,7 @@ public final class PoolerPause {
                 .check(step -> file.find().isPresent() ? Check.State.NEEDED : Check.State.DONE)
                 .action(
                     step -> {
-                      PrimaryLocation at = primary.get();
-                      end(Optional.of(new Member(at.instanceId(), at.address(), at.port())), step);
+                      end(Optional.of(Members.of(primary.get())), step);
                     }))
         : List.of();
   }
@@ -268,7 +268,7 @@ public final class PoolerPause {
                 .record()
                 .filter(RolePhase::isPublished)
                 .filter(record -> !record.isOwnedBy(context.cloud().metadata().instanceId()))
-                .map(record -> PoolMembers.of(record.owner()));
+                .map(record -> Members.of(record.owner()));
       }
     } catch (EnvironmentException unknown) {
       step.progress("the primary is not known: " + unknown.getMessage());

@@ -6,8 +6,8 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.Role;
@@ -126,7 +126,7 @@ public final class PromotePlan {
   private boolean isAsked(RoleView view) {
     return offer.isInvited(view)
         && view.record().isPresent()
-        && node.standingOf(PoolMembers.of(view.record().get().owner())).isPrimary();
+        && node.standingOf(Members.of(view.record().get().owner())).isPrimary();
   }
 
   private Optional<Step> awaitOffer(RoleView view) {

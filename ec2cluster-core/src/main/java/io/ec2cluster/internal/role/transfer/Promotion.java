@@ -23,6 +23,7 @@ import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.PromoteOptions;
@@ -557,7 +558,7 @@ public final class Promotion {
         .map(found -> found.verdict().next())
         .filter(RolePhase::followsOffer)
         .flatMap(RoleRecord::previous)
-        .map(old -> PoolMembers.of(old.owner()));
+        .map(old -> Members.of(old.owner()));
   }
 
   private void report(Event event) {

@@ -10,9 +10,9 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LossWarnings;
-import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Warnings;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -89,7 +89,7 @@ public final class RemoteHandoverPlan {
       plan.step(calling(context, command, record, options));
       return;
     }
-    OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
+    OtherNode primary = OtherNode.of(context, Members.of(record.owner()));
     Duration timeout = timeout(context, options);
     RemoteCall call =
         new RemoteCall(
@@ -149,7 +149,7 @@ public final class RemoteHandoverPlan {
   /** The step of a handover in which this machine has no part. */
   private static Step calling(
       OperationContext context, NodeCommand command, RoleRecord record, HandoverOptions options) {
-    OtherNode primary = OtherNode.of(context, PoolMembers.of(record.owner()));
+    OtherNode primary = OtherNode.of(context, Members.of(record.owner()));
     List<String> words = command.arguments(handover(options.to()));
     context.conclude(
         () ->
@@ -172,7 +172,7 @@ public final class RemoteHandoverPlan {
   /** Passes on the warnings of a dry run on the primary. Its failure stops nothing. */
   private static void noteLosses(
       OperationContext context, NodeCommand command, RoleRecord record, Optional<String> to) {
-    Member owner = PoolMembers.of(record.owner());
+    Member owner = Members.of(record.owner());
     OtherNode primary = OtherNode.of(context, owner);
     List<String> words = new ArrayList<>(command.arguments(handover(to)));
     words.addAll(List.of("--dry-run", "--output", "json"));

@@ -4,6 +4,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.spi.EngineNode;
@@ -67,7 +68,7 @@ public final class RemotePromotePlan {
         .observe()
         .record()
         .filter(record -> record.isOwnedBy(chosen))
-        .map(record -> PoolMembers.of(record.owner()));
+        .map(record -> Members.of(record.owner()));
   }
 
   private static List<String> arguments(PromoteOptions options) {

@@ -4,6 +4,7 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -158,6 +159,6 @@ final class RepointReplicas {
   }
 
   private Optional<Set<String>> connected(PrimaryLocation primary) {
-    return node.followersOf(new Member(primary.instanceId(), primary.address(), primary.port()));
+    return node.followersOf(Members.of(primary));
   }
 }

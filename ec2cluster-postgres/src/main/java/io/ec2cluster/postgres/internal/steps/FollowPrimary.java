@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.steps;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
@@ -20,7 +21,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.DivergedException;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
@@ -121,9 +121,7 @@ public final class FollowPrimary {
         || (!mayBeCached(primary) && sender.equals(plan.safeName(assignment.get())))) {
       return false;
     }
-    Optional<Set<String>> connected =
-        new ConnectedReplicas(server)
-            .of(new Member(primary.instanceId(), primary.address(), primary.port()));
+    Optional<Set<String>> connected = new ConnectedReplicas(server).of(Members.of(primary));
     return connected.isPresent() && !connected.get().contains(server.instanceId());
   }
 
@@ -204,9 +202,7 @@ public final class FollowPrimary {
   /** Without it the standby would be waited for in vain, while this node's lock is held. */
   private void requireLog() throws InterruptedException {
     PrimaryLocation primary = assignment.get().primary();
-    Optional<String> removed =
-        new MissingWalCheck(server)
-            .proof(new Member(primary.instanceId(), primary.address(), primary.port()));
+    Optional<String> removed = new MissingWalCheck(server).proof(Members.of(primary));
     if (removed.isPresent()) {
       throw new RefusedException(
           removed.get() + ": 'ec2cluster rejoin --reclone' here makes a fresh copy");

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.data.BaseBackup;
@@ -95,8 +96,7 @@ public final class ReplicaPreparation {
   }
 
   private boolean isPrimarySilent() {
-    PrimaryLocation primary = assignment.get().primary();
-    Member member = new Member(primary.instanceId(), primary.address(), primary.port());
+    Member member = Members.of(assignment.get().primary());
     return new ReplicationStatusReader(server).of(member).answer() == Standing.Answer.NO;
   }
 

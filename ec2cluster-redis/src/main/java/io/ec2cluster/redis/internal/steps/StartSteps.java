@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
@@ -14,7 +15,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EmptyReturn;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -110,9 +110,7 @@ public final class StartSteps {
 
   /** Whether a primary answers, if only with a refusal. */
   static boolean isAlive(Server server, PrimaryLocation primary) {
-    return server
-        .reply(new Member(primary.instanceId(), primary.address(), primary.port()))
-        .isAlive();
+    return server.reply(Members.of(primary)).isAlive();
   }
 
   /** Checked before every start: replicas give up their data for whatever their primary has. */

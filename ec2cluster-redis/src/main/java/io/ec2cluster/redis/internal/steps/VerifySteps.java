@@ -3,6 +3,7 @@ package io.ec2cluster.redis.internal.steps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.LogTail;
+import io.ec2cluster.internal.shared.engine.Members;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
@@ -16,7 +17,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -189,8 +189,7 @@ public final class VerifySteps {
     if (now - primaryAnswered < timeout / 2) {
       return;
     }
-    PrimaryLocation at = assignment.get().primary();
-    Member primary = new Member(at.instanceId(), at.address(), at.port());
+    Member primary = Members.of(assignment.get().primary());
     if (server.reply(primary).isAlive()) {
       primaryAnswered = now;
     } else if (now - primaryAnswered >= timeout) {
