@@ -35,6 +35,7 @@ class ConfigCheckTest {
       - work_mem=64MB                       | work_mem: 64MB
       log_line_prefix = '%m: #%p '  # x     | log_line_prefix: '%m: #%p '
       search_path = '"$user", public'       | search_path: '"$user", public'
+      cluster_name = 'it\\'s a\\\\b' # x       | cluster_name: 'it''s a\\b'
       max_connections 200                   | max_connections: 200
       shared_buffers: {DBInstanceClassMemory/32768}         | shared_buffers: 25%
       effective_cache_size: "{DBInstanceClassMemory/16384}" | effective_cache_size: 50%

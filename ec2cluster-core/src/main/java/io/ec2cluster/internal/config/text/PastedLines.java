@@ -17,7 +17,8 @@ final class PastedLines {
   private static final Pattern SECTION =
       Pattern.compile("\\s*+([\\w-]++):\\s*+(?:[|>]-?)?\\s*+(?:#.*+)?");
   private static final Pattern QUOTED =
-      Pattern.compile("((?:'[^']*+')++|\"[^\"]*+\")\\s*+(?:#.*+)?");
+      Pattern.compile("((?:'(?:[^'\\\\]++|\\\\.)*+')++|\"[^\"]*+\")\\s*+(?:#.*+)?");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(['\\\\])");
   private static final Pattern PLAIN = Pattern.compile("-?[\\w/][\\w ./%,-]*+");
 
   /** Settings whose values may hold a password, beside those that {@link SecretNames} knows. */
@@ -92,7 +93,11 @@ final class PastedLines {
   private static String yaml(String written) {
     Matcher quoted = QUOTED.matcher(written);
     if (quoted.matches()) {
-      return quoted.group(1);
+      String text = quoted.group(1);
+      // Documentation, "Parameter Interaction via the Configuration File": \' stands for ''.
+      return text.startsWith("'")
+          ? ESCAPE.matcher(text).replaceAll(sign -> sign.group(1).equals("'") ? "''" : "$1")
+          : text;
     }
     int comment = written.indexOf('#');
     String value = (comment < 0 ? written : written.substring(0, comment)).strip();
