@@ -79,7 +79,7 @@ record ConfigCommand(Core core) {
             key ->
                 "\nonly the server can check "
                     + key
-                    + ": on a node, run 'ec2cluster reload --dry-run'");
+                    + ": run 'ec2cluster reload --dry-run' on a member, or 'ec2cluster init --dry-run' on a new node");
   }
 
   /** Shows the values in force, with secrets hidden. */

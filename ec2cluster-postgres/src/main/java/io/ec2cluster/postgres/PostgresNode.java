@@ -35,6 +35,7 @@ import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
+import io.ec2cluster.postgres.internal.server.SettingsValidator;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
 import io.ec2cluster.postgres.internal.steps.Promotion;
@@ -226,6 +227,9 @@ final class PostgresNode implements EngineNode {
     if (!inUse.keepsWorking()) {
       new HbaBlock(server.get()).require();
       BuiltInPooler.require(server.get());
+    }
+    if (inUse.isFirstTrial()) {
+      SettingsValidator.requireOfNewNode(server.get());
     }
     return role == Role.PRIMARY
         ? Interruptible.ask(() -> preparePrimary(assignment))

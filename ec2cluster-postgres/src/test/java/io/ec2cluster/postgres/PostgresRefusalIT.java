@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init refuses, and what it leaves behind when something fails. */
@@ -216,15 +217,28 @@ class PostgresRefusalIT {
     Files.delete(lock);
   }
 
+  @ParameterizedTest
+  @CsvSource({"shared_buffers, much", "shared_bufers, 1GB"})
+  void aNewNodeRefusesAMistypedSettingBeforeItClaimsOrMakesAnything(String name, String value) {
+    Node node = cluster.node(11, settings -> settings.settings(Map.of(name, value)));
+
+    Report refused = cluster.init(node);
+
+    assertThat(refused.outcome().exitCode()).isEqualTo(2);
+    assertThat(refused.message()).contains('"' + name + '"', "Correct postgres.settings");
+    assertThat(node.data().resolve("PG_VERSION")).doesNotExist();
+    assertThat(cluster.init(cluster.node(12)).outcome()).isEqualTo(Outcome.DONE);
+  }
+
   @Test
   void brokenSettingFailsTheStartWithTheServersMessage() {
     Node primary =
-        cluster.node(11, settings -> settings.settings(Map.of("shared_buffers", "much")));
+        cluster.node(11, settings -> settings.settings(Map.of("shared_preload_libraries", "gone")));
 
     RunResult failed = cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary));
 
     assertThat(failed.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
-    assertThat(failed.message()).contains("invalid value for parameter \"shared_buffers\"");
+    assertThat(failed.message()).contains("could not access file \"gone\"");
     assertThat(cluster.engine(primary).probe().running()).isEqualTo(Probe.Running.NO);
   }
 

@@ -24,6 +24,7 @@ import io.ec2cluster.redis.internal.server.PersistenceFiles;
 import io.ec2cluster.redis.internal.server.ReplicaClients;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
+import io.ec2cluster.redis.internal.server.SettingsValidator;
 import io.ec2cluster.redis.internal.steps.FollowPrimary;
 import io.ec2cluster.redis.internal.steps.KeepData;
 import io.ec2cluster.redis.internal.steps.Promotion;
@@ -183,6 +184,9 @@ final class RedisNode implements EngineNode {
   @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
     new SettingsTrial(server.get()).beginUnlessEmergency();
+    if (server.get().inUse().isFirstTrial()) {
+      SettingsValidator.requireOfNewNode(server.get());
+    }
     return new RolePreparation(server.get(), assignment).steps(role);
   }
 

@@ -64,6 +64,15 @@ class ChangedSettingsIT {
   }
 
   @Test
+  void aNewNodeRefusesAMistypedSettingBeforeItClaimsTheRole() {
+    Report refused = expect(cluster.init(with(first, Map.of("maxclients", "many"))), 2);
+
+    assertThat(refused.message()).contains("maxclients", "Correct redis.settings");
+    expect(cluster.init(second), 0);
+    assertThat(cluster.ask(second, "SET", "a", "1")).isEqualTo("OK");
+  }
+
+  @Test
   @Tag("full")
   void initTakesBackWhatFails() {
     cluster.start(first);

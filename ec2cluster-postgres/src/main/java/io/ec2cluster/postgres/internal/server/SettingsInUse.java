@@ -98,6 +98,11 @@ public final class SettingsInUse {
     return source == Source.WORKING && working().isPresent();
   }
 
+  /** Whether no settings have worked here yet, so that a failed start has none to go back to. */
+  public boolean isFirstTrial() {
+    return working().isEmpty();
+  }
+
   /** The settings of both roles that the configuration asks for. */
   public Map<String, String> configured() {
     Map<String, String> values = server.serverSettings().of(server.config().userValues());

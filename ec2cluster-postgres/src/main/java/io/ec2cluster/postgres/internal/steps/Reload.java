@@ -15,7 +15,6 @@ import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
-import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
@@ -29,12 +28,12 @@ import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
+import io.ec2cluster.postgres.internal.server.SettingsValidator;
 import io.ec2cluster.postgres.internal.server.SharedSettings;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
-import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.PrimaryLocation;
@@ -132,35 +131,9 @@ public final class Reload implements Maintenance {
   public void checkValues() throws InterruptedException {
     BuiltInPooler.require(server);
     new Certificates(server).requireUsable();
-    trySettings();
+    SettingsValidator.require(server);
     new Extensions(server).requireInstalled();
     new UsersAndDatabases(server).requireOwners();
-  }
-
-  /** With -C the server reads its files, prints one setting and ends; it may run meanwhile. */
-  private void trySettings() throws InterruptedException {
-    // The agent tries a changed file at the same time as the command.
-    String own = Long.toHexString(server.context().random().nextLong());
-    Path trial = server.layout().configDirectory().resolve("ec2cluster.trial-" + own);
-    // The user's files without ours, whose old values may be the ones that are corrected now.
-    StringBuilder text = new StringBuilder();
-    Map<String, String> values = new LinkedHashMap<>(server.config().userValues());
-    values.putAll(server.inUse().configured());
-    values.forEach((name, value) -> text.append(ConfFile.line(name, value)));
-    server.files().write(trial, text.toString());
-    try {
-      List<String> arguments =
-          List.of("-C", "port", "-D", server.data().path().toString(), "--config-file=" + trial);
-      CommandResult result =
-          server.programs().run(server.programs().command("postgres", arguments));
-      if (!result.succeeded()) {
-        throw new UsageException(
-            "the server would refuse its settings: %s. Correct postgres.settings or %s; nothing was changed"
-                .formatted(result.lastWords(4), server.layout().postgresqlConf()));
-      }
-    } finally {
-      OwnedFiles.deleteTree(trial);
-    }
   }
 
   /** A replica must not give up a connection that works for one that the primary refuses. */

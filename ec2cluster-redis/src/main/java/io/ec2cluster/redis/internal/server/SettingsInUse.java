@@ -83,6 +83,11 @@ public final class SettingsInUse {
     return kept().isPresent();
   }
 
+  /** Whether no settings have worked here yet, so that a failed start has none to go back to. */
+  public boolean isFirstTrial() {
+    return working().isEmpty();
+  }
+
   /** The settings of both roles that are in use. */
   Map<String, String> values() {
     Map<String, String> configured = server.serverSettings().configured();
