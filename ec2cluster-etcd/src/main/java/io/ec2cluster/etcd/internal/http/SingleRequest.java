@@ -53,25 +53,30 @@ public final class SingleRequest implements Closeable {
    */
   public static SingleRequest send(HttpRequest request, byte[] content, Optional<SSLContext> tls)
       throws IOException {
+    Socket link = connect(request, tls);
+    try {
+      link.getOutputStream().write(Bytes.concat(head(request, content.length, "close"), content));
+      return new SingleRequest(link);
+    } catch (IOException | RuntimeException failure) {
+      link.close();
+      throw failure;
+    }
+  }
+
+  static Socket connect(HttpRequest request, Optional<SSLContext> tls) throws IOException {
     URI url = request.uri();
     boolean secure = "https".equals(url.getScheme());
     int usualPort = secure ? 443 : 80;
     int port = url.getPort() < 0 ? usualPort : url.getPort();
     Socket socket = SocketChannel.open().socket();
-    boolean sent = false;
     try {
       socket.connect(new InetSocketAddress(url.getHost(), port), CONNECT_TIMEOUT_MILLIS);
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(Math.toIntExact(request.timeout().orElseThrow().toMillis()));
-      Socket link = secure ? secured(socket, url.getHost(), port, tls) : socket;
-      link.getOutputStream().write(Bytes.concat(head(request, content.length), content));
-      SingleRequest answered = new SingleRequest(link);
-      sent = true;
-      return answered;
-    } finally {
-      if (!sent) {
-        socket.close();
-      }
+      return secure ? secured(socket, url.getHost(), port, tls) : socket;
+    } catch (IOException | RuntimeException failure) {
+      socket.close();
+      throw failure;
     }
   }
 
@@ -89,7 +94,7 @@ public final class SingleRequest implements Closeable {
     return socket;
   }
 
-  private static byte[] head(HttpRequest request, int length) {
+  static byte[] head(HttpRequest request, int length, String connection) {
     StringBuilder head = new StringBuilder();
     head.append(request.method()).append(' ').append(request.uri().getRawPath());
     head.append(" HTTP/1.0\r\nHost: ").append(request.uri().getRawAuthority());
@@ -98,11 +103,12 @@ public final class SingleRequest implements Closeable {
         .map()
         .forEach(
             (name, values) -> values.forEach(value -> head.append("\r\n" + name + ": " + value)));
+    head.append("\r\nConnection: ").append(connection);
     head.append("\r\nContent-Length: ").append(length).append("\r\n\r\n");
     return head.toString().getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private static int readHead(InputStream answer) throws IOException {
+  static int readHead(InputStream answer) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n", head.length() - 4) < 0 && head.length() < LONGEST_HEAD) {
       int next = answer.read();

@@ -4,6 +4,7 @@ import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.http.RepeatedPost;
 import io.ec2cluster.etcd.internal.http.SingleRequest;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
@@ -169,14 +170,18 @@ public final class RaftRelay implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Each message follows its length. Raft copes with those that are lost. */
+  /**
+   * Each message follows its length. Raft copes with those that are lost, but not with a growing
+   * delay. A TLS handshake for each would cause that on a busy machine.
+   */
   private void relay(SingleRequest stream, Sender sender) {
     HttpRequest post =
         sender
             .request(node.self().peerUrl() + "/raft")
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
-    try (stream) {
+    try (stream;
+        RepeatedPost own = new RepeatedPost(post, tls.get())) {
       while (true) {
         long length = stream.body().readLong();
         if (length < 0 || length > LARGEST_MESSAGE) {
@@ -185,7 +190,7 @@ public final class RaftRelay implements AutoCloseable {
         byte[] message = new byte[(int) length];
         stream.body().readFully(message);
         if (!Arrays.equals(Arrays.copyOf(message, LINK_HEARTBEAT.length), LINK_HEARTBEAT)) {
-          SingleRequest.send(post, message, tls.get()).close();
+          own.send(message);
         }
       }
     } catch (IOException ended) {
