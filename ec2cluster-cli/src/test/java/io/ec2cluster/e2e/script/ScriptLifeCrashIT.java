@@ -335,6 +335,8 @@ class ScriptLifeCrashIT {
       }
     }
     all.keySet().removeIf(UNCHANGED.asMatchPredicate());
+    // A replica notes whom it saw in the pool at its last check, so a second run sees others.
+    all.keySet().removeIf(file -> file.endsWith(".peers"));
     return all;
   }
 }
