@@ -115,6 +115,15 @@ final class LoopbackPooler implements AutoCloseable {
         "psql", "writer", "writer", "-Xc", "SELECT pg_sleep(" + seconds + ")", "postgres");
   }
 
+  /** Opens a transaction, which ends when the client's input is closed. */
+  Process begin() throws IOException {
+    Process client =
+        client("psql", "writer", "writer", "-Xc", "BEGIN", "-f-", "-c", "END", "postgres");
+    Eventually.holds(
+        () -> assertThat(folder.resolve("writer-psql.log")).content().contains("BEGIN"));
+    return client;
+  }
+
   /** Starts pgbench. */
   Process load() throws IOException {
     return client(

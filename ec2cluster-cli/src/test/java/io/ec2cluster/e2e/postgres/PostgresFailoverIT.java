@@ -300,20 +300,24 @@ class PostgresFailoverIT {
 
   @Test
   @Tag("full")
-  void aPrimaryWhoseSettingIsTakenBackIsLeftAlone() throws IOException {
+  void aPrimaryWhoseSettingIsTakenBackIsLeftAlone() throws IOException, InterruptedException {
+    // The next agent has to start within the write lease, also on a busy machine.
+    Duration lease = Duration.ofSeconds(40);
+    use(
+        BackEnd.local()
+            .failingOver(agentPort)
+            .with("", "failover-after: " + lease.toSeconds() + "s"));
     startCluster();
     Eventually.holds(() -> assertThat(nodes.zoneFile()).content().contains("\"token="));
     agent(first).destroyForcibly();
+    long over = System.nanoTime() + lease.plus(THAW).toNanos();
     Path settings = first.folder().resolve("config.yaml");
     Files.writeString(
         settings, Files.readString(settings).replace("failover: automatic", "failover: off"));
 
     startAgent(first);
 
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (nodes.zone().contains("\"token=") && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-    }
+    TimeUnit.NANOSECONDS.sleep(over - System.nanoTime());
     assertThat(nodes.zone()).contains("\"owner=i-11\"").doesNotContain("\"token=");
     assertThat(nodes.isPrimary(first)).isTrue();
   }

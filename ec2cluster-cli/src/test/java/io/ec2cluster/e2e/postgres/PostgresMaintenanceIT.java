@@ -259,9 +259,10 @@ class PostgresMaintenanceIT {
     startCluster();
     LoopbackPooler pooler = poolers.get(0);
     Process load = pooler.load();
-    Process slow = pooler.sleep(15);
+    Process slow = pooler.begin();
     assertThat(nodes.run(first, "handover").expect(4).text("message")).contains("drain-timeout");
     assertThat(poolers).noneMatch(LoopbackPooler::isPaused);
+    slow.getOutputStream().close();
     assertThat(slow.waitFor()).isZero();
 
     ToolRun interrupted = nodes.start(first, "restart").awaitOutput("stopping with");
@@ -279,10 +280,11 @@ class PostgresMaintenanceIT {
     agent(first).awaitOutput("the agent resumes the clients");
 
     // The command waits for this transaction, and is frozen meanwhile.
-    Process busy = pooler.sleep(15);
+    Process busy = pooler.begin();
     ToolRun frozen = handoverInItsOwnProcess();
     Eventually.holds(() -> assertThat(poolers.get(1).isPaused()).isTrue());
     Signals.freeze(frozen.process().toHandle());
+    busy.getOutputStream().close();
     poolers.forEach(one -> one.awaitServing(first));
     Signals.send("CONT", frozen.process().toHandle());
     assertThat(frozen.await().exitCode()).isNotZero();
