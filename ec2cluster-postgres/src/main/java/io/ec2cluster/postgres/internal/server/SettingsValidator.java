@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Lets the server's program read settings. With -C it reads its file, prints one setting and ends,
- * before it looks into the data directory (source, {@code PostmasterMain}). So a server may run
+ * before it checks the data directory (source, {@code PostmasterMain}). So a server may run
  * meanwhile, and there need not be any data.
  */
 public final class SettingsValidator {
@@ -24,11 +24,11 @@ public final class SettingsValidator {
     Map<String, String> values = new LinkedHashMap<>(server.config().userValues());
     values.putAll(server.inUse().configured());
     String places = "postgres.settings or " + server.layout().postgresqlConf();
-    require(server, values, server.layout().configDirectory(), places);
+    require(server, values, server.layout().configDirectory(), server.data().path(), places);
   }
 
   private static void require(
-      Server server, Map<String, String> values, Path folder, String places) {
+      Server server, Map<String, String> values, Path folder, Path data, String places) {
     // The agent tries a changed file at the same time as the command.
     Path trial = server.files().sibling(folder.resolve("ec2cluster"), "trial");
     StringBuilder text = new StringBuilder();
@@ -36,7 +36,7 @@ public final class SettingsValidator {
     server.files().write(trial, text.toString());
     try {
       List<String> arguments =
-          List.of("-C", "port", "-D", folder.toString(), "--config-file=" + trial);
+          List.of("-C", "port", "-D", data.toString(), "--config-file=" + trial);
       CommandResult result =
           Interruptible.ask(
               () -> server.programs().run(server.programs().command("postgres", arguments)));
@@ -53,8 +53,9 @@ public final class SettingsValidator {
   /** The same for a new node, whose directories may not exist yet. */
   public static void requireOfNewNode(Server server) {
     if (server.settings().manage() && !server.settings().settings().isEmpty()) {
-      // Not java.io.tmpdir, which may be a directory that the server's user cannot enter.
-      require(server, server.sizedSettings(), Path.of("/tmp"), "postgres.settings");
+      // Not java.io.tmpdir, which may be a directory that the server's user cannot enter. The
+      // program reads postgresql.auto.conf of its data directory, so nobody may write to that one.
+      require(server, server.sizedSettings(), Path.of("/tmp"), Path.of("/"), "postgres.settings");
     }
   }
 }
