@@ -8,7 +8,7 @@ import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Backoff;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.view.PrimaryTracker;
 import io.ec2cluster.internal.view.ProblemLog;
 import io.ec2cluster.role.RoleRecord;

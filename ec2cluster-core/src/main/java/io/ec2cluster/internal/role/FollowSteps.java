@@ -6,7 +6,7 @@ import io.ec2cluster.internal.role.steps.EnginePresence;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;

@@ -17,7 +17,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.shared.Durations;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Dissolution;
 import io.ec2cluster.role.Leader;

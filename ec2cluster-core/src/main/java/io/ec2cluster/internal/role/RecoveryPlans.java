@@ -11,7 +11,7 @@ import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.transfer.Promotion;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;

@@ -17,7 +17,7 @@ import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.StopNote;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.shared.DaemonThreads;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.ClusterAddress;

@@ -4,7 +4,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.spi.ManagedPooler;
 import java.time.Duration;
 import java.util.Optional;

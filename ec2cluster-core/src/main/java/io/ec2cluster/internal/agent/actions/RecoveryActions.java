@@ -16,7 +16,7 @@ import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;

@@ -19,7 +19,7 @@ import io.ec2cluster.internal.role.maintenance.MemberFacts;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.TimeLimiter;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;

@@ -18,7 +18,7 @@ import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.TimeLimiter;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Candidate;

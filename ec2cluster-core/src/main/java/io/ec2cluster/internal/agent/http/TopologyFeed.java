@@ -6,7 +6,7 @@ import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.nio.charset.StandardCharsets;

@@ -13,7 +13,7 @@ import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.disk.Volume;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;

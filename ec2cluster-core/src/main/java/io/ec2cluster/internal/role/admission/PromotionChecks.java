@@ -5,7 +5,7 @@ import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.InstanceState;

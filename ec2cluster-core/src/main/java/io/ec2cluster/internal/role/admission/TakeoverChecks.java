@@ -3,7 +3,7 @@ package io.ec2cluster.internal.role.admission;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TakeoverPriority;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Previous;

@@ -6,7 +6,7 @@ import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.shared.Sizes;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;

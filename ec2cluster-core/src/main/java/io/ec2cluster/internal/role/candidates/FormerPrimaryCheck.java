@@ -2,7 +2,7 @@ package io.ec2cluster.internal.role.candidates;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.role.steps.MemberProbe;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;

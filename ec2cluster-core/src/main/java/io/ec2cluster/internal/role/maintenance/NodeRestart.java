@@ -21,7 +21,7 @@ import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.schedule.Schedule;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;

@@ -17,7 +17,7 @@ import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.process.ExitText;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;

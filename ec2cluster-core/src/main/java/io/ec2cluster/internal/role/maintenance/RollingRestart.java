@@ -12,7 +12,7 @@ import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.QueryString;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;

@@ -7,7 +7,7 @@ import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.ReplicaPool;

@@ -15,7 +15,7 @@ import io.ec2cluster.internal.role.steps.MemberCaveats;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.RefusedLogin;
 import io.ec2cluster.internal.shared.Sizes;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;

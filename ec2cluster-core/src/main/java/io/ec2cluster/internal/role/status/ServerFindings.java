@@ -7,7 +7,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
 import io.ec2cluster.internal.shared.Parallel;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.spi.EngineNode;

@@ -14,7 +14,7 @@ import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;

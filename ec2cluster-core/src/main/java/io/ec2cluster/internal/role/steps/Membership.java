@@ -6,7 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.role.steps;
 
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;

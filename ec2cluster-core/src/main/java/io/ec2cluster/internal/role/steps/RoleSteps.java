@@ -19,7 +19,7 @@ import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.internal.shared.CommandText;
 import io.ec2cluster.internal.shared.Nonces;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.state.StartPermit;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Leader;

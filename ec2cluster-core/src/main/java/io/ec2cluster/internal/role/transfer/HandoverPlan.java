@@ -19,7 +19,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.Durations;
 import io.ec2cluster.internal.shared.Warnings;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;

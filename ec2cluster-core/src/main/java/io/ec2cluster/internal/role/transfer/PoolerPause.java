@@ -14,7 +14,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.DaemonThreads;
 import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.internal.shared.QueryString;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Candidate;

@@ -7,7 +7,7 @@ import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.shared.Durations;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.Role;

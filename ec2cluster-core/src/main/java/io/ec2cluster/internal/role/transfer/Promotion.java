@@ -23,7 +23,7 @@ import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.PromoteOptions;

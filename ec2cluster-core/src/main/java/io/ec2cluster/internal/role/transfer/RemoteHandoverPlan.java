@@ -12,7 +12,7 @@ import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Warnings;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;

@@ -4,7 +4,7 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.steps;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.internal.shared.engine.Members;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;

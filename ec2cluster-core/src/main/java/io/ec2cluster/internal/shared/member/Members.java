@@ -1,4 +1,4 @@
-package io.ec2cluster.internal.shared.engine;
+package io.ec2cluster.internal.shared.member;
 
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.spi.Member;
