@@ -70,7 +70,7 @@ class InterruptedPromotionIT {
         Await.until(
             () ->
                 assertThat(second.run("journalctl -u ec2cluster-agent"))
-                    .contains("It stays a replica"));
+                    .contains("It steps back"));
 
         first.boot();
 
