@@ -326,7 +326,7 @@ class ShownCommandsIT {
 
       int agentPort = LoopbackPorts.free();
       for (RedisNodes.Node node : List.of(first, second)) {
-        ToolRun unused = nodes.start(nodes.failingOver(node, agentPort), "agent");
+        nodes.start(nodes.failingOver(node, agentPort), "agent").awaitOutput("runs as");
       }
       nodes.awaitSuccess(first, "failover");
       one.type(STARTING, "sudo ec2cluster failover");
