@@ -69,8 +69,7 @@ class InterruptedPromotionIT {
         crashBeforePublishing(second);
         Await.until(
             () ->
-                assertThat(second.run("journalctl -u ec2cluster-agent"))
-                    .contains("It steps back"));
+                assertThat(second.run("journalctl -u ec2cluster-agent")).contains("It steps back"));
 
         first.boot();
 
