@@ -60,10 +60,19 @@ final class RoleRules {
       return ownClaim(view, record, now);
     }
     if (record.everPublished()) {
+      boolean displaced =
+          record
+              .previous()
+              .filter(old -> old.owner().instanceId().equals(candidate.self().instanceId()))
+              .isPresent();
       return new Wait(
           record.owner()
               + " is becoming the primary, and is not in DNS yet; if it is gone,"
-              + " run 'ec2cluster promote' on the most advanced replica");
+              + " run 'ec2cluster promote' on the most advanced replica"
+              + (displaced
+                  ? ". If that is refused because this node still runs as the primary,"
+                      + " run 'ec2cluster lease release --force' and 'ec2cluster init' here"
+                  : ""));
     }
     Optional<String> doubt = doubtOfDeath(record);
     if (doubt.isPresent()) {

@@ -241,6 +241,20 @@ class RoleRulesTest {
     }
 
     @Test
+    void onlyTheDisplacedPrimaryIsToldHowToEndTheClaim() {
+      RoleView takeover =
+          view(
+              record(RoleState.CLAIMED, true)
+                  .change()
+                  .previous(Optional.of(new Previous(owner(2), 3, RoleState.PUBLISHED)))
+                  .build());
+
+      waits(takeover, candidate(2, PRIMARY_DATA), NOT_ASKED, "lease release --force");
+      assertThat(evaluate(takeover, candidate(3, REPLICA_DATA), NOT_ASKED).reason())
+          .doesNotContain("lease release");
+    }
+
+    @Test
     void replicaDataDoesNotTakeOver() {
       waits(claimed, candidate(2, REPLICA_DATA), DEAD, "never founds");
     }

@@ -31,6 +31,11 @@ class LifeSimulationTest {
   }
 
   @Test
+  void aPrimaryThatIsBackEndsTheClaimOfANodeWithoutData(TestReporter reporter) {
+    run(20267225, 1, reporter);
+  }
+
+  @Test
   @Tag("ci")
   @Tag("full")
   void sameSeedGivesTheSameTrace() {

@@ -78,8 +78,14 @@ final class Remedy {
       return beside(node, owner.get());
     }
     boolean gone = !world.mayWrite(now.owner().instanceId());
-    if (now.state() == RoleState.CLAIMED && gone && isMine(node, now)) {
-      return hasHeir(now) ? Optional.empty() : Optional.of(SimulatedCommand.release(true));
+    if (now.state() == RoleState.CLAIMED && isMine(node, now)) {
+      if (node.runsAsPrimary() && (gone || !holds(owner.get(), now))) {
+        // The claimant cannot go on, and no replica is promoted while this server answers.
+        return Optional.of(SimulatedCommand.release(true));
+      }
+      if (gone) {
+        return hasHeir(now) ? Optional.empty() : Optional.of(SimulatedCommand.release(true));
+      }
     }
     if (!now.everPublished() || !node.disk.isReplica()) {
       return Optional.of(init());
