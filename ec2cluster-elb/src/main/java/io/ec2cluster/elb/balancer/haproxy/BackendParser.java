@@ -79,7 +79,8 @@ final class BackendParser {
         table.number(row, "scur"),
         table.number(row, "qcur"),
         table.number(row, "bck") > 0,
-        ResponseTable.shown(table.text(row, "check_status")));
+        // "* " stands before the last result while the next check runs (management guide, CSV).
+        ResponseTable.shown(table.text(row, "check_status").replace("* ", "")));
   }
 
   /** The sessions and waiting requests of the servers that track these. */

@@ -64,7 +64,7 @@ class BackendParserTest {
     assertThat(all)
         .containsExactly(
             new ServerStatistics("a", "UP 1/3", 2, 1, false, "L7OK"),
-            new ServerStatistics("b", "DOWN", 0, 0, true, "* L4TOUT"));
+            new ServerStatistics("b", "DOWN", 0, 0, true, "L4TOUT"));
   }
 
   @Test
