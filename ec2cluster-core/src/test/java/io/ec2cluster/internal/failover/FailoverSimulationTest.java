@@ -55,6 +55,11 @@ class FailoverSimulationTest {
   }
 
   @Test
+  void aPromotedNodeKeepsReadingTheRecordAfterThreeOutdatedAnswers() {
+    assertThat(SimulatedCluster.of(Kind.PROTOCOL, 9915).run()).isEmpty();
+  }
+
+  @Test
   void nobodyTakesOverFromAPrimaryThatIsHealthy() {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       SimulatedCluster world = SimulatedCluster.of(Kind.HARMLESS, seed);

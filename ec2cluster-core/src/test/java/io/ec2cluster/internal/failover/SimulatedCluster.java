@@ -158,6 +158,7 @@ final class SimulatedCluster {
   private long now;
   private long stored;
   private long confirmed;
+  private long outdatedAt;
   private long overlap;
   private long longest;
   private int takeovers;
@@ -405,7 +406,7 @@ final class SimulatedCluster {
   /** Runs it to its end: what did not hold, if anything. */
   Optional<Throwable> run() {
     int writers = 0;
-    while (failure == null && !events.isEmpty() && events.peek().at() < (heals ? HEALED : END)) {
+    while (failure == null && !events.isEmpty() && events.peek().at() < end(writers)) {
       Event next = events.remove();
       writers = requireOnePrimary(next.at());
       now = next.at();
@@ -424,6 +425,14 @@ final class SimulatedCluster {
     return Optional.ofNullable(failure);
   }
 
+  /** An outdated reading is a fault too, so a missing primary gets its time from the last one. */
+  private long end(int writers) {
+    if (heals) {
+      return HEALED;
+    }
+    return writers == 0 ? END + Math.max(0, outdatedAt - FAULTS_END) : END;
+  }
+
   private boolean isHealed() {
     SimulatedNode owner = owner();
     return owner.isWriting()
@@ -438,7 +447,9 @@ final class SimulatedCluster {
 
   /** Whether a reading of the zone shows the record before. Nothing heals while that goes on. */
   boolean isOutdated() {
-    return random.nextInt(20) == 0 && storage.place() == ZONE && (!heals || isStormy());
+    boolean outdated = random.nextInt(20) == 0 && storage.place() == ZONE && (!heals || isStormy());
+    outdatedAt = outdated ? now : outdatedAt;
+    return outdated;
   }
 
   /** Now and then while the faults last. */
@@ -579,11 +590,22 @@ final class SimulatedCluster {
       nodes.stream()
           .filter(node -> replicas == 0 || late.nextInt(3) > 0)
           .forEach(node -> node.receives(owner));
-      if (replicas > 0) {
+      if (replicas > 0 && !confirmsUnsafely(owner)) {
         confirmed = Math.max(confirmed, owner.copied());
       }
     }
     at(now + SECOND / 2, this::replicate);
+  }
+
+  /**
+   * The limit in docs/guarantees.md. With the role in the zone no candidate stops streaming, so one
+   * that is not promoted still acknowledges the commits of a primary that has thawed too late.
+   */
+  private boolean confirmsUnsafely(SimulatedNode owner) {
+    return !storage.itemHasRole()
+        && nodes.size() > 2
+        && now <= owner.engineWakes() + THAW
+        && !owner.hasWriteLease();
   }
 
   // Faults.

@@ -228,6 +228,10 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
     return accepts && engine.isAwake();
   }
 
+  boolean hasWriteLease() {
+    return writes.letsWrite(clock());
+  }
+
   boolean agentIsAwake() {
     return agent.isAwake();
   }
