@@ -16,6 +16,10 @@ final class StorageStatus {
   /** By then every agent has had its turn to copy. */
   private static final Duration OVERDUE = Duration.ofSeconds(30);
 
+  /** Candidates stop streaming before a takeover only if the role record is in the table. */
+  private static final String FROZEN_PRIMARY =
+      ", and with two or more replicas the takeover from a frozen primary could lose confirmed commits";
+
   private StorageStatus() {}
 
   /** The role record that was just read, and where it was found. */
@@ -60,7 +64,9 @@ final class StorageStatus {
                     && settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC)
         .map(
             storage ->
-                "the role record is in Route 53, so an outage of Route 53 would block a failover. To move it to DynamoDB, see 'ec2cluster lease move --to table --dry-run'");
+                "the role record is in Route 53, so an outage of Route 53 would block a failover"
+                    + (settings.synchronous().replicas() > 0 ? FROZEN_PRIMARY : "")
+                    + ". To move it to DynamoDB, see 'ec2cluster lease move --to table --dry-run'");
   }
 
   /** Clients of the names may be sent to the wrong node. */
