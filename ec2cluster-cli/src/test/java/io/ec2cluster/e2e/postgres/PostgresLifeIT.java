@@ -8,6 +8,8 @@ import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,6 +200,29 @@ class PostgresLifeIT {
   }
 
   /** Its primary goes on without it. */
+  @Test
+  @Tag("ci")
+  @Tag("full")
+  void theOldPrimaryRunsAgainAndCancelsAnUnfinishedPromotion() throws IOException {
+    Files.writeString(
+        second.folder().resolve("config.yaml"),
+        "\nhooks: {before-publish: ['false']}\n",
+        StandardOpenOption.APPEND);
+    nodes.freeze(first);
+    assertThat(nodes.run(second, "promote", "--force").exitCode()).isNotZero();
+    nodes.kill(second);
+    nodes.thaw(first);
+
+    assertThat(nodes.run(third, "promote").expect(REFUSED).errors())
+        .contains("i-11", "'ec2cluster lease release --force' and 'ec2cluster init' there");
+    nodes.run(first, "lease", "release", "--force").expect(0);
+    nodes.init(first).expect(0);
+
+    nodes.run(second, "rejoin").expect(0);
+    nodes.assertReplicates(first, List.of(second, third));
+    assertThat(nodes.primaryAddress()).hasValue(first.address());
+  }
+
   private void cutOff(Node replica) {
     nodes.sql(replica, "ALTER SYSTEM SET primary_conninfo = 'host=127.0.0.1 port=1'");
     nodes.sql(replica, "SELECT pg_reload_conf()");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code promote} through the facade, over a zone and engines in memory. */
@@ -415,6 +416,25 @@ class PromoteTest {
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.epoch()).hasValue(3);
     assertThat(cluster.targets(PRIMARY)).containsExactly("10.0.0.3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, ec2cluster lease release --force", "2, finish its promotion"})
+  void noHandoverIsAdvisedToAPrimaryThatIsNotThePublishedOwner(int answering, String advice) {
+    cluster.engine(1).running = Optional.empty();
+    cluster.lives.put("i-1", OwnerLife.STOPPED);
+    cluster.engine(2).beforePromote =
+        () -> {
+          throw new DeadlineException("not in time");
+        };
+    promote(2);
+    cluster.lives.remove("i-1");
+    cluster.engine(answering).running = Optional.of(Role.PRIMARY);
+
+    Report report = promote(3);
+
+    assertThat(report.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(report.message()).contains("i-" + answering, advice).doesNotContain("handover");
   }
 
   @Test

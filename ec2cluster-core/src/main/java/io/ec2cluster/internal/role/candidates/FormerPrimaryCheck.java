@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -52,15 +53,24 @@ public final class FormerPrimaryCheck {
           Optional.ofNullable(standings.get(Members.of(doubt.owner()))).orElseThrow();
       if (standing.isPrimary() && !isOtherData(doubt, standing)) {
         return Optional.of(
-            doubt.owner()
-                + " answers as the primary ("
-                + standing.description()
-                + "): hand over instead, with 'ec2cluster handover --to "
-                + context.cloud().metadata().instanceId()
-                + "' there; nothing overrides this");
+            "%s answers as the primary (%s): %s; nothing overrides this"
+                .formatted(doubt.owner(), standing.description(), advice(doubt)));
       }
     }
     return Optional.empty();
+  }
+
+  /** Only the published owner of the record can hand over. */
+  private String advice(RoleRecord doubt) {
+    Optional<Previous> displaced = doubt.previous().filter(any -> doubt.everPublished());
+    if (displaced.isEmpty()) {
+      return "hand over instead, with 'ec2cluster handover --to %s' there"
+          .formatted(context.cloud().metadata().instanceId());
+    }
+    return doubt.isOwnedBy(displaced.get().owner().instanceId())
+        ? "to cancel the unfinished promotion that has replaced it, make sure that no other server"
+            + " is a primary, and run 'ec2cluster lease release --force' and 'ec2cluster init' there"
+        : "finish its promotion with 'ec2cluster promote' there";
   }
 
   private boolean isGoneForGood(RoleRecord doubt) {
