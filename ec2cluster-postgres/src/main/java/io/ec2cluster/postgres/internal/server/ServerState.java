@@ -36,6 +36,9 @@ public record ServerState(
     long settingsLoadedMillis,
     List<String> waitForRestart,
     List<String> listenAddresses) {
+  /** The settings that a primary does not use. A promotion removes them from its files. */
+  public static final String RECOVERY_SETTINGS = "^(recovery_target|primary_|restore_command)";
+
   private static final String QUESTION =
       """
       SELECT pg_is_in_recovery(),
@@ -45,13 +48,15 @@ public record ServerState(
              receiver.sender_host, receiver.sender_port,
              floor(extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,
              floor(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint,
-             (SELECT string_agg(name, ',' ORDER BY name) FROM pg_settings WHERE pending_restart),
+             (SELECT string_agg(name, ',' ORDER BY name) FROM pg_settings
+              WHERE pending_restart AND (pg_is_in_recovery() OR name !~ '%s')),
              current_setting('listen_addresses'),
              receiver.last_msg_send_time <> receiver.last_msg_receipt_time
                OR receiver.last_msg_receipt_time < clock_timestamp() - interval '1 s'
       FROM (SELECT 1) AS one
       LEFT JOIN pg_stat_wal_receiver AS receiver ON receiver.status = 'streaming';
-      """;
+      """
+          .formatted(RECOVERY_SETTINGS);
 
   private static final String PREPARED = LocalSql.prepared("server_state", QUESTION);
 

@@ -21,10 +21,12 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.DivergedException;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +47,9 @@ public final class FollowPrimary {
 
   /** Far more than DNS needs to spread a change. */
   private static final Duration LATE_DNS = Duration.ofMinutes(15);
+
+  /** A standby that takes longer to turn is compared with the primary again. */
+  private static final Duration USUAL_TURN = Duration.ofSeconds(1);
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -141,17 +146,30 @@ public final class FollowPrimary {
       new SettingsSteps(server, Role.REPLICA, assignment).write(step);
       return;
     }
-    int timeline = requireAncestor(step);
+    Upstream upstream = askPrimary(step);
     requireLog();
     new SettingsSteps(server, Role.REPLICA, assignment, plan).write(step);
     applySettings(plan, step);
     Optional<String> host = plan.ownsConnection() ? plan.writtenHost() : Optional.empty();
     RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
+    TimeLimit usual = TimeLimit.of(step.time(), USUAL_TURN, "");
     step.await(
-        "the replica to stream on timeline " + timeline,
+        "the replica to stream on timeline " + upstream.timeline(),
         server.startTimeout(),
         "postgres.start-timeout",
-        () -> Interruptible.ask(() -> hasTurned(timeline, host, conflicts)));
+        () ->
+            Interruptible.ask(
+                () -> {
+                  // The old primary may have woken up and sent more since the comparison. Only a
+                  // standby that still does not stream afterwards is certain to name its timeline.
+                  Optional<Position> late =
+                      usual.isOver()
+                          ? new ReplicationStatusReader(server).own().position()
+                          : Optional.empty();
+                  boolean turned = hasTurned(upstream.timeline(), host, conflicts);
+                  late.filter(any -> !turned).ifPresent(upstream::requireAncestor);
+                  return turned;
+                }));
   }
 
   /** A reader may keep this standby from turning, unless the primary's commits wait for that. */
@@ -166,8 +184,8 @@ public final class FollowPrimary {
     return false;
   }
 
-  /** A standby that is ahead of the new primary would ask for log in vain for ever. */
-  private int requireAncestor(StepContext step) throws InterruptedException {
+  /** Refuses a primary that this standby cannot follow. */
+  private Upstream askPrimary(StepContext step) throws InterruptedException {
     Standing own = new ReplicationStatusReader(server).own();
     try (ReplicationConnection connection =
         new PrimaryLink(server).open(assignment.get().primary(), step)) {
@@ -179,23 +197,30 @@ public final class FollowPrimary {
             primary.systemIdentifier(),
             assignment.get().primary().address());
       }
-      TimelineHistory history = connection.history(primary.timeline());
-      own.position()
-          .filter(at -> at.timeline() != primary.timeline())
-          .filter(
-              at ->
-                  history
-                      .endOf((int) at.timeline())
-                      .map(end -> new Lsn(at.offset()).isAfter(end))
-                      .orElse(true))
-          .ifPresent(
-              at -> {
-                throw new DivergedException(
-                    ("this replica is at %s, which the primary (timeline %s, %s) never was: "
-                            + "stop it and bring it back with 'ec2cluster rejoin'")
-                        .formatted(at.text(), primary.timeline(), primary.position()));
-              });
-      return primary.timeline();
+      Upstream upstream =
+          new Upstream(
+              primary.timeline(), primary.position(), connection.history(primary.timeline()));
+      own.position().ifPresent(upstream::requireAncestor);
+      return upstream;
+    }
+  }
+
+  /** Where the primary is, and how it got there. */
+  private record Upstream(int timeline, Lsn position, TimelineHistory history) {
+    /** A standby that is ahead of the new primary would ask for log in vain for ever. */
+    void requireAncestor(Position at) {
+      boolean diverged =
+          at.timeline() != timeline
+              && history
+                  .endOf((int) at.timeline())
+                  .map(end -> new Lsn(at.offset()).isAfter(end))
+                  .orElse(true);
+      if (diverged) {
+        throw new DivergedException(
+            ("this replica is at %s, which the primary (timeline %s, %s) never was: "
+                    + "stop it and bring it back with 'ec2cluster rejoin'")
+                .formatted(at.text(), timeline, position));
+      }
     }
   }
 

@@ -67,9 +67,10 @@ public final class Reload implements Maintenance {
         pending_restart AND (setting IS DISTINCT FROM boot_val
           OR name IN (SELECT lower(f.name) FROM pg_file_settings f WHERE f.name IS NOT NULL)),
         current_setting(name) FROM pg_settings
-      WHERE context = 'postmaster' AND name !~ '^(recovery_target|primary_|restore_command)'
+      WHERE context = 'postmaster' AND name !~ '%s'
       UNION ALL SELECT 'server_version', false, split_part(current_setting('server_version'), ' ', 1);
-      """;
+      """
+          .formatted(ServerState.RECOVERY_SETTINGS);
 
   private static final String LOCKED_OUT =
       "with the new settings the server lets no session in: %s. The old settings are back";

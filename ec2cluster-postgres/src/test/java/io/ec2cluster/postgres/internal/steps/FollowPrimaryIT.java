@@ -6,20 +6,25 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.config.ClusterSettings.Synchronous;
 import io.ec2cluster.internal.plan.RunResult;
+import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.postgres.PostgresEngine;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
+import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +120,43 @@ class FollowPrimaryIT {
 
     assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
     assertThat(refused.message()).contains("on timeline 1", "ec2cluster rejoin");
+  }
+
+  @Test
+  void replicaThatGetsMoreFromTheOldPrimaryWhileItTurnsIsSentToRejoin() {
+    assertDone(
+        cluster.run(cluster.engine(second).promote(TestCluster.promoted(second, List.of()))));
+    Commands real = new ProcessCommands(System.getenv());
+    AtomicBoolean written = new AtomicBoolean();
+    Commands writingBeforeReload =
+        command -> {
+          if (command.arguments().contains("reload") && !written.getAndSet(true)) {
+            cluster.sql(first, "CREATE TABLE t AS SELECT 7 AS x;");
+            cluster.awaitSql(third, "SELECT x FROM t;", "7");
+          }
+          return real.run(command);
+        };
+    Node impatient = cluster.again(third, s -> s.startTimeout(Duration.ofSeconds(30)));
+
+    RunResult refused =
+        cluster.run(
+            new PostgresEngine()
+                .node(cluster.context(impatient, writingBeforeReload))
+                .follow(TestCluster.replicaOf(second, Optional.empty())));
+
+    assertThat(written).isTrue();
+    assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
+    assertThat(refused.message()).contains("on timeline 1", "ec2cluster rejoin");
+  }
+
+  @Test
+  void promotionLeavesNoSettingThatWaitsForARestart() throws InterruptedException {
+    cluster.stop(first, "fast");
+    assertDone(
+        cluster.run(cluster.engine(second).promote(TestCluster.promoted(second, List.of()))));
+    cluster.awaitSql(second, "SELECT count(*) > 0 FROM pg_settings WHERE pending_restart;", "t");
+
+    assertThat(ServerState.ask(cluster.server(second)).orElseThrow().waitForRestart()).isEmpty();
   }
 
   @Test
