@@ -15,4 +15,9 @@ public final class StoredRecords {
   public static RoleRecord read(RecordSet stored) {
     return RoleRecordText.read(stored);
   }
+
+  /** The record after its owner has restored the cluster. */
+  public static RoleRecord restored(RoleRecord before) {
+    return before.change().nextEpoch().restored(/* discards= */ false).build();
+  }
 }

@@ -62,6 +62,9 @@ final class PeerAgents implements Peers {
   /** When the agents last said that they watch the heartbeat lease. */
   private final Map<String, Long> attended = new ConcurrentHashMap<>();
 
+  /** The last restore after which {@link #attended} was emptied. */
+  private long restoreEpoch;
+
   /** The members with their IP addresses, because a promise may be needed while DNS is down. */
   private final Map<String, Member> resolved = new ConcurrentHashMap<>();
 
@@ -210,6 +213,7 @@ final class PeerAgents implements Peers {
       comparison.others().forEach(other -> attended.put(other.instanceId(), time.nanos()));
       return instanceIds;
     }
+    forgetAnswersBeforeRestore();
     ClusterSettings settings = engine.context().settings();
     long after = settings.failoverAfter().toNanos();
     CompletableFuture.allOf(
@@ -227,6 +231,15 @@ final class PeerAgents implements Peers {
         settings.synchronous().replicas() > 0
             && !instanceIds.stream().allMatch(id -> hasAnswered(id, after / 2)));
     return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
+  }
+
+  private void forgetAnswersBeforeRestore() {
+    Optional<RoleRecord> restored =
+        samples.record().filter(record -> record.epoch() == record.restoreEpoch());
+    if (restored.isPresent() && restored.get().epoch() > restoreEpoch) {
+      restoreEpoch = restored.get().epoch();
+      attended.clear();
+    }
   }
 
   private boolean hasAnswered(String instanceId, long withinNanos) {

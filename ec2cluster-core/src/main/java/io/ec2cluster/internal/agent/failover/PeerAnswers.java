@@ -8,6 +8,7 @@ import io.ec2cluster.internal.failover.CandidateFacts;
 import io.ec2cluster.internal.failover.FailoverNode;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Waiver;
+import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.StopNote;
 import io.ec2cluster.internal.shared.RefusedLogin;
 import io.ec2cluster.spi.OperationContext;
@@ -36,13 +37,16 @@ public final class PeerAnswers {
     this.plannedStop = new StopNote(context);
   }
 
-  /** Whether this agent would notice a dead primary. */
+  /** Whether this agent would notice a dead primary, and may then take its place. */
   public Health reachability() {
     long now = time.nanos();
     Optional<Long> answered = seen.answered();
     if (answered.isEmpty() || now - answered.get() >= ttl.toNanos()) {
       return Health.no(
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
+    }
+    if (hasOutdatedData()) {
+      return Health.no("cannot take over: its data is from before the restore");
     }
     Optional<Heartbeat> last = seen.last();
     boolean beats =
@@ -54,6 +58,15 @@ public final class PeerAnswers {
             "watches the heartbeat lease" + refusal().map(", but its server "::concat).orElse(""))
         : Health.no(
             "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node");
+  }
+
+  /** Such a replica may stream from the restored primary until its agent replaces the data. */
+  private boolean hasOutdatedData() {
+    return samples
+        .record()
+        .filter(record -> !record.isOwnedBy(samples.self()))
+        .filter(new DataEpoch(engine.context())::isOutdatedBy)
+        .isPresent();
   }
 
   /**

@@ -20,6 +20,7 @@ import io.ec2cluster.internal.failover.TakeoverCause;
 import io.ec2cluster.internal.failover.Waiver;
 import io.ec2cluster.internal.failover.WriteFence;
 import io.ec2cluster.internal.failover.WriteLeases;
+import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.StopNote;
 import io.ec2cluster.role.Handover;
@@ -539,6 +540,19 @@ class FailoverLoopTest {
     assertThat(loop.answers().reachability().yes()).isTrue();
     runFor(1);
     assertThat(loop.answers().reachability().yes()).isFalse();
+  }
+
+  @Test
+  void anAgentDoesNotAttendWhileItsDataIsFromBeforeARestore() {
+    follow(LEASE);
+    round();
+    assertThat(loop.answers().reachability().yes()).isTrue();
+
+    node.readRestore();
+    assertThat(loop.answers().reachability().yes()).isFalse();
+
+    new DataEpoch(node.engine.context()).write(node.record().epoch() + 1);
+    assertThat(loop.answers().reachability().yes()).isTrue();
   }
 
   @Test

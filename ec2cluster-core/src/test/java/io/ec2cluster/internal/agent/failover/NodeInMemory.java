@@ -47,6 +47,7 @@ import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.StoredRecords;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
@@ -234,6 +235,12 @@ final class NodeInMemory {
     write(client.promotion(seen).orElseThrow().rewritten("taken", OptionalLong.of(2)));
     WriteLeases.begin(writeLease, clock.nanos(), Duration.ofMinutes(1));
     return record();
+  }
+
+  /** Lets the samplers read a record whose owner has just restored the cluster. */
+  void readRestore() {
+    RoleRecord before = samples.record().orElseGet(this::record);
+    samples.recordReading(Optional.of(StoredRecords.restored(before)), time.nanos());
   }
 
   RoleRecordClient recordClient(Runnable rewritten) {

@@ -188,6 +188,22 @@ class PeerAgentsTest {
   }
 
   @Test
+  void aRestoreVoidsTheEarlierAnswers() {
+    lead();
+    assertThat(peers.fit()).isEqualTo(REPLICAS);
+    Eventually.holds(() -> peers.attending(Set.of("i-2")).contains("i-2"));
+    node.agentStatus = 503;
+    assertThat(peers.attending(Set.of("i-2"))).containsOnly("i-2");
+
+    // An answer to an earlier question may still be on its way. No time passes meanwhile.
+    Eventually.holds(
+        () -> {
+          node.readRestore();
+          return peers.attending(Set.of("i-2")).isEmpty();
+        });
+  }
+
+  @Test
   void onlyAYesOfTheAgentThatWasMeantIsAPromise() {
     lead();
     assertThat(peers.promise("i-2", LEASE).join()).as("its place is not known").isFalse();
