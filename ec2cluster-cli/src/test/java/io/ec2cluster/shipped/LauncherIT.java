@@ -265,6 +265,23 @@ class LauncherIT {
   @Test
   @Tag("ci")
   @Tag("full")
+  void archiveIsMadeBesideTheJarAlthoughThisUserHasOne() throws Exception {
+    Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
+    Map<String, String> make =
+        with("EC2CLUSTER_ARCHIVE", "make", "XDG_CACHE_HOME", folder.resolve("cache").toString());
+    String trace = processes.run(make, List.of("sh", "-x", checkout.launcher().toString())).err();
+    Path cached = Path.of(trace.replaceFirst("(?s).*\\+ cached=(/\\S+).*", "$1"));
+    Files.createDirectories(cached.resolveSibling(""));
+    Files.move(checkout.archives().get(0), cached);
+
+    run(checkout, make);
+
+    assertThat(checkout.archives()).hasSize(1);
+  }
+
+  @Test
+  @Tag("ci")
+  @Tag("full")
   void manyFirstRunsAtOnceMakeOneArchiveInTheBackground() throws Exception {
     Checkout checkout = Checkout.withoutBlanksIn(folder).withJar();
     Path cache = folder.resolve("cache");
