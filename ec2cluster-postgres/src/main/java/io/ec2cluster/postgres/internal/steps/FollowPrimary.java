@@ -167,7 +167,8 @@ public final class FollowPrimary {
                           ? new ReplicationStatusReader(server).own().position()
                           : Optional.empty();
                   boolean turned = hasTurned(upstream.timeline(), host, conflicts);
-                  late.filter(any -> !turned).ifPresent(upstream::requireAncestor);
+                  late.filter(at -> !turned && at.timeline() < upstream.timeline())
+                      .ifPresent(upstream::requireAncestor);
                   return turned;
                 }));
   }
