@@ -6,6 +6,10 @@ import io.ec2cluster.dns.RecordSet;
 public final class StoredRecords {
   private StoredRecords() {}
 
+  public static RoleRecord published() {
+    return Fixture.record(RoleState.PUBLISHED, /* everPublished= */ true);
+  }
+
   /** As it stands in the zone. */
   public static RecordSet write(RoleNames names, RoleRecord record) {
     return RoleRecordText.write(names.record(), record);

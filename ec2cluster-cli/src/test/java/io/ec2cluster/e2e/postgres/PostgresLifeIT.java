@@ -199,7 +199,6 @@ class PostgresLifeIT {
     assertHealthy(second, List.of(first, third));
   }
 
-  /** Its primary goes on without it. */
   @Test
   @Tag("ci")
   @Tag("full")
@@ -223,6 +222,7 @@ class PostgresLifeIT {
     assertThat(nodes.primaryAddress()).hasValue(first.address());
   }
 
+  /** Its primary goes on without it. */
   private void cutOff(Node replica) {
     nodes.sql(replica, "ALTER SYSTEM SET primary_conninfo = 'host=127.0.0.1 port=1'");
     nodes.sql(replica, "SELECT pg_reload_conf()");

@@ -45,7 +45,7 @@ public final class PeerAnswers {
       return Health.no(
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
     }
-    if (hasOutdatedData()) {
+    if (missesRestore()) {
       return Health.no("cannot take over: its data is from before the restore");
     }
     Optional<Heartbeat> last = seen.last();
@@ -61,7 +61,7 @@ public final class PeerAnswers {
   }
 
   /** Such a replica may stream from the restored primary until its agent replaces the data. */
-  private boolean hasOutdatedData() {
+  private boolean missesRestore() {
     return samples
         .record()
         .filter(record -> !record.isOwnedBy(samples.self()))

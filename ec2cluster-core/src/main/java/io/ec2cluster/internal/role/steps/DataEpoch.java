@@ -40,7 +40,7 @@ public final class DataEpoch {
 
   /** Whether the cluster was restored since this node got its data. */
   public boolean isOutdatedBy(RoleRecord record) {
-    return find() < record.restoreEpoch();
+    return record.restoreEpoch() > 0 && find() < record.restoreEpoch();
   }
 
   /** Whether the cluster was restored, or may be while a plan runs. */

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.role.LeaseReport;
-import io.ec2cluster.role.Owner;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StorageReport;
+import io.ec2cluster.role.StoredRecords;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Instant;
@@ -39,29 +37,13 @@ class StorageStatusTest {
   }
 
   private static String suggestion(int synchronousReplicas) {
-    RoleRecord published =
-        new RoleRecord(
-            "maindb",
-            Optional.empty(),
-            Optional.empty(),
-            new Owner("i-1", "10.0.0.1", 5432),
-            1,
-            "0",
-            RoleState.PUBLISHED,
-            true,
-            Optional.empty(),
-            SINCE,
-            Optional.of(SINCE),
-            Optional.empty(),
-            Optional.empty(),
-            false);
     StorageReport inZone =
         new StorageReport(
             1, Optional.empty(), Optional.empty(), 0, Optional.empty(), Optional.empty());
     return StorageStatus.suggestion(
             LeaseReport.of(
                 FakeOperationContext.builder().build().names(),
-                new RoleView(Optional.empty(), Optional.of(published), List.of()),
+                new RoleView(Optional.empty(), Optional.of(StoredRecords.published()), List.of()),
                 Optional.of(inZone)),
             ClusterSettings.builder("maindb")
                 .zoneId("Z1")

@@ -157,28 +157,24 @@ public final class FollowPrimary {
         "the replica to stream on timeline " + upstream.timeline(),
         server.startTimeout(),
         "postgres.start-timeout",
-        () ->
-            Interruptible.ask(
-                () -> {
-                  // The old primary may have woken up and sent more since the comparison. Only a
-                  // standby that still does not stream afterwards is certain to name its timeline.
-                  Optional<Position> late =
-                      usual.isOver()
-                          ? new ReplicationStatusReader(server).own().position()
-                          : Optional.empty();
-                  boolean turned = hasTurned(upstream.timeline(), host, conflicts);
-                  late.filter(at -> !turned && at.timeline() < upstream.timeline())
-                      .ifPresent(upstream::requireAncestor);
-                  return turned;
-                }));
+        () -> Interruptible.ask(() -> hasTurned(upstream, host, conflicts, usual.isOver())));
   }
 
-  /** A reader may keep this standby from turning, unless the primary's commits wait for that. */
-  private boolean hasTurned(int timeline, Optional<String> host, RecoveryConflicts conflicts)
+  /**
+   * A reader may keep this standby from turning, unless the primary's commits wait for that.
+   *
+   * @param slow whether to compare again, because the old primary may have woken up and sent more
+   */
+  private boolean hasTurned(
+      Upstream upstream, Optional<String> host, RecoveryConflicts conflicts, boolean slow)
       throws InterruptedException {
-    if (streamsOn(timeline, host, Optional.empty())) {
+    // Read first: only a standby that still does not stream afterwards has named its own timeline.
+    Optional<Position> position =
+        slow ? new ReplicationStatusReader(server).own().position() : Optional.empty();
+    if (streamsOn(upstream.timeline(), host, Optional.empty())) {
       return true;
     }
+    position.ifPresent(upstream::requireAncestorOrLater);
     if (server.context().settings().synchronous().replicas() > 0) {
       conflicts.resolve();
     }
@@ -207,7 +203,14 @@ public final class FollowPrimary {
   }
 
   /** Where the primary is, and how it got there. */
-  private record Upstream(int timeline, Lsn position, TimelineHistory history) {
+  record Upstream(int timeline, Lsn position, TimelineHistory history) {
+    /** After another promotion, the archive may have led the standby to a later timeline. */
+    void requireAncestorOrLater(Position at) {
+      if (at.timeline() < timeline) {
+        requireAncestor(at);
+      }
+    }
+
     /** A standby that is ahead of the new primary would ask for log in vain for ever. */
     void requireAncestor(Position at) {
       boolean diverged =
