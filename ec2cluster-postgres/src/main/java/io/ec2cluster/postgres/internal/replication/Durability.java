@@ -56,6 +56,9 @@ public final class Durability {
   private static final String REPLICAS =
       "SELECT count(*) FROM pg_catalog.pg_stat_replication WHERE pid <> pg_backend_pid() AND application_name <> 'ec2cluster'";
 
+  private static final String KEEPS_STREAMING =
+      "Postgres %d cannot stop the replicas' streams before a takeover, so a frozen primary that wakes up can confirm commits that are then lost: move to Postgres 13 or newer";
+
   private final Server server;
   private final ClusterSettings.Synchronous synchronous;
 
@@ -124,7 +127,9 @@ public final class Durability {
     try {
       ReplicationConnection.Address address = server.address(member.host(), member.port());
       Map<String, String> values = new HashMap<>();
+      int version;
       try (ReplicationConnection connection = ReplicationConnection.tryOpen(address, TIMEOUT)) {
+        version = Integer.parseInt(connection.majorVersion());
         primary = !connection.inRecovery().orElse(false);
         for (String name :
             Iterables.concat(
@@ -150,7 +155,7 @@ public final class Durability {
                 false));
       }
       if (primary && synchronous.replicas() > 0) {
-        ofPrimary(address, standbys).forEach(text -> found.add(new Maintenance.Caveat(text, true)));
+        found.addAll(ofPrimary(address, standbys, version));
       }
     } catch (SQLException | EnvironmentException | UsageException unasked) {
       if (synchronous.replicas() > 0) {
@@ -170,26 +175,36 @@ public final class Durability {
         && values.getOrDefault("archive_library", "").isEmpty();
   }
 
-  private List<String> ofPrimary(ReplicationConnection.Address address, String standbys)
-      throws SQLException {
-    List<String> found = new ArrayList<>();
+  private List<Maintenance.Caveat> ofPrimary(
+      ReplicationConnection.Address address, String standbys, int version) throws SQLException {
+    List<Maintenance.Caveat> found = new ArrayList<>();
     try (ServerConnection connection = ServerConnection.tryOpen(address, TIMEOUT)) {
       for (String line : connection.tryRow(DEFAULTS).get(0).lines().toList()) {
         List<String> parts = Splitter.on('=').limit(2).splitToList(line);
         if (parts.size() == 2 && !waits(parts.get(0))) {
           found.add(
-              "%s: run ALTER %s RESET %s"
-                  .formatted(doesNotWait(parts.get(0)), parts.get(1), COMMIT));
+              losing(
+                  "%s: run ALTER %s RESET %s"
+                      .formatted(doesNotWait(parts.get(0)), parts.get(1), COMMIT)));
         }
       }
-      boolean alone = !synchronous.strict() && connection.tryRow(REPLICAS).equals(List.of("0"));
+      int replicas = Integer.parseInt(connection.tryRow(REPLICAS).get(0));
+      boolean alone = !synchronous.strict() && replicas == 0;
       if (standbys.isEmpty() ? !alone : !isOurs(standbys)) {
         found.add(
-            "%s is '%s', so commits do not wait as synchronous.replicas says: if that lasts, run 'ec2cluster reload' there"
-                .formatted(SynchronousStandbys.SETTING, standbys));
+            losing(
+                "%s is '%s', so commits do not wait as synchronous.replicas says: if that lasts, run 'ec2cluster reload' there"
+                    .formatted(SynchronousStandbys.SETTING, standbys)));
+      }
+      if (replicas > 1 && version < StandbyConfig.RELOADS_CONNINFO) {
+        found.add(new Maintenance.Caveat(KEEPS_STREAMING.formatted(version), false));
       }
     }
     return found;
+  }
+
+  private static Maintenance.Caveat losing(String text) {
+    return new Maintenance.Caveat(text, true);
   }
 
   /** Whether {@link SynchronousStandbys#value} could have made this list. */

@@ -23,6 +23,9 @@ import java.util.Optional;
 
 /** The recovery settings of this node: the built-in ones, or the user's template. */
 public final class StandbyConfig {
+  /** From 13 on a changed primary_conninfo does not need a restart (release notes). */
+  public static final int RELOADS_CONNINFO = 13;
+
   static final String CONNINFO = "primary_conninfo";
   private static final String SLOT = "primary_slot_name";
   private static final String RESTORE = "restore_command";

@@ -24,9 +24,6 @@ import java.util.function.Supplier;
  * switches later, and the replica could not take over meanwhile.
  */
 final class SwitchToPrimaryName {
-  /** From 13 on a changed primary_conninfo does not need a restart (release notes). */
-  private static final int RELOADS_CONNINFO = 13;
-
   private final Server server;
   private final Supplier<Assignment> assignment;
   private final StandbyConfig plan;
@@ -39,7 +36,7 @@ final class SwitchToPrimaryName {
 
   /** Whether a running server can switch to another primary without a restart. */
   static boolean reloads(Server server) {
-    return server.layout().version() >= RELOADS_CONNINFO;
+    return server.layout().version() >= StandbyConfig.RELOADS_CONNINFO;
   }
 
   void follow(StepContext step) throws InterruptedException {
