@@ -19,11 +19,14 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Starts the server in a role, or makes a running one apply its changed settings. */
 public final class StartSteps {
+  private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
+
   private final Server server;
   private final Role role;
   private final ServerControl control;
@@ -78,7 +81,7 @@ public final class StartSteps {
 
   /** Starts a stopped server and waits until it answers. */
   void startStopped(StepContext step) throws InterruptedException {
-    requireNoOrphans();
+    requireNoOrphans(step);
     if (server.inUse().keepsWorking()) {
       trial.startWithWorking(this::startAsWritten, step);
     } else {
@@ -112,14 +115,18 @@ public final class StartSteps {
 
   /**
    * Backends of a killed server may still write. A second server beside them would destroy data.
+   * Most end within moments, as does a postmaster that has already removed its pid file.
    */
-  private void requireNoOrphans() {
-    List<Long> orphans = server.processes().all();
-    if (!orphans.isEmpty()) {
+  private void requireNoOrphans(StepContext step) throws InterruptedException {
+    try {
+      step.await(
+          "the last server's processes to end", ORPHANS_TIMEOUT, () -> !server.processes().any());
+    } catch (DeadlineException late) {
       throw new EnvironmentException(
           ("processes %s of a server that was killed still work in %s: end them, then run init "
                   + "again")
-              .formatted(orphans, server.data().path()));
+              .formatted(server.processes().all(), server.data().path()),
+          late);
     }
   }
 

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,6 +141,22 @@ class PromotionIT {
 
     assertThat(cluster.sql(replica, TIMELINE)).isEqualTo("4");
     assertThat(cluster.engine(replica).data().primaryTimeline()).hasValue(4);
+  }
+
+  @Test
+  void aStartWaitsAMomentForTheProcessesOfAKilledServer() throws IOException {
+    cluster.stop(replica, "immediate");
+    Path program = Files.copy(Path.of("/bin/sleep"), cluster.folder().resolve("postgres"));
+    Process orphan =
+        new ProcessBuilder(program.toString(), "600").directory(replica.data().toFile()).start();
+    try {
+      assertThat(promote(replica).message()).contains("[" + orphan.pid() + "]", "still work");
+
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(orphan::destroy);
+      assertDone(promote(replica));
+    } finally {
+      orphan.destroy();
+    }
   }
 
   @Test
