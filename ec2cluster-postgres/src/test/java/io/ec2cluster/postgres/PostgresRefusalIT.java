@@ -157,6 +157,32 @@ class PostgresRefusalIT {
     assertThat(failed.message()).contains(logs.toString(), "could not load pg_hba.conf");
   }
 
+  @Test
+  void whatTheCollectorWritesAfterTheStartHasFailedIsShown() throws IOException {
+    Node primary = cluster.node(11);
+    assertDone(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)));
+    cluster.stop(primary, "fast");
+    Path collector = Files.copy(Path.of("/bin/sh"), cluster.folder().resolve("postgres"));
+    Path bin =
+        cluster.binWith(
+            "pg_ctl",
+            """
+            cd '%s'
+            '%s' -c ': >runs; sleep 1; echo late words' >>../data.log 2>&1 &
+            until [ -e runs ]; do sleep 0.01; done
+            exit 1\
+            """
+                .formatted(primary.data(), collector));
+
+    RunResult failed =
+        cluster.become(
+            cluster.again(primary, settings -> settings.binDirectory(bin)),
+            Role.PRIMARY,
+            TestCluster.founder(primary));
+
+    assertThat(failed.message()).contains("late words");
+  }
+
   /** The process id that the file holds was given to another program of the server's user. */
   @Test
   void staleLockIsNamed() throws IOException {

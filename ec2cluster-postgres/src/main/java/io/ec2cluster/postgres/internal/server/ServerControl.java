@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.server;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.DaemonThreads;
@@ -19,6 +20,7 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +39,7 @@ public final class ServerControl {
   private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(30);
 
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
@@ -198,11 +201,31 @@ public final class ServerControl {
 
   /** Why the server did not start, and what it has logged since {@link #start}, for messages. */
   public String logOfStart() {
+    if (processes.postmaster().isEmpty()) {
+      // The log collector ends last, and may have yet to write the reason (source, SysLoggerMain).
+      boolean unused = Interruptible.ask(this::awaitOrphans);
+    }
     // The journal has the boot guard's refusal, and what an rpm's server prints before its log
     // collector runs.
     String tail = log.logTail();
     boolean inJournal = usesUnit() && (layout.rpmUnit().isPresent() || tail.isEmpty());
     return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + staleLock() + tail;
+  }
+
+  /**
+   * Waits a moment for the processes that are left when the postmaster has ended, or has removed
+   * its pid file. Returns whether all are gone.
+   */
+  public boolean awaitOrphans() throws InterruptedException {
+    Time time = server.context().time();
+    TimeLimit limit = TimeLimit.of(time, ORPHANS_TIMEOUT, "");
+    while (processes.any()) {
+      if (limit.isOver()) {
+        return false;
+      }
+      time.sleep(POLL_INTERVAL);
+    }
+    return true;
   }
 
   /** Stops the server, trying one way after another until it is gone. */

@@ -19,14 +19,11 @@ import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Starts the server in a role, or makes a running one apply its changed settings. */
 public final class StartSteps {
-  private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
-
   private final Server server;
   private final Role role;
   private final ServerControl control;
@@ -81,7 +78,7 @@ public final class StartSteps {
 
   /** Starts a stopped server and waits until it answers. */
   void startStopped(StepContext step) throws InterruptedException {
-    requireNoOrphans(step);
+    requireNoOrphans();
     if (server.inUse().keepsWorking()) {
       trial.startWithWorking(this::startAsWritten, step);
     } else {
@@ -115,18 +112,13 @@ public final class StartSteps {
 
   /**
    * Backends of a killed server may still write. A second server beside them would destroy data.
-   * Most end within moments, as does a postmaster that has already removed its pid file.
    */
-  private void requireNoOrphans(StepContext step) throws InterruptedException {
-    try {
-      step.await(
-          "the last server's processes to end", ORPHANS_TIMEOUT, () -> !server.processes().any());
-    } catch (DeadlineException late) {
+  private void requireNoOrphans() throws InterruptedException {
+    if (!control.awaitOrphans()) {
       throw new EnvironmentException(
           ("processes %s of a server that was killed still work in %s: end them, then run init "
                   + "again")
-              .formatted(server.processes().all(), server.data().path()),
-          late);
+              .formatted(server.processes().all(), server.data().path()));
     }
   }
 
