@@ -51,7 +51,7 @@ class FailedLaunchIT {
   }
 
   private static void assertAbandoned(Vpc vpc, Host node, String why) {
-    Shell.Result setUp = node.attempt("PATIENCE=30 bash /root/user-data");
+    Shell.Result setUp = node.attempt("bash /root/user-data");
 
     assertThat(setUp.output()).contains(why, "the launch is abandoned");
     assertThat(setUp.succeeded()).isFalse();
