@@ -2,17 +2,14 @@ package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -95,7 +92,7 @@ final class PoolerProcess {
     } else if (!systemctl("start")) {
       server.programs().require(Command.of(unit()), "starting the pooler");
     }
-    if (!await(() -> find().isPresent(), TIMEOUT)) {
+    if (!server.await(() -> find().isPresent(), TIMEOUT, POLL)) {
       throw new EnvironmentException(
           "the pooler has not started: see "
               + (files.hasUnit()
@@ -132,7 +129,8 @@ final class PoolerProcess {
   boolean stop(Duration deadline) throws InterruptedException {
     Optional<ProcessHandle> running = find();
     signal(running, "INT");
-    boolean finished = await(() -> running.isEmpty() || !find().equals(running), deadline);
+    boolean finished =
+        server.await(() -> running.isEmpty() || !find().equals(running), deadline, POLL);
     if (files.hasUnit()) {
       // It has usually gone with its process.
       boolean unused = systemctl("stop");
@@ -160,14 +158,5 @@ final class PoolerProcess {
                   .programs()
                   .as(List.of("/bin/sh", "-c", "kill -" + name + " " + process.get().pid())));
     }
-  }
-
-  private boolean await(BooleanSupplier condition, Duration deadline) throws InterruptedException {
-    Time time = server.context().time();
-    TimeLimit limit = TimeLimit.of(time, deadline, "");
-    while (!condition.getAsBoolean() && !limit.isOver()) {
-      time.sleep(POLL);
-    }
-    return condition.getAsBoolean();
   }
 }

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.base.Suppliers;
+import io.ec2cluster.Time;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.host.Machine;
@@ -17,12 +18,14 @@ import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.attribute.UserPrincipal;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -216,5 +219,19 @@ public final class Server {
 
   public Duration startTimeout() {
     return settings.startTimeout();
+  }
+
+  /** Polls the condition, and returns whether it came true in time. */
+  public boolean await(BooleanSupplier condition, Duration timeout, Duration interval)
+      throws InterruptedException {
+    Time time = context.time();
+    TimeLimit limit = TimeLimit.of(time, timeout, "");
+    while (!condition.getAsBoolean()) {
+      if (limit.isOver()) {
+        return false;
+      }
+      time.sleep(interval);
+    }
+    return true;
   }
 }

@@ -20,7 +20,6 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,15 +216,7 @@ public final class ServerControl {
    * its pid file. Returns whether all are gone.
    */
   public boolean awaitOrphans() throws InterruptedException {
-    Time time = server.context().time();
-    TimeLimit limit = TimeLimit.of(time, ORPHANS_TIMEOUT, "");
-    while (processes.any()) {
-      if (limit.isOver()) {
-        return false;
-      }
-      time.sleep(POLL_INTERVAL);
-    }
-    return true;
+    return server.await(() -> !processes.any(), ORPHANS_TIMEOUT, POLL_INTERVAL);
   }
 
   /** Stops the server, trying one way after another until it is gone. */
