@@ -57,7 +57,7 @@ public final class Durability {
       "SELECT count(*) FROM pg_catalog.pg_stat_replication WHERE pid <> pg_backend_pid() AND application_name <> 'ec2cluster'";
 
   private static final String KEEPS_STREAMING =
-      "Postgres %d cannot stop the replicas' streams before a takeover, so a frozen primary that wakes up can confirm commits that are then lost: move to Postgres 13 or newer";
+      "with Postgres %d, a frozen primary that wakes up during a takeover can confirm commits that are then lost, because its replicas reconnect to it: move to Postgres 13 or newer";
 
   private final Server server;
   private final ClusterSettings.Synchronous synchronous;
