@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * PostgreSQL 11, the last version with recovery.conf: the embedded binaries of Maven, which lack
- * pg_basebackup. pg_controldata and psql are those of the machine's newer server: the fields of the
- * control file that are read here have had their places since 11.
+ * PostgreSQL 11, the last version with recovery.conf: the embedded binaries of Maven. The client
+ * programs that they lack are those of the machine's newer server. The fields of the control file
+ * that are read here have had their places since 11.
  */
 @Tag("ci")
 @Tag("full")

@@ -9,12 +9,15 @@ import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +115,24 @@ class StopIT {
         cluster.again(primary, s -> s.binDirectory(idle).startTimeout(Duration.ofSeconds(1)));
 
     assertThat(cluster.run(cluster.engine(deaf).stopWrites()).message()).contains("is not stopped");
+  }
+
+  /** A rejoin and a restore refuse such a process at once, and rely on the stop before them. */
+  @Test
+  void aStopWaitsForTheLastProcessOfAKilledServer() throws IOException {
+    Node primary = cluster.node(11);
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    cluster.stop(primary, "immediate");
+    Process orphan = cluster.orphan(primary);
+    try {
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(orphan::destroy);
+
+      stop(primary);
+
+      assertThat(cluster.server(primary).processes().all()).isEmpty();
+    } finally {
+      orphan.destroy();
+    }
   }
 
   private Node withHangingArchive() {

@@ -548,10 +548,16 @@ public final class TestCluster implements AutoCloseable {
     if (!unpacked.succeeded()) {
       throw new AssertionError(unpacked.errors() + " (needs tar and xz-utils)");
     }
-    for (String program : List.of("pg_controldata", "psql")) {
+    for (String program : List.of("pg_basebackup", "pg_controldata", "psql")) {
       Files.createSymbolicLink(home.resolve("bin").resolve(program), bin(program));
     }
     return home.resolve("bin");
+  }
+
+  /** Starts a process that looks like a leftover of the node's server. The caller ends it. */
+  public Process orphan(Node node) throws IOException {
+    Path program = Files.copy(Path.of("/bin/sleep"), folder.resolve("postgres"));
+    return new ProcessBuilder(program.toString(), "600").directory(node.data().toFile()).start();
   }
 
   /** A shell script that everybody may run. */

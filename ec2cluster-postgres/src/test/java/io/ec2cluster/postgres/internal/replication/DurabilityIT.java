@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.spi.Maintenance.Caveat;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +27,6 @@ class DurabilityIT {
   @Test
   void anOldVersionIsNamedOnceASecondReplicaCouldConfirmForAFrozenPrimary() throws IOException {
     Path bin = cluster.elevenBinaries();
-    Files.createSymbolicLink(bin.resolve("pg_basebackup"), TestCluster.bin("pg_basebackup"));
     Node primary = cluster.node(11, settings -> settings.binDirectory(bin));
     cluster.configure(new Synchronous(1));
     cluster.init(primary).orThrow();

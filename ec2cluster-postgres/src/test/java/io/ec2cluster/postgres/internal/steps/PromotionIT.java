@@ -146,9 +146,7 @@ class PromotionIT {
   @Test
   void aStartWaitsAMomentForTheProcessesOfAKilledServer() throws IOException {
     cluster.stop(replica, "immediate");
-    Path program = Files.copy(Path.of("/bin/sleep"), cluster.folder().resolve("postgres"));
-    Process orphan =
-        new ProcessBuilder(program.toString(), "600").directory(replica.data().toFile()).start();
+    Process orphan = cluster.orphan(replica);
     try {
       assertThat(promote(replica).message()).contains("[" + orphan.pid() + "]", "still work");
 
