@@ -1,8 +1,4 @@
-"""What the benchmarks of changes of the primary share: two nodes of ec2cluster, and clients that write.
-
-Each engine's own part is the configuration of its server, a session of a client, and what it is
-compared with.
-"""
+"""What role-change needs apart from Redis: two nodes of ec2cluster, clients that write, and the timing."""
 
 import contextlib
 import http.server
@@ -93,11 +89,12 @@ class Writer:
         self.thread.join()
 
 
-class StandIn(http.server.ThreadingHTTPServer):
-    """A service of AWS, on a thread of this process."""
+class Ec2(http.server.ThreadingHTTPServer):
+    """A stand-in on a thread of this process. It tells the states of instances, and nothing else."""
 
-    def __init__(self, answers):
-        super().__init__(("127.0.0.1", 0), answers)
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), Ec2Answers)
+        self.states = {}
         self.daemon_threads = True
         self.endpoint = f"http://127.0.0.1:{self.server_address[1]}"
         self.thread = threading.Thread(target=self.serve_forever)
@@ -109,54 +106,7 @@ class StandIn(http.server.ThreadingHTTPServer):
         self.thread.join()
 
 
-class Answers(http.server.BaseHTTPRequestHandler):
-    def answer(self, status, kind, body):
-        self.send_response(status)
-        self.send_header("Content-Type", kind)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *arguments):
-        pass
-
-
-class DynamoDb(StandIn):
-    """Reads items and replaces them if they are unchanged, as the heartbeat lease needs it."""
-
-    def __init__(self):
-        self.items = {}
-        self.lock = threading.Lock()
-        super().__init__(DynamoDbAnswers)
-
-
-class DynamoDbAnswers(Answers):
-    def do_POST(self):
-        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        with self.server.lock:
-            status, answer = self.put(request) if "Item" in request else self.get(request)
-        self.answer(status, "application/x-amz-json-1.0", json.dumps(answer).encode())
-
-    def get(self, request):
-        return 200, {"Item": self.server.items.get(request["Key"]["key"]["S"], {})}
-
-    def put(self, request):
-        key = request["Item"]["key"]["S"]
-        if self.server.items.get(key, {}).get("nonce") != request.get("ExpressionAttributeValues", {}).get(":nonce"):
-            return 400, {"__type": "ConditionalCheckFailedException"}
-        self.server.items[key] = request["Item"]
-        return 200, {}
-
-
-class Ec2(StandIn):
-    """Tells the states of instances, and nothing else."""
-
-    def __init__(self):
-        self.states = {}
-        super().__init__(Ec2Answers)
-
-
-class Ec2Answers(Answers):
+class Ec2Answers(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         length = int(self.headers["Content-Length"])
         fields = dict(urllib.parse.parse_qsl(self.rfile.read(length).decode()))
@@ -173,11 +123,18 @@ class Ec2Answers(Answers):
             '<DescribeInstancesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"><reservationSet>'
             f"<item><instancesSet>{items}</instancesSet></item></reservationSet></DescribeInstancesResponse>"
         ).encode()
-        self.answer(200, "text/xml", body)
+        self.send_response(200)
+        self.send_header("Content-Type", "text/xml")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *arguments):
+        pass
 
 
 class Cluster:
-    """Two nodes of ec2cluster; the first is the primary. An engine adds settings() and session()."""
+    """Two nodes of ec2cluster; the first is the primary. A subclass adds settings(), session() and written()."""
 
     ADDRESSES = ("127.0.0.11", "127.0.0.12")
     ENGINE = ""
@@ -225,7 +182,7 @@ class Cluster:
             file.write(text)
         return path
 
-    def describe(self, address, more=""):
+    def describe(self, address):
         number = address.rsplit(".", 1)[1]
         self.ec2.states[self.instance(address)] = "running"
         metadata = {
@@ -248,7 +205,7 @@ dns:
   primary-name: "primary.{{{{cluster}}}}.example.com"
   replica-name: "replica.{{{{cluster}}}}.example.com"
   replica-ttl: 1s
-{more}{self.ENGINE}:
+{self.ENGINE}:
 {self.settings(number)}""",
         )
 
@@ -256,28 +213,17 @@ dns:
     def instance(address):
         return "i-" + address.rsplit(".", 1)[1].rjust(17, "0")
 
-    def data(self, address):
-        return os.path.join(self.folder, "data-" + address.rsplit(".", 1)[1])
-
-    def start(self, address, *command, output=subprocess.PIPE):
-        number = address.rsplit(".", 1)[1]
-        environment = {**self.environment, "NODE": number}
-        return subprocess.Popen(
+    def call(self, address, *command):
+        result = subprocess.run(
             [os.path.join(self.folder, "ec2cluster"), *command],
-            env=environment,
-            stdout=output,
+            env={**self.environment, "NODE": address.rsplit(".", 1)[1]},
+            stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
+            check=False,
         )
-
-    def call(self, address, *command):
-        self.end(self.start(address, *command), command)
-
-    @staticmethod
-    def end(process, command):
-        output, _ = process.communicate()
-        if process.returncode != 0:
-            fail(f"ec2cluster {' '.join(command)} ended with {process.returncode}:\n{output}")
+        if result.returncode != 0:
+            fail(f"ec2cluster {' '.join(command)} ended with {result.returncode}:\n{result.stdout}")
 
     def named(self):
         """Where the primary's name points; asked often, so without the work of an SDK."""
@@ -316,37 +262,17 @@ dns:
             "handover, the whole command": taken,
         }
 
-    @contextlib.contextmanager
-    def agents(self):
-        """Turns automatic failover on, and runs an agent on each node."""
-        port = free_port()
-        with contextlib.ExitStack() as stack:
-            table = DynamoDb()
-            stack.callback(table.stop)
-            self.environment["AWS_ENDPOINT_URL_DYNAMODB"] = table.endpoint
-            for address in self.ADDRESSES:
-                self.describe(address, f'failover: automatic\nagent: {{listen: "{address}:{port}"}}\n')
-                agent = self.start(address, "agent", output=subprocess.DEVNULL)
-                stack.callback(agent.wait)
-                stack.callback(agent.terminate)
-            yield
-
-    def handover_with_agents(self):
-        """As handover(), once failover is armed."""
-        until("a successor", lambda: self.start(self.ADDRESSES[0], "failover", output=subprocess.DEVNULL).wait() == 0)
-        return {what.replace("handover", "handover with agents"): value for what, value in self.handover().items()}
-
     def written(self, primary, by_name, by_address):
-        """What an engine does with what was acknowledged while the primary changed: nothing, unless it says so."""
+        """Checks what was acknowledged while the primary changed."""
+        raise NotImplementedError
 
 
-def measure(rounds, add, *samplings):
-    """In each round one sample of each; the first round fills the page cache, and does not count."""
+def measure(rounds, add, sampling):
+    """The first round fills the page cache, and does not count."""
     for number in range(rounds + 1):
-        for sampling in samplings:
-            for what, value in sampling().items():
-                if number > 0:
-                    add(what, value)
+        for what, value in sampling().items():
+            if number > 0:
+                add(what, value)
 
 
 def print_table(samples, rounds):
