@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.role.maintenance.MemberFacts;
@@ -44,6 +45,19 @@ class AgentRequestTest {
   @Test
   void theSettingsOfAMemberAreStoredForTheOthers() throws InterruptedException {
     request("i-2", 1, 60);
+
+    assertThat(MemberFacts.read(nodes.context(), "i-1")).isPresent();
+  }
+
+  @Test
+  void aReportOfTheSettingsThatFailedIsSoonRepeated() throws InterruptedException {
+    nodes.watchOnce();
+    nodes.first.showsSettings = false;
+    assertThatThrownBy(nodes::roundOfRequests).hasMessage("too many connections");
+    nodes.first.showsSettings = true;
+
+    nodes.watchFor30Seconds();
+    nodes.roundOfRequests();
 
     assertThat(MemberFacts.read(nodes.context(), "i-1")).isPresent();
   }

@@ -45,6 +45,7 @@ import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
@@ -240,13 +241,18 @@ final class TwoNodes {
     RecordKey key = TableHeartbeatStore.key(context(), "request");
     assertThat(store.create(key, text)).isPresent();
     watchOnce();
+    roundOfRequests();
+    watchFor30Seconds();
+    return store.read(key).orElseThrow().value();
+  }
+
+  /** One round of the thread that reads requests and stores the member's facts. */
+  void roundOfRequests() throws InterruptedException {
     for (Worker.Loop loop : agent.actors()) {
       if (loop.name().endsWith(" requests")) {
         loop.round().run();
       }
     }
-    watchFor30Seconds();
-    return store.read(key).orElseThrow().value();
   }
 
   /** The other node takes the role though this one still runs. */
@@ -377,6 +383,7 @@ final class TwoNodes {
     boolean stops = true;
     boolean promotes = true;
     boolean crashed;
+    boolean showsSettings = true;
     boolean rejoinsInPlace = true;
     Optional<String> removedLog = Optional.empty();
     Standing standing = Standing.untold("it has no positions");
@@ -395,6 +402,14 @@ final class TwoNodes {
     @Override
     public Optional<Backups> backups(OperationContext context) {
       return backups;
+    }
+
+    @Override
+    public Optional<Maintenance> maintenance() {
+      if (!showsSettings) {
+        throw new EnvironmentException("too many connections");
+      }
+      return Optional.empty();
     }
 
     @Override

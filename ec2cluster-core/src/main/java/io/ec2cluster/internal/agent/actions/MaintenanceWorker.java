@@ -101,8 +101,10 @@ public final class MaintenanceWorker {
     boolean due = !pid.equals(reportedPid) || !nextReport.isAhead(time.nanos());
     if (due && samples.isMemberUp() && running.isEmpty()) {
       reportedPid = pid;
-      nextReport = Deadline.at(time.nanos()).plus(FACTS_INTERVAL);
+      // If the report fails, the next try comes this soon.
+      nextReport = Deadline.at(time.nanos()).plus(IDLE_INTERVAL);
       MemberFacts unused = MemberFacts.publish(engine.context(), engine.node());
+      nextReport = Deadline.at(time.nanos()).plus(FACTS_INTERVAL);
     }
   }
 
