@@ -249,7 +249,8 @@ class ClusterConfigIT {
   void nothingUnknownOrUnfinishedIsTakenForAVersion() throws Exception {
     nodes.init(first).expect(0);
     String good = file(SMALL + ", work_mem: 9MB");
-    assertThat(onLaptop("config", "get").expect(3).errors()).contains("not reported version 0");
+    assertThat(onLaptop("config", "get").expect(3).errors())
+        .contains("not reported version 0", "check that it runs on i-11");
     onLaptop("config", "apply", good).expect(3);
     Path comments =
         Files.writeString(nodes.folder().resolve("comments.yaml"), "---\r\n # to do\r\n");
@@ -273,6 +274,17 @@ class ClusterConfigIT {
         .contains("found 1, whose rollout did not finish");
     onLaptop("config", "apply", "--version", "0", "--force").expect(0);
     assertThat(onLaptop("config", "get").output()).isEqualTo(fetched(3));
+  }
+
+  @Test
+  @Tag("full")
+  void aCommandWaitsForTheFirstReportOfAnAgentThatIsStarting() {
+    nodes.init(first).expect(0);
+    ToolRun get = begin("config", "get").awaitOutput("waiting for a report from i-11");
+
+    startAgent(first);
+
+    assertThat(get.await().expect(0).output()).isEqualTo(fetched(0));
   }
 
   @Test

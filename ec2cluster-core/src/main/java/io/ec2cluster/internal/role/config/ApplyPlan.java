@@ -58,7 +58,8 @@ final class ApplyPlan {
   private final Reservation reservation;
   private final List<String> asked = new ArrayList<>();
 
-  ApplyPlan(OperationContext context, SharedConfig config, ApplyOptions options) {
+  ApplyPlan(OperationContext context, SharedConfig config, ApplyOptions options)
+      throws InterruptedException {
     this.context = context;
     this.config = config;
     this.engine = config.engine();
@@ -73,12 +74,13 @@ final class ApplyPlan {
     this.text = VersionLine.removeFrom(written);
     this.next = config.bind(name, written);
     this.stored = config.store().read().pointer().current();
-    this.current =
-        stored.orElseGet(
-            () ->
-                options.force()
-                    ? ConfigQueries.initial(context, config)
-                    : ConfigQueries.knownInitial(context, config));
+    if (stored.isPresent()) {
+      this.current = stored.get();
+    } else if (options.force()) {
+      this.current = ConfigQueries.initial(context, config);
+    } else {
+      this.current = ConfigQueries.knownInitial(context, config);
+    }
     this.changes = config.changes(current.text(), text);
     if (file.isPresent()) {
       stored.ifPresent(version -> file.get().refuseOutdated(config, version));

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.config;
 
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
@@ -8,6 +9,7 @@ import io.ec2cluster.internal.clusterconfig.ConfigVersion;
 import io.ec2cluster.internal.clusterconfig.SharedConfig;
 import io.ec2cluster.internal.config.text.SafeText;
 import io.ec2cluster.internal.role.maintenance.MemberFacts;
+import io.ec2cluster.internal.role.maintenance.Requests;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
@@ -48,16 +50,35 @@ public final class ConfigQueries {
   }
 
   /** Version 0 for a person to edit or go back to, who must not take "unknown" for "empty". */
-  static ConfigVersion knownInitial(OperationContext context, SharedConfig config) {
+  static ConfigVersion knownInitial(OperationContext context, SharedConfig config)
+      throws InterruptedException {
     Optional<ConfigVersion> found = findInitial(context, config);
-    if (found.isEmpty()
-        && config.copy().find().isEmpty()
-        && RoleSteps.readRecord(context).isPresent()) {
-      throw new RefusedException(
-          "%s has no version yet, and the primary's agent has not reported version 0: check cluster-config here and there, or run this on a node"
-              .formatted(config.store().location()));
+    if (found.isPresent() || config.copy().find().isPresent()) {
+      return found.orElseGet(() -> ConfigVersion.initial(""));
     }
-    return found.orElseGet(() -> ConfigVersion.initial(""));
+    Optional<String> primary = primary(context);
+    if (primary.isEmpty()) {
+      return ConfigVersion.initial("");
+    }
+    // Its agent may only just have started.
+    try {
+      context
+          .progress()
+          .await(
+              "a report from " + primary.get(),
+              Requests.REPORT_TIMEOUT,
+              () -> MemberFacts.readRetrying(context, primary.get()).isPresent());
+    } catch (DeadlineException silent) {
+      throw notReported(config, "check that it runs on " + primary.get());
+    }
+    return findInitial(context, config)
+        .orElseThrow(() -> notReported(config, "check cluster-config here and there"));
+  }
+
+  private static RefusedException notReported(SharedConfig config, String advice) {
+    return new RefusedException(
+        "%s has no version yet, and the primary's agent has not reported version 0: %s, or run this on a node"
+            .formatted(config.store().location(), advice));
   }
 
   /**
@@ -73,13 +94,18 @@ public final class ConfigQueries {
   }
 
   private static Optional<String> ofPrimary(OperationContext context) {
-    return RoleSteps.readRecord(context)
-        .flatMap(record -> MemberFacts.readRetrying(context, record.owner().instanceId()))
+    return primary(context)
+        .flatMap(id -> MemberFacts.readRetrying(context, id))
         .flatMap(MemberFacts::shared)
         .flatMap(MemberFacts.Shared::initial);
   }
 
-  static Query.Answer get(OperationContext context, SharedConfig config, GetOptions options) {
+  private static Optional<String> primary(OperationContext context) {
+    return RoleSteps.readRecord(context).map(record -> record.owner().instanceId());
+  }
+
+  static Query.Answer get(OperationContext context, SharedConfig config, GetOptions options)
+      throws InterruptedException {
     Optional<ConfigVersion> current;
     try {
       current = config.store().read().pointer().current();
@@ -87,10 +113,11 @@ public final class ConfigQueries {
       // The files of the versions are what a damaged pointer is repaired from.
       current = Optional.of(earlier(config, options.version().orElseThrow(() -> damaged)));
     }
-    ConfigVersion version =
+    Optional<ConfigVersion> stored =
         options.version().isPresent()
-            ? earlier(config, options.version().get())
-            : current.orElseGet(() -> knownInitial(context, config));
+            ? Optional.of(earlier(config, options.version().get()))
+            : current;
+    ConfigVersion version = stored.isPresent() ? stored.get() : knownInitial(context, config);
     // Whoever fetches an earlier version means to undo the later ones, up to the current one.
     VersionLine base =
         new VersionLine(current.map(ConfigVersion::number).orElse(0L), context.cluster());

@@ -32,7 +32,7 @@ public final class Requests {
   private static final Duration BETWEEN_WAKES = Duration.ofSeconds(3);
 
   /** Enough for an agent that cannot be woken, which polls every 20 s. */
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(25);
+  public static final Duration REPORT_TIMEOUT = Duration.ofSeconds(25);
 
   private final OperationContext context;
   private final RecordStore store;
