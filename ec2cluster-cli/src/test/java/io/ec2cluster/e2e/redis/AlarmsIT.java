@@ -106,12 +106,14 @@ class AlarmsIT {
   }
 
   private void aProblemOfThePrimaryIsShownAlikeOnTheReplica(
-      RedisNodes nodes, Node primary, Node replica) throws IOException {
+      RedisNodes nodes, Node primary, Node replica) throws IOException, InterruptedException {
     String message = "on i-11 the last backup has failed: no room";
     nodes.awaitSuccess(replica, "status");
 
     Path note =
         Files.writeString(primary.folder().resolve("state/maindb-i-11.backup-failure"), "no room");
+    // The primary's agent repeats its last checks for 300 ms, and a command can be faster.
+    Thread.sleep(1000);
 
     for (String command : List.of("status", "doctor")) {
       assertThat(nodes.run(replica, command).expect(10).output())
