@@ -46,6 +46,8 @@ record DefaultEtcd(Ec2Cluster cluster, boolean dry) implements Etcd {
         new EtcdSettings.Ports(
             code.clientPort.orElse(ports.client()), ports.peer(), ports.metrics()),
         file.tls(),
+        file.clientCertAuth(),
+        file.plainAcrossRegions(),
         file.auth(),
         file.snapshots(),
         code.snapshotTool.or(file::snapshotTool),

@@ -20,6 +20,7 @@ import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.shared.engine.CoreVersion;
 import io.ec2cluster.internal.shared.tls.CertificateOperations;
+import io.ec2cluster.internal.shared.tls.ClientIssue;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
@@ -126,6 +127,7 @@ public final class EtcdModule implements EngineModule {
             NoSettings.class,
             StatusQuery::status),
         CertificateOperations.authority(),
+        ClientIssue.operation(),
         CertificateOperations.renew(context -> new ClusterCertificate(context).find()),
         Demonstration.operation(new EtcdDemo(Machine.current(), System.getenv())));
   }

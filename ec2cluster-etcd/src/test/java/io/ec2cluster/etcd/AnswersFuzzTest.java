@@ -5,6 +5,7 @@ import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecordJson;
+import io.ec2cluster.etcd.internal.cluster.GroupStamp;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +35,9 @@ class AnswersFuzzTest {
             "token-1");
     Fuzz.check(
         List.of(
-            FoundingRecordJson.of(first), FoundingRecordJson.of(first.withStarted("i-1").formed())),
+            FoundingRecordJson.of(first, GroupStamp.NONE),
+            FoundingRecordJson.of(
+                first.withStarted("i-1").formed(), GroupStamp.of(List.of("etcd-prod"), true))),
         EnvironmentException.class,
         text -> FoundingRecordJson.parse("etcd/maindb/founding", text));
   }

@@ -79,6 +79,11 @@ class ClusterAuthorityIT {
                 "i-2.main.example.org",
                 "-CAfile",
                 authority.toString(),
+                "-cert",
+                authority
+                    .resolve("../../../i-1/state/etcd-maindb-i-1.tls/node.pem")
+                    .normalize()
+                    .toString(),
                 "-connect",
                 URI.create(fixture.clientUrl(B)).getAuthority())
             .redirectErrorStream(true)

@@ -56,6 +56,9 @@ class EtcdModuleContractTest extends EngineModuleContract {
         Map.entry("{tls: {key: /k, ca: /a}}", "tls.cert"),
         Map.entry("{tls: {cert: /c, key: /k, ca: /a, peer-cert: /p}}", "tls.peer-key"),
         Map.entry("{tls: {cert: /c, key: /k, ca: /a, peer-key: /p}}", "tls.peer-cert"),
+        Map.entry(
+            "{client-cert-auth: true, tls: {cert: /c, key: /k, ca: /a, client-cert-auth: false}}",
+            "client-cert-auth"),
         Map.entry("{auth: {user: root}}", "auth.password"),
         Map.entry("{auth: {user: root, password: plain}}", "auth.password"),
         Map.entry("{snapshots: {}}", "snapshots.to"),

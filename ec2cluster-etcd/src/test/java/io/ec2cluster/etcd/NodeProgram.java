@@ -14,6 +14,7 @@ import io.ec2cluster.etcd.internal.commands.SnapshotCommand;
 import io.ec2cluster.etcd.internal.commands.UpgradeCommand;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.internal.shared.tls.CertificateOperations;
+import io.ec2cluster.internal.shared.tls.ClientIssue;
 import io.ec2cluster.metadata.MetadataFile;
 import io.ec2cluster.spi.Query;
 import java.nio.file.Path;
@@ -64,13 +65,14 @@ public final class NodeProgram {
                     new RestoreCommand.Options(
                         arguments[3],
                         Optional.empty(),
-                        List.of(arguments).contains("--accept-data-loss")));
+                        List.of(arguments).contains("--accept-data-loss"),
+                        List.of(arguments).contains("--replace-group")));
             case "refound" ->
                 change(
                     cluster,
                     "refound",
                     new RefoundCommand.Options(
-                        Boolean.parseBoolean(arguments[3]), Optional.of("a test")));
+                        Boolean.parseBoolean(arguments[3]), Optional.of("a test"), false));
             case "recover" ->
                 print(
                     Etcd.of(cluster)
@@ -79,6 +81,11 @@ public final class NodeProgram {
             case "recover-dry" -> print(Etcd.of(cluster).dryRun().recover());
             case "certificates renew" ->
                 change(cluster, arguments[0], new CertificateOperations.RenewOptions(false));
+            case "certificates issue" ->
+                change(
+                    cluster,
+                    arguments[0],
+                    new ClientIssue.Options(arguments[3], Path.of(arguments[4]), Optional.empty()));
             case "doctor" -> doctor(cluster);
             default -> ask(cluster, arguments[0]);
           };

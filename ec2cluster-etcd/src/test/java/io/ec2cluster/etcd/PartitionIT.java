@@ -38,7 +38,8 @@ class PartitionIT {
   }
 
   private static NodeFixture fixture(Path directory, SplitNetwork network) {
-    NodeFixture fixture = new NodeFixture(directory, "size: 3\n  forming-deadline: 3s");
+    NodeFixture fixture =
+        new NodeFixture(directory, "size: 3\n  client-cert-auth: false\n  forming-deadline: 3s");
     fixture.launchedBy(node -> network.on(Integer.parseInt(node.substring(2))));
     return fixture;
   }

@@ -79,7 +79,7 @@ class TlsRunIT {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            true);
+            Optional.of(true));
     TlsContext context = TlsContext.open(settings, Optional.empty(), Time.system(), message -> {});
     return EtcdGateway.access(
         Time.system(),
@@ -222,7 +222,7 @@ class TlsRunIT {
 
       fixture.killService("i-1");
       assertThat(before.get("key")).contains("value");
-      fixture.change(RealEtcd.packaged(), "size: 1\n  tls: " + tls(""));
+      fixture.change(RealEtcd.packaged(), "size: 1\n  tls: " + tls(", client-cert-auth: true"));
       fixture.run("i-1", A);
 
       assertThat(fixture.awaitMembers(Map.of("i-1", A))).isEqualTo(cluster);

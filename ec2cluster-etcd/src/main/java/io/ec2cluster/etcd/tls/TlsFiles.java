@@ -29,7 +29,7 @@ record TlsFiles(
         settings.key(),
         SECTION + "ca",
         settings.ca(),
-        settings.clientCertAuth());
+        settings.demandsCertificates());
   }
 
   /** Problems are reported by the names of the settings that are set. */

@@ -17,10 +17,7 @@ public record TlsSettings(
     @Setting("its private key; default: key") Optional<Path> peerKey,
     @Setting("the authorities that sign the certificates among the members; default: ca")
         Optional<Path> peerCa,
-    @Setting(
-            value = "whether clients need a certificate of the authorities",
-            defaultValue = "false")
-        boolean clientCertAuth) {
+    @Setting("the same as etcd.client-cert-auth") Optional<Boolean> clientCertAuth) {
   /** Refuses a certificate without its key, and the other way round. */
   public TlsSettings {
     SettingProblems found = new SettingProblems();
@@ -33,17 +30,27 @@ public record TlsSettings(
     found.throwIfAny();
   }
 
+  /** Whether clients need a certificate of the authorities. */
+  public boolean demandsCertificates() {
+    return clientCertAuth.orElse(true);
+  }
+
+  /** The same files, with another choice. */
+  public TlsSettings withClientCertAuth(Optional<Boolean> choice) {
+    return new TlsSettings(cert, key, ca, peerCert, peerKey, peerCa, choice);
+  }
+
   /**
    * etcd's arguments for TLS (etcd documentation, "Transport security model"). Members always ask
    * each other for certificates. etcd asks clients for one as soon as it has {@code
-   * --trusted-ca-file}, so this argument is only given with {@code client-cert-auth}.
+   * --trusted-ca-file}, so this argument is only given if they need one.
    */
   public List<String> arguments() {
     TlsFiles peer = TlsFiles.peer(this);
     List<String> arguments = new ArrayList<>();
     arguments.add("--cert-file=" + cert);
     arguments.add("--key-file=" + key);
-    if (clientCertAuth) {
+    if (demandsCertificates()) {
       arguments.add("--client-cert-auth");
       arguments.add("--trusted-ca-file=" + ca);
     }

@@ -70,7 +70,7 @@ class TlsContextIT {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        Optional.of(false));
   }
 
   private TlsContext open(TlsSettings settings, String host, FakeTime time) {
@@ -150,7 +150,7 @@ class TlsContextIT {
             Optional.of(file("gone.pem")),
             Optional.of(file("node.key")),
             Optional.empty(),
-            false);
+            Optional.of(false));
     assertThatThrownBy(() -> open(two, HOST, now))
         .hasMessageContainingAll("tls: cert: there is no file", "tls: peer-cert: there is no file");
   }

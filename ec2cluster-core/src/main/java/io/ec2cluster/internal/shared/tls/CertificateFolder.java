@@ -53,6 +53,13 @@ public final class CertificateFolder {
         .map(CertificatePair::certificate);
   }
 
+  /** The node's own files, if this process may read them. */
+  public Optional<ClientCredentials> credentials() {
+    return Files.isReadable(authorities()) && Files.isReadable(pair())
+        ? Optional.of(new ClientCredentials(trusted(), read(pair()).pair()))
+        : Optional.empty();
+  }
+
   List<X509Certificate> trusted() {
     return read(authorities()).certificates();
   }

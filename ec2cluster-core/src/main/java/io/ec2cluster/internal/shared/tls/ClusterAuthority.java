@@ -66,16 +66,32 @@ public final class ClusterAuthority {
   }
 
   Query.Answer print() {
-    Content content =
-        find()
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        this
-                            + " holds no authority: start the cluster's first node, which makes it, or correct the name and the region"));
+    Content content = require();
     String text = Pem.of(content.trusted());
     return new Query.Answer(
         new Printed(text, content.signer().certificate().getNotAfter().toInstant()), text, 0);
+  }
+
+  Content require() {
+    return find()
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    this
+                        + " holds no authority: start the cluster's first node, which makes it, or correct the name and the region"));
+  }
+
+  /**
+   * Credentials for this process, which stay in its memory. They have no common name, with which
+   * etcd's gateway would refuse them, and are empty before the first node has filled the secret.
+   */
+  public ClientCredentials visitor() throws InterruptedException {
+    Optional<Content> content = find();
+    if (content.isEmpty()) {
+      return new ClientCredentials(List.of(), Optional.empty());
+    }
+    Secret made = issueClient(content.get().signer(), "/OU=ec2cluster", settings.lifetime());
+    return new ClientCredentials(content.get().trusted(), new Pem(made.reveal()).pair());
   }
 
   CertificateSettings settings() {
@@ -112,22 +128,32 @@ public final class ClusterAuthority {
     throw failure;
   }
 
-  /**
-   * A node's new certificate and key. It is valid since the authority is, so that no client refuses
-   * it because this node's clock is ahead.
-   */
+  /** A node's new certificate and key. */
   Secret issue(CertificatePair signer, NodeIdentity node) throws InterruptedException {
+    return new Openssl(context.commands())
+        .node(request(signer, node.subject(), settings.lifetime()), node.names(), signer);
+  }
+
+  /**
+   * A client's new certificate and key.
+   *
+   * @param name the end of its subject, such as {@code /CN=NAME}
+   */
+  Secret issueClient(CertificatePair signer, String name, Duration lifetime)
+      throws InterruptedException {
+    return new Openssl(context.commands())
+        .client(request(signer, "/O=" + context.cluster() + name, lifetime), signer);
+  }
+
+  /** Valid since the authority is, so that nobody refuses it because this clock is ahead. */
+  private Openssl.Request request(CertificatePair signer, String subject, Duration lifetime) {
     Instant now = context.time().now();
     Optional<String> invalid = CertificatePair.outOfTerm(signer.certificate(), now);
     if (invalid.isPresent()) {
       throw new EnvironmentException(this + " holds an authority that " + invalid.get());
     }
     Instant from = signer.certificate().getNotBefore().toInstant();
-    return new Openssl(context.commands())
-        .node(
-            new Openssl.Request(node.subject(), from, now.plus(settings.lifetime())),
-            node.names(),
-            signer);
+    return new Openssl.Request(subject, from, now.plus(lifetime));
   }
 
   private Content parse(Secret text) {

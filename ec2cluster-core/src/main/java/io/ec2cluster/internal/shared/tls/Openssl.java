@@ -68,6 +68,19 @@ final class Openssl {
       extendedKeyUsage = serverAuth, clientAuth
       subjectAltName =\s""";
 
+  /**
+   * etcd's peer port admits a certificate without alternative names from anywhere, and one with
+   * addresses only from those (etcd, transport/listener_tls.go: checkCertSAN). So an address that
+   * nobody has keeps a client from acting as a member.
+   */
+  private static final String OF_CLIENT =
+      """
+      basicConstraints = critical, CA:FALSE
+      keyUsage = critical, digitalSignature
+      extendedKeyUsage = clientAuth
+      subjectAltName = IP:0.0.0.0
+      """;
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -96,6 +109,11 @@ final class Openssl {
     String alternatives =
         names.stream().map(Openssl::alternative).collect(Collectors.joining(", "));
     return make(request, OF_NODE + alternatives + "\n", Optional.of(authority));
+  }
+
+  /** A client's new certificate and key, as PEM. */
+  Secret client(Request request, CertificatePair authority) throws InterruptedException {
+    return make(request, OF_CLIENT, Optional.of(authority));
   }
 
   /** libpq before version 15 looks for an address among the DNS names. */

@@ -16,10 +16,11 @@ import java.util.Optional;
 /** The founding record as text: JSON of printable ASCII. */
 public final class FoundingRecordJson {
   private static final long FORMAT = 1;
+  private static final String CERTIFIED = "certified";
 
   private FoundingRecordJson() {}
 
-  public static String of(FoundingRecord record) {
+  public static String of(FoundingRecord record, GroupStamp stamp) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("format", FORMAT);
     json.put("generation", record.generation());
@@ -31,6 +32,12 @@ public final class FoundingRecordJson {
     json.put("earlier", record.earlier().stream().map(EtcdId::hex).toList());
     record.note().ifPresent(note -> json.put("note", fields(note)));
     record.recovery().ifPresent(recovery -> json.put("recovery", fields(recovery)));
+    if (!stamp.group().isEmpty()) {
+      json.put("group", stamp.group());
+    }
+    if (stamp.certified()) {
+      json.put("clients", CERTIFIED);
+    }
     return JsonMaps.compact(json);
   }
 
@@ -78,22 +85,25 @@ public final class FoundingRecordJson {
    *
    * @param where its name, for messages
    */
-  public static FoundingRecord parse(String where, String text) {
+  public static StampedRecord parse(String where, String text) {
     try {
       JsonObject json = JsonObject.parse(text);
       if (json.number("format") != FORMAT) {
         throw new IOException("format " + json.text("format") + ", expected " + FORMAT);
       }
-      return new FoundingRecord(
-          (int) json.number("generation"),
-          json.text("token"),
-          FoundingRecord.State.valueOf(Ascii.toUpperCase(json.text("state"))),
-          EtcdId.ofHex(json.text("cluster")),
-          json.object("founders").texts(),
-          json.texts("started"),
-          json.texts("earlier").stream().map(EtcdId::ofHex).toList(),
-          note(json),
-          recovery(json.object("recovery")));
+      FoundingRecord record =
+          new FoundingRecord(
+              (int) json.number("generation"),
+              json.text("token"),
+              FoundingRecord.State.valueOf(Ascii.toUpperCase(json.text("state"))),
+              EtcdId.ofHex(json.text("cluster")),
+              json.object("founders").texts(),
+              json.texts("started"),
+              json.texts("earlier").stream().map(EtcdId::ofHex).toList(),
+              note(json),
+              recovery(json.object("recovery")));
+      boolean certified = json.find("clients").filter(CERTIFIED::equals).isPresent();
+      return new StampedRecord(record, new GroupStamp(json.texts("group"), certified));
     } catch (IOException | IllegalArgumentException | DateTimeException damaged) {
       throw new EnvironmentException(
           "the cluster's record %s cannot be read: %s. It was written by hand or by a newer ec2cluster; no cluster is created or joined until it can be read"

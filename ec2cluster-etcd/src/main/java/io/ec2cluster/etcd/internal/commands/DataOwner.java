@@ -44,9 +44,8 @@ public final class DataOwner {
     }
   }
 
-  private static boolean isFounded(NodeFactory factory, String name, Optional<EtcdId> id)
-      throws InterruptedException {
-    return factory.foundingStore(name).read().map(FoundingRecord::cluster).equals(id);
+  private static boolean isFounded(NodeFactory factory, String name, Optional<EtcdId> id) {
+    return factory.storedFounding(name).read().map(FoundingRecord::cluster).equals(id);
   }
 
   /** The id of the cluster whose data a directory holds; empty without readable data. */

@@ -11,6 +11,7 @@ import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdSilence;
 import io.ec2cluster.etcd.group.GroupView;
 import io.ec2cluster.etcd.internal.cluster.DatabaseSpace;
+import io.ec2cluster.etcd.internal.node.ClientAdmission;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
@@ -85,6 +86,7 @@ public final class EtcdInspections {
     all.add(port("metrics", settings.ports().metrics()));
     all.add(
         new Inspection("group", "check etcd.group and the permissions to read it", this::group));
+    all.add(new Inspection("clients", "see 'TLS and users' in docs/etcd.md", this::clients));
     if (settings.tls().isPresent()) {
       all.add(
           Inspection.of(
@@ -213,6 +215,16 @@ public final class EtcdInspections {
     return view.isComplete()
         ? Finding.ok(found)
         : Finding.warning(found, "start the others: the cluster is created once all are there");
+  }
+
+  private Finding clients() {
+    ClientAdmission admission = factory.admission();
+    admission.requireProtection();
+    if (!admission.demandsCertificates()) {
+      return Finding.ok("etcd asks for no certificate");
+    }
+    admission.requireNobodyLockedOut(factory.storedFounding(factory.cluster())::readStamped);
+    return Finding.ok("etcd demands a certificate of each");
   }
 
   /** Makes the same checks as {@code etcd run} before it starts anything. */

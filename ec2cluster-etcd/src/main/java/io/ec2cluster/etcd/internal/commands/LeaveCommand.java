@@ -42,7 +42,7 @@ public final class LeaveCommand {
 
   private LeaveCommand(OperationContext context) {
     this.factory = new NodeFactory(context);
-    this.node = factory.node(factory.process());
+    this.node = factory.node(factory.process(), factory.foundingStore());
     this.longest = factory.settings().stopTimeout();
     this.dataOf = DataOwner.clusterOf(context, factory.settings().dataDirectory());
   }

@@ -8,10 +8,12 @@ import io.ec2cluster.etcd.api.EtcdStatus;
 import io.ec2cluster.etcd.group.Group;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.AbandonmentNote;
+import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
+import io.ec2cluster.etcd.internal.cluster.StampedRecord;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.internal.shared.ProcessLock;
 import io.ec2cluster.spi.OperationContext;
@@ -50,15 +52,25 @@ final class LostCluster {
     this.record = record;
   }
 
-  static LostCluster of(OperationContext context, NodeFactory factory) throws InterruptedException {
-    FoundingStore foundingStore = factory.foundingStore();
+  /**
+   * Reads the record.
+   *
+   * @param replaceGroup whether it may be another group's
+   */
+  static LostCluster of(OperationContext context, NodeFactory factory, boolean replaceGroup)
+      throws InterruptedException {
+    BackendFoundingStore foundingStore = factory.storedFounding(factory.cluster());
+    Optional<StampedRecord> stored = foundingStore.readStamped();
+    if (stored.isPresent() && !replaceGroup && !factory.ownership().isShown(stored.get())) {
+      throw new RefusedException(factory.ownership().objection(stored.get().record()));
+    }
     return new LostCluster(
         context,
         factory,
         factory.group(),
         foundingStore,
         factory.memberClients().api(),
-        foundingStore.read());
+        stored.map(StampedRecord::record));
   }
 
   GroupMember self() {

@@ -25,7 +25,11 @@ public final class RefoundCommand {
               value = "the cluster's data is lost; without it nothing is done",
               defaultValue = "false")
           boolean acceptDataLoss,
-      @Setting("the reason, kept in the cluster's record") Optional<String> why) {}
+      @Setting("the reason, kept in the cluster's record") Optional<String> why,
+      @Setting(
+              value = "take the cluster's name from another group, which this one replaces",
+              defaultValue = "false")
+          boolean replaceGroup) {}
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     if (!options.acceptDataLoss()) {
@@ -33,7 +37,7 @@ public final class RefoundCommand {
           "etcd refound gives up every key of the cluster: say --accept-data-loss if its data is lost. Where there is a snapshot: 'etcd restore --snapshot FILE|s3://BUCKET/KEY'");
     }
     NodeFactory factory = new NodeFactory(context);
-    LostCluster lost = LostCluster.of(context, factory);
+    LostCluster lost = LostCluster.of(context, factory, options.replaceGroup());
     lost.requireRefoundable();
     FoundingRecord given = lost.record().orElseThrow();
     List<GroupMember> founders = lost.members();

@@ -53,7 +53,11 @@ public final class RestoreCommand {
       @Setting(
               value = "restore even if a member has newer data than the snapshot",
               defaultValue = "false")
-          boolean acceptDataLoss) {}
+          boolean acceptDataLoss,
+      @Setting(
+              value = "take the cluster's name from another group, which this one replaces",
+              defaultValue = "false")
+          boolean replaceGroup) {}
 
   private RestoreCommand(
       LostCluster lost,
@@ -84,7 +88,7 @@ public final class RestoreCommand {
     SnapshotAddress address = SnapshotAddress.parse("--snapshot", options.snapshot());
     NodeFactory factory = new NodeFactory(context);
     SnapshotFactory parts = new SnapshotFactory(context);
-    LostCluster lost = LostCluster.of(context, factory);
+    LostCluster lost = LostCluster.of(context, factory, options.replaceGroup());
     ServiceUser owner = ServiceUser.of(Machine.current(), factory.settings().dataDirectory());
     RestoreCommand command =
         new RestoreCommand(

@@ -8,6 +8,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.etcd.internal.node.GradualUpgrade;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
+import io.ec2cluster.etcd.internal.node.MemberFoundingStore;
 import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.node.NodeAgent;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
@@ -49,6 +50,7 @@ public final class RunCommand {
 
   private final OperationContext context;
   private final EtcdServer server;
+  private final MemberFoundingStore founding;
   private final NodeLifecycle life;
   private final Shutdown ending;
   private final LeaveRequest request;
@@ -62,6 +64,7 @@ public final class RunCommand {
       OperationContext context,
       NodeFactory factory,
       Node node,
+      MemberFoundingStore founding,
       Optional<VersionGate> programs,
       ServiceNotice notice) {
     EtcdSettings settings = factory.settings();
@@ -74,6 +77,7 @@ public final class RunCommand {
             settings.grace(),
             recovery);
     this.context = context;
+    this.founding = founding;
     this.server = node.server();
     this.notice = notice;
     this.life = new NodeLifecycle(node, agent, node.reporter());
@@ -87,6 +91,7 @@ public final class RunCommand {
   public static void run(OperationContext context, NoSettings none) throws InterruptedException {
     NodeFactory factory = new NodeFactory(context);
     EtcdSettings settings = factory.settings();
+    factory.admission().requireProtection();
     requireProgram("binary", settings.binary());
     settings.previousBinary().ifPresent(program -> requireProgram("previous-binary", program));
     Consumer<String> reporter = context.progress()::progress;
@@ -97,7 +102,8 @@ public final class RunCommand {
     CertificateThread certificate = new CertificateThread(context);
     Optional<VersionGate> programs = factory.versionGate();
     EtcdProcess server = programs.isPresent() ? factory.process(programs.get()) : factory.process();
-    Node node = factory.node(server);
+    MemberFoundingStore founding = new MemberFoundingStore(factory, reporter);
+    Node node = factory.node(server, founding);
     Optional<DnsRecords> records = factory.records();
     records.ifPresent(found -> found.check(reporter));
     SnapshotThread snapshots = SnapshotThread.of(context, factory, factory.memberClients());
@@ -106,7 +112,12 @@ public final class RunCommand {
       factory.announce();
       // A new run should be a member again, whatever the previous one was asked to do.
       factory.leaveRequest().forget();
-      server.endWhereTlsDiffers();
+      if (server.runs()) {
+        founding.requireAdmission();
+      }
+      if (server.runsWithOtherTls()) {
+        server.stop();
+      }
       Optional<PublicationThread> publication = records.map(found -> found.keep(reporter));
       Node heard =
           node.withListeners(
@@ -119,7 +130,7 @@ public final class RunCommand {
           snapshots) {
         snapshots.start();
         certificate.start(node);
-        new RunCommand(context, factory, heard, programs, notice).untilInterrupted();
+        new RunCommand(context, factory, heard, founding, programs, notice).untilInterrupted();
       } finally {
         publication.ifPresent(PublicationThread::close);
       }
@@ -177,6 +188,9 @@ public final class RunCommand {
       NodeAgent.Pace pace = life.round();
       relay.round(life.serves());
       notifyAndCheckLeaveRequest();
+      if (life.serves()) {
+        founding.onServing();
+      }
       return pause(pace);
     } catch (Ec2ClusterException failed) {
       if (failed.outcome() != Outcome.ENVIRONMENT_FAILED

@@ -61,7 +61,7 @@ public final class UpgradeCommand {
   private UpgradeCommand(OperationContext context, Duration timeout) throws InterruptedException {
     this.context = context;
     this.factory = new NodeFactory(context);
-    this.node = factory.node(factory.process());
+    this.node = factory.node(factory.process(), factory.foundingStore());
     this.timeout = timeout;
     this.target = EtcdVersion.ofProgram(factory.settings().binary(), context.commands());
   }

@@ -19,6 +19,7 @@ import io.ec2cluster.etcd.group.ScalingQuery;
 import io.ec2cluster.etcd.group.StaticGroup;
 import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
+import io.ec2cluster.etcd.internal.cluster.GroupStamp;
 import io.ec2cluster.etcd.internal.server.EtcdCommand;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdLaunch;
@@ -30,6 +31,7 @@ import io.ec2cluster.etcd.internal.server.VersionGate;
 import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
+import io.ec2cluster.etcd.internal.settings.GroupSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.Regions;
 import io.ec2cluster.host.Machine;
@@ -105,15 +107,33 @@ public final class NodeFactory {
     return memberClients.get();
   }
 
-  /** The founding record. */
+  /** This group's founding record. */
   public FoundingStore foundingStore() {
-    return foundingStore(cluster());
+    return new GroupFoundingStore(storedFounding(cluster()), ownership());
   }
 
-  /** The founding record of any cluster. */
-  public FoundingStore foundingStore(String cluster) {
+  /** The founding record under a cluster's name, whichever group's it is. */
+  public BackendFoundingStore storedFounding(String cluster) {
     return new BackendFoundingStore(
-        regions.coordination().records(), RecordKey.of(ENGINE, cluster, "founding"));
+        regions.coordination().records(), RecordKey.of(ENGINE, cluster, "founding"), stamp());
+  }
+
+  public RecordOwnership ownership() {
+    return new RecordOwnership(this, context.time());
+  }
+
+  public ClientAdmission admission() {
+    return new ClientAdmission(this, new ClusterCertificate(context).usesTls());
+  }
+
+  /** With {@code cloud: local} and no list, the cluster's name is also that of its group. */
+  GroupStamp stamp() {
+    GroupSettings group = settings.group();
+    return GroupStamp.of(
+        group.members().isEmpty()
+            ? List.of(group.autoScalingGroup().or(group::stack).orElse(cluster()))
+            : group.members(),
+        admission().demandsCertificates());
   }
 
   /** This node's etcd, which is started from {@code binary}. */
@@ -163,10 +183,10 @@ public final class NodeFactory {
   }
 
   /** This node, with nobody listening to what happens. */
-  public Node node(EtcdServer server) {
+  public Node node(EtcdServer server, FoundingStore founding) {
     return new Node(
         group(),
-        foundingStore(),
+        founding,
         membershipLock(),
         new EtcdDirectory(settings.dataDirectory(), context.time()),
         server,

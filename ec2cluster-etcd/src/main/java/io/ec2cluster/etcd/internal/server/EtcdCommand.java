@@ -87,6 +87,11 @@ public record EtcdCommand(
     return tls.isPresent() ? "https" : "http";
   }
 
+  /** Whether clients need a certificate. */
+  boolean demandsCertificates() {
+    return tls.filter(TlsSettings::demandsCertificates).isPresent();
+  }
+
   private String url(int port) {
     return scheme() + "://" + InetAddresses.toUriString(address) + ":" + port;
   }

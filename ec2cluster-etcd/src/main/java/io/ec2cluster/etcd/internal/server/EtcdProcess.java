@@ -81,14 +81,15 @@ public final class EtcdProcess implements EtcdServer {
     return runs() ? running.map(found -> found.process().pid()) : Optional.empty();
   }
 
-  /**
-   * Stops an etcd that was started before TLS was switched on or off, because it cannot be called
-   * any more.
-   */
-  public void endWhereTlsDiffers() throws InterruptedException {
-    if (runs() && !clientUrl().startsWith(command.scheme() + ":")) {
-      stop();
-    }
+  /** Whether an etcd runs that was started before TLS or client certificates were switched. */
+  public boolean runsWithOtherTls() {
+    return runs() && (!clientUrl().startsWith(command.scheme() + ":") || admitsOthers());
+  }
+
+  private boolean admitsOthers() {
+    String arguments = Proc.read(running.orElseThrow().process().pid(), "cmdline");
+    return !arguments.isEmpty()
+        && arguments.contains("--client-cert-auth") != command.demandsCertificates();
   }
 
   @Override

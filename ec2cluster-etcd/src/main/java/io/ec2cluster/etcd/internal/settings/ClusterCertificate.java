@@ -3,21 +3,21 @@ package io.ec2cluster.etcd.internal.settings;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.etcd.tls.TlsSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.tls.CertificateFolder;
+import io.ec2cluster.internal.shared.tls.ClientCredentials;
 import io.ec2cluster.internal.shared.tls.ClusterAuthority;
 import io.ec2cluster.internal.shared.tls.NodeCertificate;
-import io.ec2cluster.internal.shared.tls.Pem;
 import io.ec2cluster.internal.shared.tls.TlsServer;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ public final class ClusterCertificate implements TlsServer {
   /** The files of this node's etcd: the authority's, or those of {@code etcd.tls}. */
   public Optional<TlsSettings> tls() {
     if (!isWanted()) {
-      return settings.tls();
+      return settings.tls().map(own -> own.withClientCertAuth(settings.clientCertificates()));
     }
     CertificateFolder folder = folder();
     return Optional.of(
@@ -61,18 +61,26 @@ public final class ClusterCertificate implements TlsServer {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            false));
+            settings.clientCertificates()));
   }
 
-  /** Whom a caller of the members trusts. A machine that is no node asks for the secret, once. */
-  Supplier<List<X509Certificate>> authorities() {
-    Optional<Path> file = ownFolder().map(CertificateFolder::authorities);
-    Supplier<List<X509Certificate>> stored =
-        Suppliers.memoize(() -> new ClusterAuthority(context).certificates());
-    return () ->
-        file.filter(Files::isReadable)
-            .map(found -> new Pem(OwnedFiles.read(found)).certificates())
-            .orElseGet(stored);
+  /** What a caller of the members trusts and shows. A machine that is no node asks the secret. */
+  Supplier<ClientCredentials> credentials() {
+    Optional<CertificateFolder> folder = ownFolder();
+    Supplier<ClientCredentials> visiting = Suppliers.memoize(this::visiting);
+    return () -> folder.flatMap(CertificateFolder::credentials).orElseGet(visiting);
+  }
+
+  private ClientCredentials visiting() {
+    ClusterAuthority authority = new ClusterAuthority(context);
+    try {
+      return settings.clientCertificates().orElse(true)
+          ? authority.visitor()
+          : new ClientCredentials(authority.certificates(), Optional.empty());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedOperationException("making a client certificate", interrupted);
+    }
   }
 
   private Optional<CertificateFolder> ownFolder() {

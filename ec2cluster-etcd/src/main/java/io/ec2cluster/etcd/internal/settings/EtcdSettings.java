@@ -32,6 +32,12 @@ public record EtcdSettings(
     @Setting(value = "etcd's data directory", defaultValue = "/var/lib/etcd") Path dataDirectory,
     @Setting("ports, the same on every member") Ports ports,
     @Setting("certificates and keys; without them plain HTTP") Optional<TlsSettings> tls,
+    @Setting("whether clients need a certificate; default: yes, but for plain HTTP on loopback")
+        Optional<Boolean> clientCertAuth,
+    @Setting(
+            value = "whether members in several regions may speak plain HTTP over the internet",
+            defaultValue = "false")
+        boolean plainAcrossRegions,
     @Setting("the user of etcd, where the cluster asks for one") Optional<Auth> auth,
     @Setting("scheduled snapshots") Optional<SnapshotSettings> snapshots,
     @Setting("etcdutl, or etcdctl of 3.4 and 3.5; default: beside binary")
@@ -103,6 +109,10 @@ public record EtcdSettings(
     if (size.isPresent() && (size.get() < 1 || size.get() > LARGEST)) {
       found.add("size", "found " + size.get() + ", expected 1 to " + LARGEST + " members");
     }
+    if (clientCertAuth.isPresent()
+        && tls.flatMap(TlsSettings::clientCertAuth).equals(clientCertAuth.map(yes -> !yes))) {
+      found.add("client-cert-auth", "found the opposite below tls, expected only one of the two");
+    }
     found.checkPositive("grace", grace);
     found.checkPositive("founding-wait", foundingWait);
     found.checkPositive("forming-deadline", formingDeadline);
@@ -116,6 +126,11 @@ public record EtcdSettings(
                     "found '%s', expected none of the arguments that ec2cluster gives itself: %s"
                         .formatted(argument, OURS)));
     found.throwIfAny();
+  }
+
+  /** What the user has said of client certificates, in either of the two places. */
+  public Optional<Boolean> clientCertificates() {
+    return clientCertAuth.or(() -> tls.flatMap(TlsSettings::clientCertAuth));
   }
 
   private static boolean isOurs(String argument) {

@@ -46,8 +46,8 @@ public final class MemberAccess {
   public Clients open(Optional<String> self) {
     GatewayLink link =
         certificate.isWanted()
-            ? GatewayLink.over(new TrustingContext(certificate.authorities()))
-            : settings.tls().map(tls -> link(tls, self)).orElseGet(this::plain);
+            ? GatewayLink.over(new TrustingContext(certificate.credentials()))
+            : certificate.tls().map(tls -> link(tls, self)).orElseGet(this::plain);
     Optional<GatewayLogin.User> user =
         settings.auth().map(auth -> new GatewayLogin.User(auth.user(), auth.password()));
     GatewayLogin login = GatewayLogin.of(user, time, reporter);
@@ -69,7 +69,7 @@ public final class MemberAccess {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            true);
+            Optional.of(true));
     // The context for clients reports what is wrong with any of the files.
     TlsContext context = TlsContext.open(peer, Optional.empty(), time, message -> {});
     return () -> Optional.of(context.current());
@@ -86,7 +86,7 @@ public final class MemberAccess {
     TlsContext context = TlsContext.open(tls, self, time, reporter);
     // etcd, embed: once etcd requires a login, the gateway answers 401 to a certificate with a
     // common name.
-    if (tls.clientCertAuth() && settings.auth().isPresent() && context.namesSomebody()) {
+    if (tls.demandsCertificates() && settings.auth().isPresent() && context.namesSomebody()) {
       throw new UsageException(
           "etcd: tls: cert: %s has a common name (CN), and with client-cert-auth and auth etcd's gateway refuses whoever shows one: use a certificate without it (openssl: -subj /O=NAME)"
               .formatted(tls.cert()));

@@ -43,9 +43,12 @@ class FoundingRecordTest {
     }
     record = record.formed();
 
-    String text = FoundingRecordJson.of(record);
+    GroupStamp stamp = GroupStamp.of(List.of("etcd-prod"), true);
 
-    assertThat(FoundingRecordJson.parse("etcd/maindb/founding", text)).isEqualTo(record);
+    String text = FoundingRecordJson.of(record, stamp);
+
+    assertThat(FoundingRecordJson.parse("etcd/maindb/founding", text))
+        .isEqualTo(new StampedRecord(record, stamp));
     assertThat(text).hasSizeLessThanOrEqualTo(RECORD_LENGTH).isPrintable();
     assertThat(record.founders()).hasSizeLessThanOrEqualTo(FoundingRecord.MOST_FOUNDERS);
     assertThat(record.generation()).isEqualTo(foundedAnew + 1);

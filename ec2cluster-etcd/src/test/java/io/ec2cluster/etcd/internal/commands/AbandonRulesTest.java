@@ -15,6 +15,7 @@ import io.ec2cluster.etcd.internal.cluster.FoundedIds;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecordJson;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
+import io.ec2cluster.etcd.internal.cluster.GroupStamp;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.node.StartAction;
 import io.ec2cluster.etcd.internal.node.StartRules;
@@ -136,8 +137,8 @@ class AbandonRulesTest {
   void ofTwoRestoresAtOnceOneWins() throws InterruptedException {
     FakeRecordTable table = new FakeRecordTable();
     RecordKey key = RecordKey.of("etcd", "maindb", "founding");
-    FoundingStore one = new BackendFoundingStore(store(table, 1), key);
-    FoundingStore other = new BackendFoundingStore(store(table, 2), key);
+    FoundingStore one = new BackendFoundingStore(store(table, 1), key, GroupStamp.NONE);
+    FoundingStore other = new BackendFoundingStore(store(table, 2), key, GroupStamp.NONE);
     assertThat(one.create(FORMED)).isTrue();
     FoundingRecord byB = FoundingRecord.restored(Optional.of(FORMED), B, "three", NOTE);
 
@@ -207,7 +208,9 @@ class AbandonRulesTest {
                 AbandonmentNote.Kind.REFOUNDED, "i-2", NOW, "x\u00e9\n" + "y".repeat(200)));
 
     FoundingRecord read =
-        FoundingRecordJson.parse("etcd/maindb/founding", FoundingRecordJson.of(refounded));
+        FoundingRecordJson.parse(
+                "etcd/maindb/founding", FoundingRecordJson.of(refounded, GroupStamp.NONE))
+            .record();
 
     assertThat(read).isEqualTo(refounded);
     assertThat(read.generation()).isEqualTo(2);

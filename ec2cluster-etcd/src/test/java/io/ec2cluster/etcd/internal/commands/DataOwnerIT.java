@@ -36,8 +36,9 @@ class DataOwnerIT {
       Map.of(
           "leave", new NoSettings(),
           "upgrade", new UpgradeCommand.Options(false, Duration.ofMinutes(1)),
-          "restore", new RestoreCommand.Options("/no/such.snapshot", Optional.empty(), false),
-          "refound", new RefoundCommand.Options(true, Optional.of("a test")));
+          "restore",
+              new RestoreCommand.Options("/no/such.snapshot", Optional.empty(), false, false),
+          "refound", new RefoundCommand.Options(true, Optional.of("a test"), false));
 
   @Test
   void theMemberKeepsItsDataAndAStrangerHasNotLeft(@TempDir Path directory) throws Exception {

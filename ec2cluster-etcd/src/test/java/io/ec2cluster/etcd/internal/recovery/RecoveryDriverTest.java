@@ -11,6 +11,7 @@ import io.ec2cluster.etcd.group.GroupView;
 import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
+import io.ec2cluster.etcd.internal.cluster.GroupStamp;
 import io.ec2cluster.etcd.internal.cluster.Recovery;
 import io.ec2cluster.etcd.internal.storage.LogPosition;
 import io.ec2cluster.testing.FakeRecordTable;
@@ -31,7 +32,8 @@ class RecoveryDriverTest {
 
   private final FakeTime time = new FakeTime();
   private final RecordStore table = new RecordStore(new FakeRecordTable(), time, new Random(1));
-  private final FoundingStore store = new BackendFoundingStore(table, RecordKey.of("founding"));
+  private final FoundingStore store =
+      new BackendFoundingStore(table, RecordKey.of("founding"), GroupStamp.NONE);
   private final NodeReports reports = new NodeReports(table, "main");
   private final Map<String, NodeReport> answers = new HashMap<>();
   private int tokens;
