@@ -63,6 +63,7 @@ record DefaultRds(Ec2Cluster cluster, String name, boolean dry) implements Rds {
         code.replicas.stream().map(id -> ReplicaSettings.of(id, code.replicaClass)).toList(),
         code.keepAtLeast,
         RdsClusterSettings.USUAL_MAX_LAG,
+        false,
         code.pool.map(PoolSettings::of),
         Optional.empty(),
         Optional.empty(),

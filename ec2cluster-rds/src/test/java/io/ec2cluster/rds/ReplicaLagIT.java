@@ -63,10 +63,21 @@ class ReplicaLagIT {
   }
 
   abstract static class Rules {
-    final RdsFixture fixture;
+    private final String place;
+    RdsFixture fixture;
 
     Rules(String place) {
-      fixture =
+      this.place = place;
+      fixture = fixture(place);
+    }
+
+    private void allowStaleReads() {
+      fixture.close();
+      fixture = fixture(place + ", stale-reads: true");
+    }
+
+    private static RdsFixture fixture(String place) {
+      RdsFixture fixture =
           new RdsFixture(
               "{wait: {deadline: 2h, poll: 1m}, clusters: {c: {master: {instance-id: m1}, replicas: [{id: s1}, {id: s2}, {id: s3}], %s}}}"
                   .formatted(place));
@@ -75,6 +86,7 @@ class ReplicaLagIT {
           .put(StandInInstance.standalone("m1", SMALL))
           .put(StandInInstance.replica("s1", "m1", SMALL))
           .put(StandInInstance.replica("s2", "m1", SMALL));
+      return fixture;
     }
 
     abstract List<String> readers();
@@ -96,7 +108,18 @@ class ReplicaLagIT {
     }
 
     @Test
-    void readersFollowTheLagButAlwaysHaveAReplica() {
+    void theMasterServesWhileNoReplicaKeepsUp() {
+      assertThat(readersWith(0, 0)).containsExactly("s1", "s2");
+      assertThat(readersWith(HOURS, HOURS)).noneMatch(id -> id.startsWith("s"));
+      assertThat(readersWith(0, HOURS)).containsExactly("s1");
+      assertThat(readersWith(-1, HOURS)).noneMatch(id -> id.startsWith("s"));
+      fixture.cloudWatch().deny();
+      assertThat(readersWith(HOURS, HOURS)).noneMatch(id -> id.startsWith("s"));
+    }
+
+    @Test
+    void withStaleReadsReadersAlwaysHaveAReplica() {
+      allowStaleReads();
       assertThat(readersWith(0, HOURS)).containsExactly("s1");
       assertThat(readersWith(300, 600)).containsExactly("s1", "s2");
       assertThat(readersWith(HOURS, HOURS)).containsExactly("s1", "s2");
@@ -106,7 +129,8 @@ class ReplicaLagIT {
     }
 
     @Test
-    void withoutAnUpToDateReplicaOneThatStillReplicatesServes() {
+    void withStaleReadsOneThatStillReplicatesServes() {
+      allowStaleReads();
       assertThat(readersWith(-1, HOURS)).containsExactly("s2");
     }
 
@@ -135,6 +159,7 @@ class ReplicaLagIT {
 
     @Test
     void aNewReplicaIsWaitedForAndThenRelievesThoseThatLag() {
+      allowStaleReads();
       assertThat(readersWith(HOURS, HOURS)).containsExactly("s1", "s2");
       lag("s3", HOURS);
       List<String> meanwhile = new ArrayList<>();

@@ -88,6 +88,7 @@ final class RdsAnswers {
         .element("DBInstanceStatus", instance.state())
         .element("BackupRetentionPeriod", instance.backupDays())
         .element("DeletionProtection", instance.deletionProtected())
+        .element("PubliclyAccessible", instance.asked().getOrDefault("PubliclyAccessible", "false"))
         .element("AvailabilityZone", "eu-west-1a");
     if (!instance.state().equals("creating")) {
       xml.nested(
@@ -97,8 +98,10 @@ final class RdsAnswers {
     }
     xml.nested(
         "PendingModifiedValues",
-        pending ->
-            instance.pendingClass().ifPresent(given -> pending.element("DBInstanceClass", given)));
+        pending -> {
+          instance.pendingClass().ifPresent(given -> pending.element("DBInstanceClass", given));
+          instance.pendingVersion().ifPresent(given -> pending.element("EngineVersion", given));
+        });
     instance
         .source()
         .ifPresent(source -> xml.element("ReadReplicaSourceDBInstanceIdentifier", source));

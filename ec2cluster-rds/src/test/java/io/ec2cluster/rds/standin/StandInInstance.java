@@ -21,6 +21,7 @@ public record StandInInstance(
   private static final String HOST = "stand-in:host";
   private static final String PORT = "stand-in:port";
   private static final String REPLICATION = "stand-in:replication";
+  private static final String VERSION = "stand-in:version";
   private static final String GROUPS = "VpcSecurityGroupIds.VpcSecurityGroupId.";
 
   /** Copies the maps. */
@@ -57,6 +58,15 @@ public record StandInInstance(
   /** A replica whose replication has another state than {@code replicating}. */
   public StandInInstance replication(String status) {
     return withTag(REPLICATION, status);
+  }
+
+  /** The same with an upgrade that waits for the maintenance window. */
+  public StandInInstance withPendingVersion(String version) {
+    return withTag(VERSION, version);
+  }
+
+  Optional<String> pendingVersion() {
+    return Optional.ofNullable(tags.get(VERSION));
   }
 
   /** The state of its replication. */

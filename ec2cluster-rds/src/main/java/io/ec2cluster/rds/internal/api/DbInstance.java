@@ -25,6 +25,8 @@ import java.util.Set;
  * @param deletionProtected whether RDS refuses to delete it
  * @param ended why it no longer follows its source, as RDS reports it; empty while it follows
  * @param securityGroups the ids of its VPC security groups
+ * @param isPublic whether it has a public address
+ * @param pending RDS's names of the pending modifications, but for that of the class
  */
 public record DbInstance(
     String id,
@@ -41,7 +43,9 @@ public record DbInstance(
     int backupDays,
     boolean deletionProtected,
     Optional<String> ended,
-    List<String> securityGroups) {
+    List<String> securityGroups,
+    boolean isPublic,
+    List<String> pending) {
   /**
    * The states in which an instance serves its clients, possibly for hours (User Guide, "Viewing
    * Amazon RDS DB instance status"). If RDS cannot make a change in such a state, it answers "not
@@ -83,6 +87,7 @@ public record DbInstance(
     replicas = List.copyOf(replicas);
     tags = ImmutableMap.copyOf(tags);
     securityGroups = List.copyOf(securityGroups);
+    pending = List.copyOf(pending);
   }
 
   /** Where an instance can be reached. */
@@ -125,6 +130,18 @@ public record DbInstance(
   /** Whether it has a class and no other one is pending. */
   public boolean hasClass(String wanted) {
     return instanceClass.equals(wanted) && pendingClass.isEmpty();
+  }
+
+  /**
+   * Why its class must not be changed at once: RDS would apply all pending modifications with it
+   * (API reference, ModifyDBInstance, ApplyImmediately), such as an upgrade that cannot be undone.
+   */
+  public Optional<String> againstClassChange() {
+    return pending.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%1$s has pending modifications (%2$s), which RDS would apply at once together with a new class, so the class stays. Wait for its maintenance window, apply or withdraw them, or run 'rds modify-instance %1$s CLASS --when maintenance-window'"
+                .formatted(id, String.join(", ", pending)));
   }
 
   /** How many replicas its engine allows. */

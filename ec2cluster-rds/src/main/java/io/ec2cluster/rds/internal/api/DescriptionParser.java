@@ -1,10 +1,14 @@
 package io.ec2cluster.rds.internal.api;
 
 import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkField;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.rds.model.DBInstance;
 import software.amazon.awssdk.services.rds.model.PendingModifiedValues;
 import software.amazon.awssdk.services.rds.model.Tag;
@@ -36,7 +40,28 @@ final class DescriptionParser {
         ended(described),
         described.vpcSecurityGroups().stream()
             .map(VpcSecurityGroupMembership::vpcSecurityGroupId)
-            .toList());
+            .toList(),
+        Boolean.TRUE.equals(described.publiclyAccessible()),
+        Optional.ofNullable(described.pendingModifiedValues())
+            .map(DescriptionParser::pending)
+            .orElse(List.of()));
+  }
+
+  /** Goes by the SDK's model, so that no kind of modification is overlooked. */
+  private static List<String> pending(PendingModifiedValues values) {
+    return values.sdkFields().stream()
+        .filter(field -> isGiven(field.getValueOrDefault(values)))
+        .map(SdkField::memberName)
+        .filter(name -> !name.equals("DBInstanceClass"))
+        .toList();
+  }
+
+  private static boolean isGiven(@Nullable Object value) {
+    if (value instanceof SdkPojo nested) {
+      return nested.sdkFields().stream()
+          .anyMatch(field -> isGiven(field.getValueOrDefault(nested)));
+    }
+    return value instanceof List<?> list ? !list.isEmpty() : value != null;
   }
 
   /**

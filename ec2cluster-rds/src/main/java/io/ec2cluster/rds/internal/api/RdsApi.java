@@ -166,9 +166,9 @@ public final class RdsApi {
     return answer;
   }
 
-  /** Creates a replica in these security groups, unless it names its own. */
+  /** Creates a replica that is reached like its source, unless it names security groups. */
   public RequestOutcome create(
-      ReplicaSettings replica, String source, List<String> groups, Map<String, String> marks) {
+      ReplicaSettings replica, String source, Exposure ofSource, Map<String, String> marks) {
     return change(
         "create the replica " + replica.id(),
         "rds:CreateDBInstanceReadReplica",
@@ -176,11 +176,7 @@ public final class RdsApi {
             client
                 .get()
                 .createDBInstanceReadReplica(
-                    RdsRequests.create(
-                        replica,
-                        source,
-                        replica.securityGroups().isEmpty() ? groups : replica.securityGroups(),
-                        allTags(replica.tags(), marks))));
+                    RdsRequests.create(replica, source, ofSource, allTags(replica.tags(), marks))));
   }
 
   /** Gives an instance another class. */

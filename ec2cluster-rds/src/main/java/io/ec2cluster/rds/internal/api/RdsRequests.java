@@ -9,7 +9,10 @@ import software.amazon.awssdk.services.rds.model.CreateDbInstanceReadReplicaRequ
 import software.amazon.awssdk.services.rds.model.RestoreDbInstanceFromDbSnapshotRequest;
 import software.amazon.awssdk.services.rds.model.Tag;
 
-/** Builds RDS's requests. What is not configured is left out of them. */
+/**
+ * Builds RDS's requests. What is not configured is left out of them, except for {@code
+ * PubliclyAccessible}, whose default can be true (API reference, CreateDBInstance).
+ */
 final class RdsRequests {
   private RdsRequests() {}
 
@@ -19,6 +22,7 @@ final class RdsRequests {
         RestoreDbInstanceFromDbSnapshotRequest.builder()
             .dbInstanceIdentifier(master.instanceId())
             .dbSnapshotIdentifier(snapshot)
+            .publiclyAccessible(master.publiclyAccessible())
             .tags(tags(tags));
     master.instanceClass().ifPresent(request::dbInstanceClass);
     master.multiAz().ifPresent(request::multiAZ);
@@ -37,16 +41,18 @@ final class RdsRequests {
   /**
    * The request for a replica.
    *
-   * @param groups the security groups. They are always named, because RDS takes the VPC's default
-   *     one otherwise. The parameter group is the source's by default (API reference,
-   *     CreateDBInstanceReadReplica)
+   * <p>The security groups are always named, because RDS takes the VPC's default one otherwise. The
+   * parameter group is the source's by default (API reference, CreateDBInstanceReadReplica).
    */
   static CreateDbInstanceReadReplicaRequest create(
-      ReplicaSettings replica, String source, List<String> groups, Map<String, String> tags) {
+      ReplicaSettings replica, String source, Exposure ofSource, Map<String, String> tags) {
+    List<String> groups =
+        replica.securityGroups().isEmpty() ? ofSource.securityGroups() : replica.securityGroups();
     CreateDbInstanceReadReplicaRequest.Builder request =
         CreateDbInstanceReadReplicaRequest.builder()
             .dbInstanceIdentifier(replica.id())
             .sourceDBInstanceIdentifier(source)
+            .publiclyAccessible(ofSource.isPublic())
             .tags(tags(tags));
     replica.instanceClass().ifPresent(request::dbInstanceClass);
     replica.zone().ifPresent(request::availabilityZone);

@@ -106,6 +106,7 @@ public final class ModifyInstanceCommand {
     Optional<PoolSteps> readers = pooled.map(cluster -> readers(cluster, waiter));
     Optional<HaproxyReconciler> proxy = proxy();
     if (!reached) {
+      ClassChange.checkAlone(instance, options.when());
       Step change =
           new ClassChange(api, waiter, instance.id(), wanted, options.when())
               .step(instance.instanceClass());

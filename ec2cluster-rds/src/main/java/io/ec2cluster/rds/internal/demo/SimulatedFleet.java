@@ -254,6 +254,8 @@ public final class SimulatedFleet implements FleetAccess {
         7,
         false,
         Optional.empty(),
+        List.of(),
+        false,
         List.of());
   }
 

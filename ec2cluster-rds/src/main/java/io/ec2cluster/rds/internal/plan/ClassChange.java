@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.plan;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.RdsApi;
@@ -36,9 +37,22 @@ public record ClassChange(
         .action(this::change);
   }
 
+  /** Refuses a change that would take the instance's pending modifications along. */
+  public static void checkAlone(DbInstance instance, ClassChangeTime when) {
+    Optional<String> objection = instance.againstClassChange();
+    if (when == ClassChangeTime.IMMEDIATELY && objection.isPresent()) {
+      throw new RefusedException(objection.get());
+    }
+  }
+
   private void change(StepContext step) throws InterruptedException {
     FleetWaiter.Goal goal = WaitConditions.instanceClass(to, when);
-    while (!goal.isReached(waiter.poll().find(instance))) {
+    while (true) {
+      Optional<DbInstance> found = waiter.poll().find(instance);
+      if (goal.isReached(found)) {
+        return;
+      }
+      found.ifPresent(now -> checkAlone(now, when));
       RequestOutcome answer = api.changeClass(instance, to, when);
       if (answer == RequestOutcome.ACCEPTED) {
         waiter.await(step, List.of(instance), goal);

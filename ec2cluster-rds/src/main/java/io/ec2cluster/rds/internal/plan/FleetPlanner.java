@@ -217,6 +217,7 @@ public final class FleetPlanner {
     if (instance.hasClass(to) || (queued && demand.when() == ClassChangeTime.MAINTENANCE_WINDOW)) {
       return Optional.empty();
     }
+    ClassChange.checkAlone(instance, demand.when());
     return Optional.of(new ChangeClass(instance.id(), instance.instanceClass(), to));
   }
 

@@ -3,7 +3,7 @@ package io.ec2cluster.rds.internal.plan;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
-import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.api.Exposure;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.api.RequestOutcome;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -132,12 +132,12 @@ public record FleetSteps(
   }
 
   private void addReplicas(FleetPlan plan, Fleet fleet, Plan.Builder steps) {
-    List<String> groups =
+    Exposure exposure =
         fleet
             .master()
-            .map(DbInstance::securityGroups)
-            .orElseGet(() -> ownership.settings().master().securityGroups());
-    ReplicaCreation creation = new ReplicaCreation(ownership, api, waiter, groups);
+            .map(Exposure::of)
+            .orElseGet(() -> Exposure.of(ownership.settings().master()));
+    ReplicaCreation creation = new ReplicaCreation(ownership, api, waiter, exposure);
     for (FleetAction.Create create : plan.creations()) {
       steps.step(
           Step.named("create " + create.instance())

@@ -2,6 +2,7 @@ package io.ec2cluster.rds.internal.plan;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.api.Exposure;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.api.RequestOutcome;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -9,7 +10,6 @@ import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.StepContext;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,9 +19,9 @@ import java.util.Optional;
  * @param ownership the cluster and what belongs to it
  * @param api RDS
  * @param waiter pauses while RDS is not ready
- * @param groups the master's security groups, for replicas that name none
+ * @param exposure who can reach the master
  */
-record ReplicaCreation(Ownership ownership, RdsApi api, FleetWaiter waiter, List<String> groups) {
+record ReplicaCreation(Ownership ownership, RdsApi api, FleetWaiter waiter, Exposure exposure) {
   String description(ReplicaSettings replica) {
     return "Create the replica %s of %s%s%s"
         .formatted(
@@ -35,7 +35,7 @@ record ReplicaCreation(Ownership ownership, RdsApi api, FleetWaiter waiter, List
   void create(StepContext step, ReplicaSettings replica) {
 
     while (true) {
-      RequestOutcome answer = api.create(replica, masterId(), groups, ownership.tags());
+      RequestOutcome answer = api.create(replica, masterId(), exposure, ownership.tags());
       Optional<String> obstacle =
           switch (answer) {
             case ACCEPTED -> Optional.empty();

@@ -202,11 +202,8 @@ public record HaproxyReconciler(
   }
 
   private List<String> choose(List<String> available, Fleet fleet, List<String> ownWork) {
-    ReplicaLags now = lags.read(fleet);
-    Set<String> listed = file.servers();
-    boolean masterServes = listed.contains(ownership.settings().master().instanceId());
-    return now.choose(
-        now.preferredToMaster(available, listed, fleet, masterServes), listed, ownWork);
+    return lags.read(fleet)
+        .chooseOrMaster(available, file.servers(), ownWork, fleet, ownership.settings());
   }
 
   private Optional<Proxy> proxy(Fleet fleet, UnaryOperator<Set<String>> led, List<String> ownWork) {

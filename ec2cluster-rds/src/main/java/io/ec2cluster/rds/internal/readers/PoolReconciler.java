@@ -111,12 +111,9 @@ public record PoolReconciler(
   }
 
   private List<String> choose(List<String> ids, PoolView view, Fleet fleet, List<String> ownWork) {
-    ReplicaLags lags = pool.lags(fleet);
-    List<String> serving = view.ours(fleet);
-    return lags.choose(
-        lags.preferredToMaster(readable(ids, fleet), serving, fleet, view.hasFallback()),
-        serving,
-        ownWork);
+    return pool.lags(fleet)
+        .chooseOrMaster(
+            readable(ids, fleet), view.serving(fleet), ownWork, fleet, ownership.settings());
   }
 
   /** The members that have to leave because of their lag. */
@@ -222,7 +219,9 @@ public record PoolReconciler(
     PoolView view = pool.view();
     List<String> behind = behind(view, fleet);
     if (!behind.isEmpty()
-        && pool.leave(view, ImmutableSet.copyOf(behind), chosen(view, fleet)::contains, false)
+        && fallback()
+                .replace(
+                    step, view, fleet, ImmutableSet.copyOf(behind), chosen(view, fleet)::contains)
             == Departure.Kind.LEAVES) {
       step.note(
           "%s is out of the reader pool %s: too far behind"

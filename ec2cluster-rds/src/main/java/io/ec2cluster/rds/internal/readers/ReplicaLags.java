@@ -3,6 +3,7 @@ package io.ec2cluster.rds.internal.readers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.fleet.Fleet;
+import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Collection;
@@ -62,16 +63,30 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
   }
 
   /**
-   * Leaves out the replicas to which the master is preferred. No readers are moved to one that does
-   * not replicate, nor from the master to one that lags.
+   * Like {@link #choose}, but none if the master is the better choice. Even with {@code
+   * stale-reads}, no readers are moved to a replica that does not replicate, nor from the master to
+   * one that lags.
+   *
+   * @param serving those that have readers now, which may include the master
    */
-  List<String> preferredToMaster(
-      List<String> available, Collection<String> serving, Fleet fleet, boolean masterServes) {
-    Predicate<String> worse =
-        id -> isBehind(id) && !serving.contains(id) && (masterServes || isStopped(id));
-    return fleet.readableMaster().isEmpty()
-        ? available
-        : available.stream().filter(worse.negate()).toList();
+  List<String> chooseOrMaster(
+      List<String> available,
+      Collection<String> serving,
+      Collection<String> ownWork,
+      Fleet fleet,
+      RdsClusterSettings settings) {
+    boolean masterServes = serving.contains(settings.master().instanceId());
+    boolean masterCan = fleet.readableMaster().isPresent();
+    Predicate<String> notWorse = id -> !isBehind(id) || serving.contains(id);
+    Predicate<String> eligible;
+    if (settings.staleReads()) {
+      eligible = notWorse.or(id -> !masterCan || !(masterServes || isStopped(id)));
+    } else if (masterCan && (masterServes || failure.isEmpty())) {
+      eligible = id -> isFit(id, serving, ownWork);
+    } else {
+      eligible = notWorse;
+    }
+    return choose(available.stream().filter(eligible).toList(), serving, ownWork);
   }
 
   /** Whether a replica keeps up, or deserves the benefit of the doubt. */

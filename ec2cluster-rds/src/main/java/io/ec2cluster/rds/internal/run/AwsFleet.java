@@ -8,6 +8,7 @@ import io.ec2cluster.rds.internal.api.CloudWatchApi;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
+import io.ec2cluster.rds.internal.api.Exposure;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.api.RequestOutcome;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -215,7 +216,7 @@ public final class AwsFleet implements FleetAccess {
     DbInstance master = fleet.master().orElseThrow();
     RequestOutcome outcome =
         region.rdsCalls.call(
-            () -> region.rds.create(replica, master.id(), master.securityGroups(), tags));
+            () -> region.rds.create(replica, master.id(), Exposure.of(master), tags));
     return outcome == RequestOutcome.ACCEPTED || outcome == RequestOutcome.EXISTS;
   }
 

@@ -98,6 +98,10 @@ final class Conditions {
     return lags;
   }
 
+  boolean allowsStaleReads() {
+    return snapshot.settings().staleReads();
+  }
+
   ReplicaHealth health() {
     return new ReplicaHealth(lags, serving);
   }

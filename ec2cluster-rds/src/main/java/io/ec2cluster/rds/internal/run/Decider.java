@@ -37,6 +37,7 @@ final class Decider {
   private final Fleet fleet;
   private final Conditions conditions;
   private final Timetable timetable;
+  private final ReaderChoice choice;
   private final List<String> readers;
   private final List<Change> changes = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
@@ -47,7 +48,8 @@ final class Decider {
     this.fleet = snapshot.fleet();
     this.conditions = new Conditions(snapshot);
     this.timetable = new Timetable(snapshot);
-    this.readers = ReaderChoice.of(conditions);
+    this.choice = new ReaderChoice(conditions, conditions.lags());
+    this.readers = choice.countedOn();
     this.failures = new ArrayList<>(snapshot.failures());
   }
 
@@ -200,7 +202,7 @@ final class Decider {
    * long.
    */
   private void route(Set<String> out) {
-    List<String> replicas = readers.stream().filter(id -> !out.contains(id)).toList();
+    List<String> replicas = choice.serving().stream().filter(id -> !out.contains(id)).toList();
     List<String> members =
         replicas.isEmpty() ? conditions.master().stream().map(DbInstance::id).toList() : replicas;
     for (Snapshot.Route route : snapshot.routes()) {
@@ -317,6 +319,10 @@ final class Decider {
           new Change(
               "leave the master the class that modify-instance gave it, until the schedule's next entry",
               (access, now) -> access.tag(master, Map.of(Stamp.SCHEDULED, due.get().text()))));
+    } else if (due.isPresent()
+        && !master.hasClass(due.get().what())
+        && master.againstClassChange().isPresent()) {
+      failures.add(new RefusedException(master.againstClassChange().orElseThrow()));
     } else if (due.isPresent()) {
       String to = due.get().what();
       changes.add(

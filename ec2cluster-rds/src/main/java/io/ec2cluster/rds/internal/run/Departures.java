@@ -101,7 +101,10 @@ final class Departures {
         return;
       }
     }
+    plan.classChanges()
+        .forEach(change -> instance(change.instance()).againstClassChange().ifPresent(notes::add));
     plan.classChanges().stream()
+        .filter(change -> instance(change.instance()).pending().isEmpty())
         .filter(change -> instance(change.instance()).state().equals("available"))
         .filter(change -> LoadTarget.isKnown(snapshot, change.instance()))
         .min(

@@ -9,14 +9,18 @@ import java.util.Set;
 /** Chooses the replicas that get readers. */
 record ReaderChoice(Conditions conditions, ReplicaLags lags) {
 
-  /** The replicas that may get readers; none if the master is the better choice. */
-  static List<String> of(Conditions conditions) {
-    return new ReaderChoice(conditions, conditions.lags()).choose();
+  /** The replicas that get readers; none if the master is the better choice. */
+  List<String> serving() {
+    return conditions.allowsStaleReads() ? countedOn() : choose(List.of());
   }
 
-  private List<String> choose() {
+  /** The replicas for which no others are created, because those would lag as well. */
+  List<String> countedOn() {
+    return choose(laggingAlike(conditions.working()));
+  }
+
+  private List<String> choose(List<String> alike) {
     List<DbInstance> up = conditions.working();
-    List<String> alike = laggingAlike(up);
     List<String> best =
         up.stream()
             .map(DbInstance::id)
@@ -37,13 +41,20 @@ record ReaderChoice(Conditions conditions, ReplicaLags lags) {
             .toList();
     return !paused.isEmpty() || conditions.master().isPresent()
         ? paused
-        : lags.choose(
-            up.stream().map(DbInstance::id).toList(), conditions.health().serving(), Set.of());
+        : lags.choose(withoutMaster(up), conditions.health().serving(), Set.of());
+  }
+
+  /** Without a master nothing is written, so those that serve miss no more than they did. */
+  private List<String> withoutMaster(List<DbInstance> up) {
+    return up.stream()
+        .map(DbInstance::id)
+        .filter(id -> conditions.allowsStaleReads() || conditions.serves(id) || !lags.isBehind(id))
+        .toList();
   }
 
   /**
-   * If most replicas lag, the cause is the master's writes, and their readers would overload
-   * whoever is left. Those that are at most twice as far behind as the best then go on serving.
+   * If most replicas lag, the cause is the master's writes. These are the ones that are at most
+   * twice as far behind as the best.
    */
   private List<String> laggingAlike(List<DbInstance> up) {
     List<String> replicating =

@@ -91,7 +91,8 @@ record Size(int replicas, String reason, boolean enough) {
     return snapshot.fleet().others().values().stream()
         .filter(
             replica ->
-                conditions.of(replica.id()) == Conditions.Condition.SOUND
+                (conditions.of(replica.id()) == Conditions.Condition.SOUND
+                        && replica.pending().isEmpty())
                     || replica.pendingClass().isPresent())
         .anyMatch(
             replica ->

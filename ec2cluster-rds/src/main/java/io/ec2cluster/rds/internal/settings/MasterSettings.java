@@ -39,6 +39,8 @@ public record MasterSettings(
             "ids of the VPC security groups that it is restored in; without them RDS takes the"
                 + " VPC's default group")
         List<String> securityGroups,
+    @Setting(value = "whether it is restored with a public address", defaultValue = "false")
+        boolean publiclyAccessible,
     @Setting("DB parameter group that it is restored with; else the engine's default")
         Optional<String> parameterGroup,
     @Setting("option group that it is restored with; else the engine's default")
@@ -78,6 +80,7 @@ public record MasterSettings(
         Optional.empty(),
         Map.of(),
         List.of(),
+        false,
         none,
         none);
   }

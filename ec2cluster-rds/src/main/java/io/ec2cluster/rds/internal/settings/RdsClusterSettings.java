@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param replicas the replicas; if N are wanted, the first N of them exist
  * @param keepAtLeast how many replicas every operation must leave
  * @param maxLag the lag above which a replica gets no readers; zero for no limit
+ * @param staleReads whether replicas beyond that limit serve rather than the master
  * @param pool the readers' name
  * @param drain how replicas are drained before they are removed; without it they are not
  * @param haproxy the HAProxy of its readers
@@ -44,6 +45,10 @@ public record RdsClusterSettings(
             value = "a replica that is further behind gets no readers; 0s for no limit",
             defaultValue = "10m")
         Duration maxLag,
+    @Setting(
+            value = "whether readers get old data rather than the master, if no replica keeps up",
+            defaultValue = "false")
+        boolean staleReads,
     @Setting("the name by which readers reach the replicas; needs dns") Optional<PoolSettings> pool,
     @Setting("what is waited for before a replica is deleted") Optional<DrainSettings> drain,
     @Setting("the file of a HAProxy that balances the readers") Optional<HaproxySettings> haproxy,

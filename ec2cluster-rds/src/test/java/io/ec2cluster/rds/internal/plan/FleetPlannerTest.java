@@ -168,6 +168,7 @@ class FleetPlannerTest {
                         Optional.empty(),
                         Map.of(),
                         List.of(),
+                        false,
                         Optional.empty(),
                         Optional.empty()),
                     IntStream.range(0, count)
@@ -175,6 +176,7 @@ class FleetPlannerTest {
                         .toList(),
                     floor.filter(given -> given <= count),
                     RdsClusterSettings.USUAL_MAX_LAG,
+                    false,
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -260,6 +262,8 @@ class FleetPlannerTest {
         kind == Kind.MASTER ? 7 : 0,
         false,
         Optional.empty(),
+        List.of(),
+        false,
         List.of());
   }
 
@@ -287,6 +291,8 @@ class FleetPlannerTest {
         of.backupDays(),
         of.deletionProtected(),
         of.ended(),
-        of.securityGroups());
+        of.securityGroups(),
+        of.isPublic(),
+        of.pending());
   }
 }

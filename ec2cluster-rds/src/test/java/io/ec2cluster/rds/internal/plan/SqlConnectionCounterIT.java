@@ -202,6 +202,8 @@ class SqlConnectionCounterIT {
         0,
         false,
         Optional.empty(),
+        List.of(),
+        false,
         List.of());
   }
 

@@ -220,6 +220,25 @@ class ControllerTest {
     assertThat(log).contains("shop: create r3");
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, main", "true, r1 r2"})
+  void masterServesWhileAllReplicasLagUnlessOldDataWillDo(boolean staleReads, String serving)
+      throws InterruptedException {
+    fleet = fleet(2, CPU + ", keep-at-least: 2, stale-reads: " + staleReads);
+    run(10, 100);
+    fleet.setLag("r1", 10_800);
+    fleet.setLag("r2", 10_800);
+
+    run(30, 100);
+    assertThat(fleet.pool()).containsExactlyInAnyOrder(serving.split(" ", -1));
+    assertThat(log).noneMatch(line -> line.contains("delete"));
+
+    fleet.setLag("r1", 0);
+    fleet.setLag("r2", 0);
+    run(10, 100);
+    assertThat(fleet.pool()).contains("r1", "r2").doesNotContain("main");
+  }
+
   @Test
   void largerClassIsThereOnTime() throws InterruptedException {
     fleet =
@@ -287,8 +306,9 @@ class ControllerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {550, 900})
-  void burstOfWritesOverloadsNeitherTheMasterNorOneReplica(int best) throws InterruptedException {
-    fleet = fleet(3, CPU);
+  void withStaleReadsABurstOverloadsNeitherTheMasterNorOneReplica(int best)
+      throws InterruptedException {
+    fleet = fleet(3, CPU + ", stale-reads: true");
     run(20, 150);
     for (String id : List.of("r1", "r2", "r3")) {
       fleet.setLag(id, id.equals("r3") ? best : 900);

@@ -1,0 +1,20 @@
+package io.ec2cluster.rds.internal.api;
+
+import io.ec2cluster.rds.internal.settings.MasterSettings;
+import java.util.List;
+
+/** Who can reach a master, and so its new replicas. */
+public record Exposure(List<String> securityGroups, boolean isPublic) {
+  public Exposure {
+    securityGroups = List.copyOf(securityGroups);
+  }
+
+  public static Exposure of(DbInstance master) {
+    return new Exposure(master.securityGroups(), master.isPublic());
+  }
+
+  /** That of a master that is yet to be restored. */
+  public static Exposure of(MasterSettings master) {
+    return new Exposure(master.securityGroups(), master.publiclyAccessible());
+  }
+}
