@@ -3,7 +3,9 @@ package io.ec2cluster.elb;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.InvalidSettingException;
+import io.ec2cluster.elb.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.commands.CountCommand.Summary;
 import io.ec2cluster.elb.internal.commands.ElbSettings;
 import io.ec2cluster.elb.internal.commands.LedgerOptions;
@@ -27,6 +29,7 @@ record DefaultElb(Ec2Cluster cluster, boolean alone, boolean dry) implements Elb
       ElbSettings both =
           new ElbSettings(
               code.loadBalancers.orElse(file.loadBalancers()),
+              file.undrained(),
               file.supportedDomains(),
               file.fleetTags(),
               code.quorum.orElse(file.quorum()),
@@ -40,7 +43,7 @@ record DefaultElb(Ec2Cluster cluster, boolean alone, boolean dry) implements Elb
               code.serviceManager.orElse(file.serviceManager()),
               code.haproxyServer.or(file::haproxyServer),
               file.reach(),
-              code.standby ? ElbSettings.AutoScaling.STANDBY : file.autoScaling(),
+              code.standby ? Optional.of(ElbSettings.AutoScaling.STANDBY) : file.autoScaling(),
               code.zoneQuorum.or(file::zoneQuorum),
               code.zones.isEmpty() ? file.zones() : code.zones,
               file.watch(),

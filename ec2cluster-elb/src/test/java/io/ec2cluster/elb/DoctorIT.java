@@ -1,9 +1,11 @@
 package io.ec2cluster.elb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Outcome;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
@@ -212,7 +214,7 @@ class DoctorIT {
       assertThat(inspect("standby", absent).verdict()).isEqualTo(Verdict.OK);
       aws.judgingByLoadBalancers();
       assertThat(inspect("standby", own).verdict()).isEqualTo(Verdict.OK);
-      assertThat(inspect("standby", absent).verdict()).isEqualTo(Verdict.WARNING);
+      assertThat(inspect("standby", absent).verdict()).isEqualTo(Verdict.PROBLEM);
       assertThat(inspect("standby", absent).found())
           .contains("group web judges health by its load balancers", "may replace this instance");
       assertThat(inspect(BALANCERS, absent).verdict()).isEqualTo(Verdict.PROBLEM);
@@ -248,14 +250,20 @@ class DoctorIT {
   }
 
   @Test
-  void thePlanSaysTooThatTheGroupMayReplaceWhatIsOut() throws Exception {
+  void nothingIsTakenOutThatTheGroupMayReplaceUnlessThatIsAccepted() throws Exception {
     try (ElbStandIn aws =
             ElbStandIn.serving("web", List.of("i-1", "i-2", "i-3")).judgingByLoadBalancers();
         AwsCloud cloud = aws(aws, RECORDS)) {
       RestartCommand.DeregisterOptions options =
           new RestartCommand.DeregisterOptions(false, false, false);
 
-      assertThat(RestartCommand.deregister(context(cloud, RECORDS), options).toString())
+      assertThatThrownBy(() -> RestartCommand.deregister(context(cloud, RECORDS), options))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("may replace this instance");
+      assertThat(
+              RestartCommand.deregister(
+                      context(cloud, RECORDS + "elb: {auto-scaling: none}"), options)
+                  .toString())
           .contains("group web judges health by its load balancers")
           .contains("elb.auto-scaling: standby prevents that");
       assertThat(

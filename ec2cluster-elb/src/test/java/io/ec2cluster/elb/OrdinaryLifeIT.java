@@ -88,7 +88,10 @@ class OrdinaryLifeIT {
 
   @Test
   void otherBackendsThatLeadToTheInstanceAreNamed() throws Exception {
-    assertThat(warnings(1, "", "web")).contains(id("admin") + ", " + id("api") + ", where");
+    assertThat(Elb.of(node(1, "", "web")).restart("NONE").message())
+        .contains(id("api") + " leads to the same port");
+    assertThat(warnings(1, withoutApi(), "web"))
+        .contains(id("admin") + ", " + id("api") + ", where");
     assertThat(warnings(1, "", "web", "api")).contains("from " + id("admin") + ", where");
     assertThat(warnings(1, "haproxy-server: web1,", "web"))
         .contains("from " + id("api") + ", where");
@@ -100,12 +103,12 @@ class OrdinaryLifeIT {
   void afterAShutdownOfSystemdTheRepairWaitsForHealthAndPutsItBack() throws Exception {
     Files.writeString(folder.resolve("system"), "stopping\n");
 
-    isCutShortAndRepaired(node(1, "service-manager: systemd,", "web"));
+    isCutShortAndRepaired(node(1, withoutApi() + "service-manager: systemd,", "web"));
   }
 
   @Test
   void soItDoesAfterAShutdownOfSupervisor() throws Exception {
-    isCutShortAndRepaired(node(1, "service-manager: supervisor,", "web"));
+    isCutShortAndRepaired(node(1, withoutApi() + "service-manager: supervisor,", "web"));
   }
 
   private void isCutShortAndRepaired(Ec2Cluster node) throws Exception {
@@ -122,12 +125,30 @@ class OrdinaryLifeIT {
 
   @Test
   void aServiceThatFailsByItselfStaysOut() throws Exception {
-    Ec2Cluster node = node(1, "service-manager: systemd,", "web");
+    Ec2Cluster node = node(1, withoutApi() + "service-manager: systemd,", "web");
 
     assertThat(Elb.of(node).restart("web").message()).contains("kept out");
 
     assertThat(repair(node).outcome()).isEqualTo(Outcome.DONE);
     assertThat(serves()).isFalse();
+  }
+
+  @Test
+  void aHaproxyOfTheSameNameWithOtherServersLeavesTheLedgerAlone() throws Exception {
+    Ec2Cluster production = node(1, withoutApi() + "service-manager: systemd,", "web");
+    assertThat(Elb.of(production).restart("web").message()).contains("kept out");
+
+    for (int server = 1; server <= 3; server++) {
+      haproxy.ask("set server web/web%1$d addr 127.0.0.1%1$d".formatted(server));
+    }
+    Ec2Cluster staging = node(11, "", "web");
+
+    assertThat(Elb.of(staging).restart("NONE").message()).contains("with other servers");
+    assertThat(repair(staging).outcome()).isEqualTo(Outcome.REFUSED);
+  }
+
+  private String withoutApi() {
+    return "undrained: [\"%s\"],".formatted(id("api"));
   }
 
   private static Report repair(Ec2Cluster node) {

@@ -79,6 +79,11 @@ public record BalancerId(Kind kind, String name) implements Comparable<BalancerI
     return RecordKey.of("elb", "rolling", label());
   }
 
+  /** The key of the record that says which fleet uses the others. */
+  public RecordKey fleet() {
+    return RecordKey.of("elb", "fleet", label());
+  }
+
   private String label() {
     String readable =
         Ascii.toLowerCase(name).replaceAll("[^a-z0-9]+", "-").replaceAll("^-+|-+$", "");

@@ -162,4 +162,9 @@ public interface LoadBalancer {
    * stopped sooner.
    */
   Duration propagation();
+
+  /** Whether another load balancer relies on its checks, so that it may have no other purpose. */
+  default boolean lendsChecks() throws InterruptedException {
+    return false;
+  }
 }

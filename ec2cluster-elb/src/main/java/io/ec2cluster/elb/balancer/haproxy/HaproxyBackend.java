@@ -310,6 +310,12 @@ public final class HaproxyBackend implements LoadBalancer {
   }
 
   @Override
+  public boolean lendsChecks() throws InterruptedException {
+    ResponseTable table = allStatistics();
+    return !BackendParser.trackers(paths(fleet(table).own()), table).isEmpty();
+  }
+
+  @Override
   public Duration propagation() {
     return PROPAGATION_DELAY;
   }

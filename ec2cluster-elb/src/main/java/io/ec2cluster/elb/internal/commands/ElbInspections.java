@@ -162,10 +162,15 @@ public final class ElbInspections {
   }
 
   private Finding standby() throws InterruptedException {
-    if (settings.autoScaling() == ElbSettings.AutoScaling.NONE) {
+    if (!settings.entersStandby()) {
       return factory
           .replacementWarning()
-          .map(found -> Finding.warning(found, "set elb.auto-scaling: standby"))
+          .map(
+              found ->
+                  settings.autoScaling().isEmpty()
+                      ? Finding.problem(
+                          found + ", so restarts are refused", RestartFactory.AGAINST_REPLACEMENT)
+                      : Finding.warning(found, "set elb.auto-scaling: standby"))
           .orElseGet(
               () ->
                   Finding.ok(

@@ -22,6 +22,8 @@ public record ElbSettings(
     @Setting(
             "load balancers: classic/NAME, tg/ARN, haproxy/BACKEND@SOCKET; default: those that this instance is in")
         List<String> loadBalancers,
+    @Setting("load balancers that lead to the same port, and whose requests may fail in a restart")
+        List<String> undrained,
     @Setting("domains whose host names name a load balancer: the last three labels, joined by '-'")
         List<String> supportedDomains,
     @Setting(
@@ -61,10 +63,8 @@ public record ElbSettings(
             defaultValue = "address")
         Reach reach,
     @Setting(
-            value =
-                "what keeps the Auto Scaling group from replacing this instance while it is out: none, or the group's standby",
-            defaultValue = "none")
-        AutoScaling autoScaling,
+            "what keeps the Auto Scaling group from replacing this instance while it is out: standby, or none; default: a restart is refused if the group could")
+        Optional<AutoScaling> autoScaling,
     @Setting(
             "the part of each zone's instances that stays in service; default: zones have no floor")
         Optional<Fraction> zoneQuorum,
@@ -95,12 +95,10 @@ public record ElbSettings(
     INSTANCE
   }
 
-  /** The file of ec2cluster's predecessor, which counts too. */
-  static final Path EARLIER_FLAG_FILE = Path.of("/tmp/no_register_elb");
-
   /** Refuses impossible values and invalid load balancers. */
   public ElbSettings {
     loadBalancers = List.copyOf(loadBalancers);
+    undrained = List.copyOf(undrained);
     supportedDomains = List.copyOf(supportedDomains);
     fleetTags = ImmutableMap.copyOf(fleetTags);
     health = List.copyOf(health);
@@ -108,16 +106,8 @@ public record ElbSettings(
     zones = ImmutableMap.copyOf(Maps.transformValues(zones, List::copyOf));
     serviceManager = List.copyOf(serviceManager);
     SettingProblems found = new SettingProblems();
-    Set<String> names = new HashSet<>();
-    for (String name : loadBalancers) {
-      try {
-        if (!names.add(BalancerId.parse(name).toString())) {
-          throw new IllegalArgumentException("found '" + name + "' twice, expected it once");
-        }
-      } catch (IllegalArgumentException wrong) {
-        found.add("load-balancers", String.valueOf(wrong.getMessage()));
-      }
-    }
+    checkIds("load-balancers", loadBalancers, found);
+    checkIds("undrained", undrained, found);
     for (String domain : supportedDomains) {
       if (domain.isBlank() || domain.startsWith(".") || domain.endsWith(".")) {
         found.add(
@@ -142,9 +132,26 @@ public record ElbSettings(
     found.throwIfAny();
   }
 
+  boolean entersStandby() {
+    return autoScaling.equals(Optional.of(AutoScaling.STANDBY));
+  }
+
   /** How many instances must stay in service. */
   Quorum floor() {
     return new Quorum(quorum, minInstances);
+  }
+
+  private static void checkIds(String key, List<String> ids, SettingProblems found) {
+    Set<String> names = new HashSet<>();
+    for (String name : ids) {
+      try {
+        if (!names.add(BalancerId.parse(name).toString())) {
+          throw new IllegalArgumentException("found '" + name + "' twice, expected it once");
+        }
+      } catch (IllegalArgumentException wrong) {
+        found.add(key, String.valueOf(wrong.getMessage()));
+      }
+    }
   }
 
   /** The message of {@link Quorum} begins with the key. */

@@ -18,7 +18,8 @@ import java.util.List;
 final class ForcedDeregistration {
   private ForcedDeregistration() {}
 
-  static Plan plan(RestartFactory factory, List<Post> posts) {
+  static Plan plan(RestartFactory factory, List<Post> posts) throws InterruptedException {
+    factory.requireNoReplacement();
     Plan.Builder plan = Plan.builder();
     for (Post post : posts) {
       plan.step(
@@ -35,6 +36,7 @@ final class ForcedDeregistration {
   private static void leave(RestartFactory factory, Post post, StepContext step)
       throws InterruptedException {
     LoadBalancer balancer = post.balancer();
+    factory.claim(List.of(post));
     IntentBook intents = factory.intents();
     Intent intent = FleetReading.of(balancer).into(intents.read());
     intents.write(intent);

@@ -6,42 +6,62 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** A file with which users say that this instance must not be touched. */
 final class HoldFile {
-  private final List<Path> files;
+  /** The file of ec2cluster's predecessor, which every local user can create. */
+  static final Path EARLIER = Path.of("/tmp/no_register_elb");
 
-  HoldFile(ElbSettings settings) {
-    this(List.of(settings.flagFile(), ElbSettings.EARLIER_FLAG_FILE));
-  }
+  private final Path configured;
+  private final Path earlier;
+  private final Set<String> trusted;
+  private final Consumer<String> reporter;
 
-  HoldFile(List<Path> files) {
-    this.files = List.copyOf(files);
+  /**
+   * Looks for two files.
+   *
+   * @param trusted the users whose {@code earlier} file counts
+   */
+  HoldFile(Path configured, Path earlier, Set<String> trusted, Consumer<String> reporter) {
+    this.configured = configured;
+    this.earlier = earlier;
+    this.trusted = Set.copyOf(trusted);
+    this.reporter = reporter;
   }
 
   /** The files that are looked for. */
   List<Path> files() {
-    return files;
+    return List.of(configured, earlier);
   }
 
   /**
-   * The existing file, if there is one.
+   * The file that holds this instance, if there is one.
    *
    * @throws EnvironmentException if this cannot be checked, because the file may then exist
    */
   Optional<Path> find() {
-    return files.stream().filter(HoldFile::exists).findFirst();
+    if (findOwner(configured).isPresent()) {
+      return Optional.of(configured);
+    }
+    Optional<String> owner = findOwner(earlier);
+    if (owner.isPresent() && !trusted.contains(owner.get())) {
+      reporter.accept(
+          "%s is ignored, because it belongs to user '%s': to hold this instance, create %s"
+              .formatted(earlier, owner.get(), configured));
+      return Optional.empty();
+    }
+    return owner.map(any -> earlier);
   }
 
-  private static boolean exists(Path file) {
+  private static Optional<String> findOwner(Path file) {
     try {
-      Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      return true;
+      return Optional.of(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName());
     } catch (NoSuchFileException absent) {
-      return false;
+      return Optional.empty();
     } catch (IOException unseen) {
       throw new EnvironmentException(
           "whether the flag file %s is there cannot be seen: %s. Expected a directory that this user may search; nothing was done"

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /**
  * The load balancers that send requests to this instance, and that a command does not take it out
- * of. They are only reported: they may belong to another service, and their floor or a missing
+ * of. It does not do so by itself: they may belong to another service, and their floor or a missing
  * permission could forbid every restart.
  *
  * @param found their ids

@@ -142,7 +142,8 @@ public final class RestartCommand {
         new ServiceRestart(
             manager, factory.health(), factory.shutdown(), options, release.apply(posts));
     Plan plan = new RestartCommand(factory, work, posts, options.allowZero()).plan();
-    factory.warnOfOthers(posts, options.loadBalancer().isPresent());
+    OtherBalancers others = factory.warnOfOthers(posts, options.loadBalancer().isPresent());
+    factory.requireAllDrained(posts, others);
     return plan;
   }
 
@@ -166,6 +167,7 @@ public final class RestartCommand {
   }
 
   private Plan plan() throws InterruptedException {
+    factory.requireNoReplacement();
     List<Step> steps = new ArrayList<>();
     List<String> risks = risks();
     Optional<String> warning =
@@ -175,7 +177,11 @@ public final class RestartCommand {
     steps.add(
         Step.named("take a turn")
             .description(turnText())
-            .action(step -> prepareUntil(step, Move.Deregister.class)));
+            .action(
+                step -> {
+                  factory.claim(posts);
+                  prepareUntil(step, Move.Deregister.class);
+                }));
     steps.add(
         Step.named("leave the load balancers")
             .description(

@@ -2,6 +2,8 @@ package io.ec2cluster.elb.internal.commands;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.coordination.Coordination;
 import io.ec2cluster.coordination.RecordKey;
@@ -14,6 +16,7 @@ import io.ec2cluster.elb.internal.roll.RollJournal;
 import io.ec2cluster.elb.ledger.LedgerBook;
 import io.ec2cluster.elb.restart.CourseRun;
 import io.ec2cluster.elb.restart.Draining;
+import io.ec2cluster.elb.restart.FleetReading;
 import io.ec2cluster.elb.restart.IntentBook;
 import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.elb.roll.RollBook;
@@ -21,20 +24,28 @@ import io.ec2cluster.elb.service.ServiceManager;
 import io.ec2cluster.elb.service.ServiceManagerChoice;
 import io.ec2cluster.elb.turn.CourseTerms;
 import io.ec2cluster.elb.turn.TurnRules;
+import io.ec2cluster.host.Machine;
 import io.ec2cluster.local.LocalCloud;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The parts of an operation, made from its context and settings. */
 public final class RestartFactory {
   /** The greatest age of the answer by which an instance is taken out. */
   private static final Duration MAX_HEALTH_AGE = Duration.ofSeconds(10);
+
+  static final String AGAINST_REPLACEMENT =
+      "set 'elb.auto-scaling: standby' to prevent that, or 'none' to accept it";
 
   private final OperationContext context;
   private final ElbSettings settings;
@@ -54,7 +65,11 @@ public final class RestartFactory {
 
   /** The file with which users keep this instance from being touched. */
   HoldFile holdFile() {
-    return new HoldFile(settings);
+    return new HoldFile(
+        settings.flagFile(),
+        HoldFile.EARLIER,
+        ImmutableSet.of("root", Machine.current().user()),
+        context.progress()::note);
   }
 
   /** What restarts services. */
@@ -85,10 +100,48 @@ public final class RestartFactory {
   }
 
   /** Warns of the load balancers that lead to this instance besides these. */
-  void warnOfOthers(List<Post> posts, boolean named) throws InterruptedException {
-    besides(posts.stream().map(Post::balancer).toList(), named)
-        .notes()
-        .forEach(context.progress()::note);
+  OtherBalancers warnOfOthers(List<Post> posts, boolean named) throws InterruptedException {
+    OtherBalancers others = besides(posts.stream().map(Post::balancer).toList(), named);
+    others.notes().forEach(context.progress()::note);
+    return others;
+  }
+
+  /** Refuses a restart if one of the others leads to a port that is drained: the same service. */
+  void requireAllDrained(List<Post> posts, OtherBalancers others) throws InterruptedException {
+    for (BalancerId other : others.found()) {
+      if (settings.undrained().contains(other.toString())) {
+        continue;
+      }
+      LoadBalancer opened = balancers.open(other);
+      Set<Integer> ports = opened.lendsChecks() ? Set.of() : servedPorts(opened);
+      for (Post post : posts) {
+        if (!Collections.disjoint(ports, servedPorts(post.balancer()))) {
+          throw new RefusedException(
+              "%s leads to the same port of this instance as %s, so its requests would fail: add it to elb.load-balancers and name none in the command, or accept that in elb.undrained. Nothing was changed"
+                  .formatted(other, post.balancer().id()));
+        }
+      }
+    }
+  }
+
+  private static Set<Integer> servedPorts(LoadBalancer balancer) throws InterruptedException {
+    FleetReading reading = FleetReading.of(balancer);
+    return reading.isServing()
+        ? reading.own().stream()
+            .flatMap(own -> own.port().stream().boxed())
+            .collect(Collectors.toSet())
+        : Set.of();
+  }
+
+  /** Keeps namesakes from the records of these load balancers. Call it before the first write. */
+  void claim(List<Post> posts) throws InterruptedException {
+    for (Post post : posts) {
+      claimOf(post).write();
+    }
+  }
+
+  private FleetClaim claimOf(Post post) {
+    return new FleetClaim(records(), post, roll(post.balancer().id()), context.time());
   }
 
   /** The record of how this instance was in its load balancers before it was taken out. */
@@ -116,7 +169,7 @@ public final class RestartFactory {
         intents(),
         balancers.fleet(),
         balancers.standby(),
-        entersStandby(),
+        settings.entersStandby(),
         new Draining(settings.drainTimeout(), settings.moveStickyClients(), context.time()),
         context.time(),
         context.random());
@@ -126,12 +179,12 @@ public final class RestartFactory {
    * The group in whose standby a restart puts this instance. Throws if the group does not allow it.
    */
   Optional<String> standbyGroup() throws InterruptedException {
-    return entersStandby() ? balancers.standby().group() : Optional.empty();
+    return settings.entersStandby() ? balancers.standby().group() : Optional.empty();
   }
 
   /** A warning if a group may replace this instance while it is out. */
   Optional<String> replacementWarning() throws InterruptedException {
-    return entersStandby()
+    return settings.entersStandby()
         ? Optional.empty()
         : balancers
             .standby()
@@ -142,8 +195,13 @@ public final class RestartFactory {
                         .formatted(group));
   }
 
-  private boolean entersStandby() {
-    return settings.autoScaling() == ElbSettings.AutoScaling.STANDBY;
+  /** Refuses if a group may replace this instance, unless the settings accept that. */
+  void requireNoReplacement() throws InterruptedException {
+    Optional<String> risk =
+        settings.autoScaling().isEmpty() ? replacementWarning() : Optional.empty();
+    if (risk.isPresent()) {
+      throw new RefusedException(risk.get() + ": " + AGAINST_REPLACEMENT + ". Nothing was changed");
+    }
   }
 
   /** How large the fleet is at least, from sources other than the load balancers. */
@@ -183,7 +241,7 @@ public final class RestartFactory {
    */
   public List<Post> posts(Optional<String> named) throws InterruptedException {
     if (named.isEmpty()) {
-      return balancers().stream().map(this::post).toList();
+      return postsOf(balancers());
     }
     Map<BalancerId, LoadBalancer> found = known();
     LoadBalancer wanted = balancers.open(parse(named.get()));
@@ -192,7 +250,7 @@ public final class RestartFactory {
           "this instance is in %s, and %s was named: expected one of those, or none. To move it, deregister it first"
               .formatted(found.keySet(), wanted.id()));
     }
-    return List.of(post(wanted));
+    return postsOf(List.of(wanted));
   }
 
   /**
@@ -218,7 +276,7 @@ public final class RestartFactory {
    * name. May be empty.
    */
   List<Post> knownPosts() throws InterruptedException {
-    return known().values().stream().map(this::post).toList();
+    return postsOf(known().values());
   }
 
   private Map<BalancerId, LoadBalancer> known() throws InterruptedException {
@@ -246,6 +304,14 @@ public final class RestartFactory {
     } catch (IllegalArgumentException wrong) {
       throw new UsageException("load balancer: " + wrong.getMessage(), wrong);
     }
+  }
+
+  private List<Post> postsOf(Collection<LoadBalancer> opened) throws InterruptedException {
+    List<Post> posts = opened.stream().map(this::post).toList();
+    for (Post post : posts) {
+      claimOf(post).check();
+    }
+    return posts;
   }
 
   private Post post(LoadBalancer balancer) {

@@ -123,7 +123,8 @@ public final class RollCommand {
     int parallel = Math.min(options.parallel().orElse(fleet.maxConcurrent()), fleet.size());
     List<String> order = fleet.order(record, unfinished, options.canary());
     book.requireRoom(fleet.completed(record));
-    factory.warnOfOthers(posts, false);
+    factory.requireNoReplacement();
+    factory.requireAllDrained(posts, factory.warnOfOthers(posts, false));
 
     RollRemote remote =
         new RollRemote(
@@ -153,7 +154,11 @@ public final class RollCommand {
                         state.id().isPresent()
                             ? "A bad release is rolled back by each instance's elb.rollback"
                             : "Without elb.rollback, a bad release is only stopped"))
-            .action(step -> run.begin()));
+            .action(
+                step -> {
+                  factory.claim(posts);
+                  run.begin();
+                }));
     if (state.rollsBack()) {
       return plan.step(rollback(run, FleetRollback.touched(record, state))).build();
     }
