@@ -125,7 +125,8 @@ public interface Election extends AutoCloseable {
     /**
      * Takes part, in the background. Failures of AWS are logged and retried.
      *
-     * @throws io.ec2cluster.UsageException if the settings name no table that bears leases
+     * @throws io.ec2cluster.UsageException if the settings name no table that bears leases, or if
+     *     the table has this election for another zone or published name
      */
     Election start();
   }

@@ -105,12 +105,11 @@ public final class ElectionBuilder implements Election.Builder {
   @Override
   public Election start() {
     RecordKey key = RecordKey.of("election", context.cluster(), name);
+    ElectionCampaign campaign =
+        new ElectionCampaign(context, key, id.orElseGet(this::defaultId), length, pointer);
+    campaign.checkScope();
     ElectionParticipant contender =
-        new ElectionParticipant(
-            new ElectionCampaign(context, key, id.orElseGet(this::defaultId), length, pointer),
-            onGained,
-            onLost,
-            context.time());
+        new ElectionParticipant(campaign, onGained, onLost, context.time());
     starter.accept(contender);
     return contender;
   }

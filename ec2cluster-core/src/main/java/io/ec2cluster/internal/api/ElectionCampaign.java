@@ -2,6 +2,7 @@ package io.ec2cluster.internal.api;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.api.Election.Leader;
 import io.ec2cluster.api.Election.Term;
@@ -18,6 +19,7 @@ import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +43,9 @@ public final class ElectionCampaign {
   private final String holder;
   private final Duration length;
   private final Optional<LeaderDnsName> name;
+  private final ElectionScope scope;
   private final Time time;
+  private final RandomGenerator random;
   private boolean published;
   private int publishAttempts;
   private long publishDue;
@@ -67,7 +71,10 @@ public final class ElectionCampaign {
     this.lease =
         new LeaseClaim(
             record(table, key), context.time(), context.random(), holder, length, margin);
+    this.scope =
+        new ElectionScope(table, key, context.settings().dns(), pointer.map(RecordSet::name));
     this.time = context.time();
+    this.random = context.random();
     this.key = key;
     this.holder = holder;
     this.length = length;
@@ -103,6 +110,15 @@ public final class ElectionCampaign {
     return lease.readHolder().map(text -> new Leader(text.holder(), new Term(text.token())));
   }
 
+  /** Refuses a namesake's election. If the table does not answer, {@link #contend} asks again. */
+  void checkScope() {
+    try {
+      scope.check();
+    } catch (EnvironmentException unread) {
+      warn(unread);
+    }
+  }
+
   /** Tries once to begin a term. The work of the last one must have ended. */
   public void contend() {
     published = false;
@@ -110,6 +126,7 @@ public final class ElectionCampaign {
     publishDue = time.nanos();
     attempt(
         () -> {
+          scope.check();
           lease.look();
           // The clock is what still grows when the table and all contenders have forgotten.
           lease.take(time.now().toEpochMilli());
@@ -121,8 +138,11 @@ public final class ElectionCampaign {
     attempt(lease::renew);
   }
 
-  /** Points the name at this contender, if it leads and that is due. */
+  /** Records the scope and points the name at this contender, if it leads and that is due. */
   public void publish() {
+    if (term().isPresent()) {
+      attempt(() -> scope.record(random));
+    }
     Optional<Term> term = term();
     if (name.isPresent() && term.isPresent() && !published && time.nanos() - publishDue >= 0) {
       publishAttempts++;

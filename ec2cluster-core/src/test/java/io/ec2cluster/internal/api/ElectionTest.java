@@ -9,6 +9,8 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.api.Election;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.Configuration;
+import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
@@ -23,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -155,6 +159,36 @@ class ElectionTest {
 
     assertThat(events)
         .containsExactly("a gains 1", "a loses", "b gains 2", "b loses", "a gains 3", "a loses");
+  }
+
+  @Test
+  void aNamesakeIsRefusedEvenWhileNobodyLeads() {
+    try (TestCluster test = TestCluster.of("svc")) {
+      test.election("jobs").publish(NAME.text(), TTL, "10.0.0.1").start().close();
+
+      assertThatThrownBy(
+              () -> test.election("jobs").publish("staging.example.com", TTL, "10.1.0.1").start())
+          .isInstanceOf(UsageException.class)
+          .hasMessageContaining("election/svc/jobs/scope");
+      assertThat(test.election("jobs").start().isLeader()).isTrue();
+    }
+  }
+
+  @Test
+  void anotherZoneIsANamesakeButAnotherWayToNameTheZoneIsNot() {
+    scope("{zone: example.com}").record(new Random(1));
+
+    scope("{zone: Example.COM.}").check();
+    scope("{zone-id: Z1}").check();
+    assertThatThrownBy(scope("{zone: example.org}")::check).hasMessageContaining("example.org");
+  }
+
+  private ElectionScope scope(String dns) {
+    ClusterSettings settings =
+        Configuration.parse("config.yaml", "dns: " + dns, ConfigurationScope.of(Map.of(), Map.of()))
+            .cluster();
+    return new ElectionScope(
+        table, RecordKey.of("election", "svc", "jobs"), settings.dns(), Optional.empty());
   }
 
   @Test
