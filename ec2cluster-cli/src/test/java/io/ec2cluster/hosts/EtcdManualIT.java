@@ -32,7 +32,8 @@ class EtcdManualIT {
       manual.prepareNodes();
       manual.follow(Manual.section("etcd.md", "Set up etcd"));
 
-      String etcdctl = "etcdctl --endpoints=%s:2379 ";
+      String etcdctl =
+          "etcdctl --endpoints=https://%s:2379 --cacert app-tls/authority.pem --cert app-tls/app.pem --key app-tls/app.key ";
       nodes.get(0).run(etcdctl.formatted(nodes.get(1).address()) + "put key value");
       assertThat(nodes.get(0).run(etcdctl.formatted(nodes.get(2).address()) + "get key"))
           .isEqualTo("key\nvalue");

@@ -124,6 +124,8 @@ class ShownCommandsIT {
         .forEach(block -> shown.takeBlock("docs/extending.md", block));
     // EtcdTemplateIT runs the block of this line as a whole.
     shown.take(ETCD, "ec2cluster etcd restore --snapshot /mnt/main/member/snap/db");
+    // EtcdManualIT runs this one.
+    shown.take(ETCD, "ec2cluster etcd certificates issue app --to app-tls");
     // ReplacedInstancesIT runs this one on a host outside the cluster.
     shown.take(CONFIG, "ec2cluster --config maindb.yaml config get");
     // RestoreTableIT runs these with a time of its own.

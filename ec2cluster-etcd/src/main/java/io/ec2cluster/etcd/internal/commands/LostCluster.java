@@ -104,6 +104,13 @@ final class LostCluster {
     refuse(AbandonRules.againstRestore(record, probe(), self.name(), context.time().now()));
   }
 
+  /** Refuses if the recorded cluster could still serve, out of this node's reach. */
+  void requireNotCutOff() throws InterruptedException {
+    if (record.isPresent()) {
+      CutOffCheck.check(factory.allNodes(group), self);
+    }
+  }
+
   /**
    * Checks that a new, empty cluster may be founded.
    *

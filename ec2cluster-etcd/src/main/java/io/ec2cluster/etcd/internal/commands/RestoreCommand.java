@@ -51,7 +51,7 @@ public final class RestoreCommand {
           String snapshot,
       @Setting("the reason, kept in the cluster's record") Optional<String> why,
       @Setting(
-              value = "restore even if a member has newer data than the snapshot",
+              value = "restore even if a member has newer data, or most nodes cannot be reached",
               defaultValue = "false")
           boolean acceptDataLoss,
       @Setting(
@@ -107,6 +107,9 @@ public final class RestoreCommand {
                 context.time().now(),
                 options.why().orElse("from " + address)));
     lost.requireRestorable();
+    if (!options.acceptDataLoss()) {
+      lost.requireNotCutOff();
+    }
     return command.steps(options);
   }
 
