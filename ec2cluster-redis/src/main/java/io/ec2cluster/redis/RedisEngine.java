@@ -19,6 +19,7 @@ import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
+import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.RedisChangeEffects;
 import io.ec2cluster.redis.internal.server.RedisSharedKeys;
@@ -81,6 +82,8 @@ public final class RedisEngine implements RoleEngine {
     return List.of(
         RoleDemo.operation(new RedisDemo(machine, System.getenv())),
         PasswordRotations.operation((context, none) -> refreshPasswords(context)),
+        AppendOnlyStart.operation(
+            context -> RedisNode.server(context, context.settings(RedisSettings.class), machine)),
         CertificateOperations.authority(),
         CertificateOperations.renew(
             context ->
@@ -92,8 +95,8 @@ public final class RedisEngine implements RoleEngine {
   @Override
   public List<Task> tasks(OperationContext context) {
     return ClusterCertificate.isWanted(context.settings(), context.settings(RedisSettings.class))
-        ? List.of(PasswordRotations.task(), CertificateOperations.task())
-        : List.of(PasswordRotations.task());
+        ? List.of(PasswordRotations.task(), AppendOnlyStart.task(), CertificateOperations.task())
+        : List.of(PasswordRotations.task(), AppendOnlyStart.task());
   }
 
   private Plan refreshPasswords(OperationContext context) {

@@ -14,6 +14,7 @@ import io.ec2cluster.redis.internal.replication.RedisChecks;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.redis.internal.replication.ServerProbe;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
+import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.ClientCommand;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
@@ -205,6 +206,7 @@ final class RedisNode implements EngineNode {
     if (role == Role.PRIMARY && server.get().inUse().isChanging()) {
       steps.addAll(PasswordRotations.asFarAsPossible(new PasswordRotation(server.get()).steps()));
     }
+    steps.add(new AppendOnlyStart(server.get()).step());
     return List.copyOf(steps);
   }
 

@@ -3,6 +3,7 @@ package io.ec2cluster.redis;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.StopSteps;
@@ -15,16 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a start loads where the configuration and the files, or the running server, differ. */
 @Tag("ci")
-@Tag("full")
 class AppendOnlyIT {
   private static final int REFUSED = 3;
   private static final int NO = 10;
 
   private final RedisTestCluster cluster = new RedisTestCluster();
-  private final Node node = cluster.node(11);
+  private Node node = cluster.node(11);
 
   @AfterEach
   void stopCluster() {
@@ -45,42 +46,52 @@ class AppendOnlyIT {
   }
 
   @Test
-  void keysOfTheRdbFileAreServedWhereAppendOnlyWasSwitchedOnInTheFileAlone() throws IOException {
+  void confirmedWritesOutliveAKillByDefaultWhateverThePackagesFileSays() throws IOException {
     cluster.start(node);
+    stopInOrder();
+    configure("appendonly no\nappendfsync always");
+    expect(cluster.init(node), 0);
     cluster.ask(node, "SET", "a", "1");
-    cluster.ask(node, "SAVE");
-    cluster.kill(node);
-    configure("appendonly yes");
 
-    assertThat(cluster.mayStart(node).exitCode()).isEqualTo(NO);
-    assertThat(cluster.mayStart(node).text()).contains("appendonly yes", "'ec2cluster init'");
+    cluster.kill(node);
     expect(cluster.init(node), 0);
 
     assertThat(cluster.ask(node, "GET", "a")).isEqualTo("1");
-    assertThat(cluster.setting(node, "appendonly")).isEqualTo("yes");
-    cluster.ask(node, "SET", "b", "2");
-    cluster.stop(node);
-    assertThat(cluster.mayStart(node).exitCode()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void filesFromAnEarlierTimeNeverReplaceANewerSnapshot(boolean killed) {
+    cluster.start(node);
+    cluster.ask(node, "SET", "a", "old");
+    expect(cluster.run(cluster.snapshotting(11), "reload", new NoSettings()), 0);
+    cluster.ask(node, "SET", "a", "new");
+    cluster.await(node, "OK", "SAVE");
+
+    if (killed) {
+      cluster.killDuringFirstAppendOnlyFile(node);
+      assertThat(cluster.mayStart(node).exitCode()).isEqualTo(NO);
+      assertThat(cluster.mayStart(node).text()).contains("appendonly yes", "'ec2cluster init'");
+    } else {
+      cluster.stop(node);
+    }
     expect(cluster.init(node), 0);
-    assertThat(cluster.ask(node, "DBSIZE")).isEqualTo("2");
+
+    assertThat(cluster.ask(node, "GET", "a")).isEqualTo("new");
+    assertThat(cluster.setting(node, "appendonly")).isEqualTo("yes");
   }
 
   @Test
   void appendOnlyFilesThatWouldStayUnreadAreRefusedAndLeftAlone() throws IOException {
     cluster.start(node);
-    configure("appendonly yes\nsave \"\"");
-    stopInOrder();
-    expect(cluster.init(node), 0);
+    cluster.ask(node, "CONFIG", "SET", "save", "");
     cluster.ask(node, "SET", "a", "1");
-    cluster.kill(node);
-    Files.writeString(
-        node.conf(), Files.readString(node.conf()).replaceFirst("appendonly yes", ""));
+    cluster.stop(node);
 
-    assertThat(expect(cluster.init(node), REFUSED).message())
+    assertThat(expect(cluster.init(cluster.snapshotting(11)), REFUSED).message())
         .contains("appendonlydir", "set 'appendonly yes'");
-    assertThat(cluster.isRunning(node)).isFalse();
 
-    configure("appendonly yes");
+    assertThat(cluster.isRunning(node)).isFalse();
     expect(cluster.init(node), 0);
     assertThat(cluster.ask(node, "GET", "a")).isEqualTo("1");
   }
@@ -88,17 +99,15 @@ class AppendOnlyIT {
   /** Each switch is thrown in the running server, or written behind its back. */
   @ParameterizedTest
   @CsvSource({
-    "appendonly no,  appendonly yes, ''",
-    "appendonly yes, appendonly no,  ''",
-    "appendonly yes, '',             appenddirname other",
-    "save '',        '',             dbfilename other.rdb",
+    "no,  appendonly yes, ''",
+    "yes, appendonly no,  ''",
+    "yes, '',             appenddirname other",
+    "no,  '',             dbfilename other.rdb",
   })
-  void nextStartLoadsWhatACleanStopSaved(String before, String set, String written)
+  void nextStartLoadsWhatACleanStopSaved(String appendOnly, String set, String written)
       throws IOException {
+    node = appendOnly.equals("yes") ? node : cluster.snapshotting(11);
     cluster.start(node);
-    stopInOrder();
-    configure(before);
-    expect(cluster.init(node), 0);
     cluster.ask(node, "SET", "a", "old");
     cluster.await(node, "OK", "SAVE");
     if (!set.isEmpty()) {
@@ -118,7 +127,7 @@ class AppendOnlyIT {
   void aStopWaitsForTheFirstAppendOnlyFile() throws IOException {
     cluster.start(node);
     cluster.ask(node, "MSET", "a", "1", "b", "2", "c", "3", "d", "4");
-    configure("appendonly yes");
+    cluster.ask(node, "CONFIG", "SET", "appendonly", "no");
     // Microseconds per key, in the process that writes the file.
     cluster.ask(node, "CONFIG", "SET", "rdb-key-save-delay", "300000");
     cluster.ask(node, "CONFIG", "SET", "appendonly", "yes");

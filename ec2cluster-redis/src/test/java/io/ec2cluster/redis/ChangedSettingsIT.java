@@ -160,13 +160,6 @@ class ChangedSettingsIT {
     assertThat(maintenance(node).losses()).isEmpty();
   }
 
-  @Test
-  @Tag("full")
-  void theFounderWarnsOfSnapshotsAlone() {
-    assertThat(cluster.init(first).notes().toString()).contains("since the last snapshot");
-    assertThat(cluster.init(first).notes().toString()).doesNotContain("since the last snapshot");
-  }
-
   private Node with(Node node, Map<String, String> more) {
     Map<String, String> values = new LinkedHashMap<>(node.settings().settings());
     values.putAll(more);

@@ -24,8 +24,8 @@ final class FullDiskScenario {
 
   private FullDiskScenario(RedisTestCluster cluster) {
     this.cluster = cluster;
-    this.primary = cluster.node(11);
-    this.replica = cluster.node(12);
+    this.primary = cluster.snapshotting(11);
+    this.replica = cluster.snapshotting(12);
   }
 
   /** Which of them is the one argument; ends with an exception if it does not go as it should. */

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.replication.ReplicationStatusReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -110,7 +110,7 @@ class MissingDataIT {
     cluster.ask(primary, "SET", "key", "value");
     cluster.kill(primary);
     cluster.kill(replica);
-    Files.delete(replica.data().resolve("dump.rdb"));
+    cluster.server(replica, any -> true).persistence().all().forEach(OwnedFiles::deleteTree);
     startByHand();
     cluster.await(replica, "0", "DBSIZE");
 

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.testing.FakeOperationContext;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.Timeout;
 /** A life in short with the servers of another version than the distribution's. */
 @Timeout(180)
 abstract class OtherVersionContract {
+  private static final Map<String, String> SNAPSHOTS =
+      Map.of("appendonly", "no", "repl-diskless-sync-delay", "0");
+
   final RedisTestCluster cluster = new RedisTestCluster();
 
   private final Node first;
@@ -37,7 +41,8 @@ abstract class OtherVersionContract {
     this.expected = expected;
     Path program = program();
     first = cluster.node(11, settings -> settings.program(program));
-    second = cluster.node(12, settings -> settings.program(program));
+    // With append-only files it would need a full copy of a newer successor, and not read that.
+    second = cluster.node(12, settings -> settings.program(program).settings(SNAPSHOTS));
     newer = newer(program);
   }
 
@@ -83,7 +88,7 @@ abstract class OtherVersionContract {
 
     expect(cluster.promote(second), 0);
     expect(cluster.poolCheck(newer), 0);
-    Report back = cluster.rejoin(first, false);
+    Report back = cluster.rejoin(first, true);
 
     expect(back, 0);
     cluster.assertReplicates(second, first, newer);
@@ -91,11 +96,17 @@ abstract class OtherVersionContract {
   }
 
   @Test
-  void rdbFileIsLoadedWhereAppendOnlyWasSwitchedOnInTheFileAlone() throws IOException {
+  void killWhileTheFirstAppendOnlyFileIsWrittenLeavesTheSnapshotInForce() {
+    Node snapshots =
+        cluster.again(
+            first,
+            own -> own.program(first.settings().program().orElseThrow()).settings(SNAPSHOTS));
+    expect(cluster.run(snapshots, "reload", new NoSettings()), 0);
     cluster.ask(first, "SET", "a", "1");
-    cluster.stop(first);
-    Files.writeString(first.conf(), "appendonly yes\n" + Files.readString(first.conf()));
+    cluster.await(second, "1", "GET", "a");
+    cluster.await(first, "OK", "SAVE");
 
+    cluster.killDuringFirstAppendOnlyFile(first);
     expect(cluster.init(first), 0);
 
     assertThat(cluster.ask(first, "GET", "a")).isEqualTo("1");

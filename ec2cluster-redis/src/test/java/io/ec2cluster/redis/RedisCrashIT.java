@@ -405,9 +405,13 @@ class RedisCrashIT {
     return new ReplicationStatusReader(cluster.server(node, Files::isWritable)).own();
   }
 
-  /** A node with further settings: a name, its value, and so on. */
+  /**
+   * A node with snapshots alone, unless further settings say otherwise: a name, its value, and so
+   * on.
+   */
   private Node node(int number, String... more) {
-    Map<String, String> settings = new HashMap<>(Map.of("repl-diskless-sync-delay", "0"));
+    Map<String, String> settings =
+        new HashMap<>(Map.of("repl-diskless-sync-delay", "0", "appendonly", "no"));
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }

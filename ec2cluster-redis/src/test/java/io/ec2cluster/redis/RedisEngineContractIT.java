@@ -76,10 +76,13 @@ class RedisEngineContractIT extends RoleEngineContract {
     return node.folder();
   }
 
-  /** The log, the process, and the copy of the primary's data that a server receives. */
+  /** The log, the process, and the files that a server writes anew after each copy. */
   @Override
   protected boolean isVolatile(String file) {
-    return file.endsWith("data.log") || file.endsWith(".pid") || file.endsWith(".rdb");
+    return file.endsWith("data.log")
+        || file.endsWith(".pid")
+        || file.endsWith(".rdb")
+        || file.contains("appendonlydir/");
   }
 
   @Override

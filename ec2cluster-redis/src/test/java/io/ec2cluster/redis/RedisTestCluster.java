@@ -10,6 +10,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Hooks;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.Secret;
@@ -189,6 +190,28 @@ public final class RedisTestCluster implements AutoCloseable {
 
   void repair(Node node) {
     Optional.ofNullable(links.get(node.id())).orElseThrow().repair();
+  }
+
+  /** A node without append-only files. */
+  public Node snapshotting(int number) {
+    return node(
+        number,
+        builder -> {
+          Map<String, String> values = new HashMap<>(builder.build().settings());
+          values.put("appendonly", "no");
+          return builder.settings(values);
+        });
+  }
+
+  /** Lets a reload turn append-only files on, and kills the server before it has the first. */
+  void killDuringFirstAppendOnlyFile(Node node) {
+    // Microseconds per key, in the process that writes the file.
+    ask(node, "CONFIG", "SET", "rdb-key-save-delay", "600000000");
+    CompletableFuture<Report> reload =
+        CompletableFuture.supplyAsync(() -> run(node, "reload", new NoSettings()));
+    awaitList(node, "yes", "CONFIG", "GET", "appendonly");
+    killAt(node.data());
+    assertThat(reload.join().exitCode()).isNotZero();
   }
 
   /** The same node with other settings. */
@@ -468,7 +491,7 @@ public final class RedisTestCluster implements AutoCloseable {
   }
 
   /** The parts that work on a node's server, of which some files can be written. */
-  Server server(Node node, Predicate<Path> writable) {
+  public Server server(Node node, Predicate<Path> writable) {
     return server(node, writable, FakeOperationContext.builder());
   }
 

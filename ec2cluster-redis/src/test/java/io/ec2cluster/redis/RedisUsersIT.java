@@ -2,6 +2,7 @@ package io.ec2cluster.redis;
 
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
@@ -63,18 +64,42 @@ class RedisUsersIT {
     assertThat(Files.readString(second.conf())).doesNotContain(SECRET);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "aclfile users.acl"})
+  void reloadDeletesARemovedUserOfOursWithItsConnectionsAndAStartDoesNot(String line)
+      throws IOException, ServerException {
+    Node node = withApp(11);
+    String byHand = "user exporter on >other +info\n";
+    configure(node, line.isEmpty() ? byHand : line);
+    Files.writeString(node.data().resolve("users.acl"), byHand);
+    cluster.start(node);
+    Node without = cluster.again(node, settings -> settings.users(Map.of()));
+    cluster.stop(node);
+    expect(cluster.init(without), 0);
+
+    try (ServerConnection session = open(node, Optional.of(Secret.of(SECRET)))) {
+      session.ask("SET", "a", "1");
+      Report reloaded = expect(cluster.run(without, "reload", new NoSettings()), 0);
+
+      assertThat(reloaded.notes().toString()).contains("can still log in on this node: exporter. ");
+      assertThatThrownBy(() -> session.ask("GET", "a")).isInstanceOf(ServerException.class);
+    }
+    cluster.stop(node);
+    expect(cluster.init(without), 0);
+    assertThat(cluster.ask(node, "ACL", "GETUSER", "app")).isEqualTo("null");
+    assertThat(cluster.ask(node, "ACL", "GETUSER", "exporter")).isNotEqualTo("null");
+    assertThat(cluster.ask(node, "GET", "a")).isEqualTo("1");
+  }
+
   @Test
   @Tag("full")
-  void usersThatTheConfigurationLacksAreNamed() {
+  void usersThatNoFileHasAreNamed() {
     Node node = withApp(11);
     cluster.start(node);
     cluster.ask(node, "ACL", "SETUSER", "reports", "on", ">secret", "+@read");
-    Node without = cluster.again(node, settings -> settings.users(Map.of()));
 
     assertThat(cluster.run(node, "reload", new NoSettings()).notes().toString())
         .doesNotContain("can still log in");
-    assertThat(cluster.run(without, "reload", new NoSettings()).notes().toString())
-        .contains("can still log in on this node: app. ");
     assertThat(cluster.run(node, "restart", new RestartOptions(false, false)).notes().toString())
         .contains("loses these users of ACL SETUSER: reports. ");
   }
@@ -227,9 +252,13 @@ class RedisUsersIT {
     return answer(node, Optional.empty(), "SET a 1");
   }
 
-  private String answer(Node node, Optional<Secret> secret, String command) {
+  private ServerConnection open(Node node, Optional<Secret> secret) throws ServerException {
     Address address = new Address(node.address(), cluster.port(), "app", secret, Optional.empty());
-    try (ServerConnection connection = ServerConnection.open(address, Duration.ofSeconds(2))) {
+    return ServerConnection.open(address, Duration.ofSeconds(2));
+  }
+
+  private String answer(Node node, Optional<Secret> secret, String command) {
+    try (ServerConnection connection = open(node, secret)) {
       return connection.ask(command.split(" ", -1));
     } catch (ServerException refused) {
       return refused.text();

@@ -154,8 +154,8 @@ class RedisBackupIT {
   @Tag("full")
   void aRestoreThatIsKilledIsFinishedByTheSameCommand() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = appendOnly(inFolder(nodes, 11));
-      Node second = appendOnly(inFolder(nodes, 12));
+      Node first = inFolder(nodes, 11);
+      Node second = inFolder(nodes, 12);
       nodes.run(first, "init").expect(0);
       nodes.run(second, "init").expect(0);
       nodes.await(first, "OK", "SET", "key", "wanted");
@@ -232,13 +232,6 @@ class RedisBackupIT {
   private static Node backingUp(Node node, String to) throws IOException {
     Files.writeString(
         node.folder().resolve("config.yaml"), "backup: {to: \"" + to + "\"}\n", APPEND);
-    return node;
-  }
-
-  private static Node appendOnly(Node node) throws IOException {
-    Path file = node.folder().resolve("config.yaml");
-    Files.writeString(
-        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
     return node;
   }
 

@@ -82,8 +82,12 @@ class RedisFailoverIT {
   @Test
   void aSlowSaveIsNoHangNeitherInAHandoverNorInAStop() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodeWithAgent(nodes, 11);
-      Node second = nodeWithAgent(nodes, 12);
+      Node first = nodes.snapshotting(nodes.failingOver(nodes.node(11), agentPort));
+      Node second = nodes.snapshotting(nodes.failingOver(nodes.node(12), agentPort));
+      for (Node node : List.of(first, second)) {
+        nodes.run(node, "init").expect(0);
+        ToolRun unused = nodes.start(node, "agent");
+      }
       nodes.awaitSuccess(second, "failover");
       for (int key = 0; key < 120; key++) {
         assertThat(nodes.ask(first, "SET", "k" + key, "v")).isEqualTo("OK");
@@ -164,8 +168,8 @@ class RedisFailoverIT {
   @Tag("full")
   void aCrashedSuccessorWaitsForItsPredecessorOnlyOnceThatHasRejoined() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = appendingNode(nodes, 11);
-      Node second = appendingNode(nodes, 12);
+      Node first = initialised(nodes, 11);
+      Node second = initialised(nodes, 12);
       ToolRun firstAgent = nodes.start(first, "agent");
       ToolRun secondAgent = nodes.start(second, "agent");
       nodes.awaitSuccess(second, "failover");
@@ -307,12 +311,6 @@ class RedisFailoverIT {
   private Node nodeWithAgent(RedisNodes nodes, int number) throws IOException {
     Node node = initialised(nodes, number);
     ToolRun unused = nodes.start(node, "agent");
-    return node;
-  }
-
-  private Node appendingNode(RedisNodes nodes, int number) throws IOException {
-    Node node = nodes.appending(nodes.failingOver(nodes.node(number), agentPort));
-    nodes.run(node, "init").expect(0);
     return node;
   }
 

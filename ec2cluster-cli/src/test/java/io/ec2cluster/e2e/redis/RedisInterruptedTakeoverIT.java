@@ -192,7 +192,7 @@ class RedisInterruptedTakeoverIT {
   }
 
   private void init(Node node, Disk disk) throws IOException {
-    nodes.run(disk == Disk.APPEND_ONLY ? nodes.appending(node) : node, "init").expect(0);
+    nodes.run(disk == Disk.APPEND_ONLY ? node : nodes.snapshotting(node), "init").expect(0);
   }
 
   private void awaitHook() {

@@ -46,6 +46,8 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
   private final List<Node> nodes = new ArrayList<>();
   private final Map<String, Map<String, String>> environments = new ConcurrentHashMap<>();
 
+  private final Map<String, Path> launchers = new ConcurrentHashMap<>();
+
   /** One node. */
   public record Node(String id, String address, Path folder) implements LifecycleNodes.Member {
     Path data() {
@@ -144,12 +146,17 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
     return node;
   }
 
-  /** The node with append-only files. */
-  Node appending(Node node) throws IOException {
+  /** The node without append-only files. */
+  Node snapshotting(Node node) throws IOException {
     Path file = node.folder().resolve("config.yaml");
     Files.writeString(
-        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
+        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"no\", "));
     return node;
+  }
+
+  /** From now on a node's commands are those of another build. */
+  void launcher(Node node, Path launcher) {
+    launchers.put(node.id(), launcher);
   }
 
   /** The port of every server. */
@@ -164,7 +171,10 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
 
   @Override
   public ToolRun start(Node node, String... command) {
-    return tool.start(arguments(node, command), environments.getOrDefault(node.id(), Map.of()));
+    return tool.start(
+        launchers.getOrDefault(node.id(), Tool.launcher()),
+        arguments(node, command),
+        environments.getOrDefault(node.id(), Map.of()));
   }
 
   @Override

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.PlannedWorkDeaths;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Deaths during planned work, with real Redis servers and the templates' append-only file. */
@@ -27,11 +25,7 @@ class RedisPlannedDeathIT extends PlannedWorkDeaths<Node> {
 
   @Override
   protected Node node(int number) throws IOException {
-    Node node = nodes.failingOver(nodes.node(number), agentPort);
-    Path file = node.folder().resolve("config.yaml");
-    Files.writeString(
-        file, Files.readString(file).replace("settings: {", "settings: {appendonly: \"yes\", "));
-    return node;
+    return nodes.failingOver(nodes.node(number), agentPort);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.ec2cluster.redis.internal.format.RedisConf;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,10 +92,20 @@ final class AclFile {
 
   /** Replaces the lines of these users. They go first, so that our include line stays the last. */
   void put(List<AclUser> users) {
+    replace(users.stream().map(AclUser::name).toList(), users);
+  }
+
+  /** Deletes the lines of these users. */
+  void remove(Collection<String> names) {
+    if (names.stream().anyMatch(name -> find(name).isPresent())) {
+      replace(names, List.of());
+    }
+  }
+
+  private void replace(Collection<String> names, List<AclUser> users) {
     server.makePlaces();
     String before = OwnedFiles.read(path);
     requireAclFile(before);
-    List<String> names = users.stream().map(AclUser::name).toList();
     List<String> lines = new ArrayList<>(users.stream().map(AclUser::line).toList());
     before
         .lines()

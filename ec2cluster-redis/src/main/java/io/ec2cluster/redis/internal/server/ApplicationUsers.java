@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * The users of {@code redis.users}. Redis does not replicate users, so each node writes them into
- * its own files, where they outlast every restart and change of role. None is ever removed.
+ * its own files, where they outlast every restart and change of role. {@link RemovedUsers} deletes
+ * them.
  */
 public final class ApplicationUsers {
   /** Before version 7, all of CLIENT and ACL counts as administrative. ROLE does in all. */
@@ -141,10 +142,24 @@ public final class ApplicationUsers {
             .or(() -> new AclFile(server).find(name).map(AclUser::hashes))
             .orElse(Set.of()));
     String alternate = Passwords.alternate(name);
-    if (server.passwords().owner(reference).isPresent() && !isConfigured(alternate)) {
-      hashes(alternate, name, reference).ifPresent(hashes -> logins.put(alternate, hashes));
+    if (!isConfigured(alternate)) {
+      server
+          .passwords()
+          .owner(reference)
+          .flatMap(any -> hashes(alternate, name, reference))
+          .or(() -> hashesOfTwin(alternate, name))
+          .ifPresent(hashes -> logins.put(alternate, hashes));
     }
     return logins;
+  }
+
+  /** An alternate that has had the rights of its user goes on sharing them, also fewer ones. */
+  private Optional<Set<String>> hashesOfTwin(String alternate, String name) {
+    AclFile file = new AclFile(server);
+    Optional<List<String>> rights = file.find(name).map(user -> user.withHashes(Set.of()).rules());
+    return file.find(alternate)
+        .filter(twin -> rights.equals(Optional.of(twin.withHashes(Set.of()).rules())))
+        .map(AclUser::hashes);
   }
 
   private Optional<Set<String>> hashes(String login, String entry, PasswordReference reference) {

@@ -125,6 +125,7 @@ public final class ConfigFiles {
     if (!isIncludedLast()) {
       requireWritable();
     }
+    new AppendOnlyStart(server).prepareFor(values);
     server.files().write(owned, text(values));
     if (!isIncludedLast()) {
       include();

@@ -2,6 +2,8 @@ package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.FileAccess;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -36,14 +38,21 @@ public final class MoveAside {
   }
 
   private static Path move(Path path, Instant now, String end) {
-    Path aside = path.resolveSibling(name(path, now).getFileName() + end);
+    Path aside = name(path, now, end);
     OwnedFiles.rename(path, aside);
     return aside;
   }
 
-  /** The name under which a file or folder is kept. */
+  /** A free name under which a file or folder is kept. */
   public static Path name(Path path, Instant now) {
-    return path.resolveSibling(path.getFileName() + MARK + STAMP.format(now));
+    return name(path, now, "");
+  }
+
+  private static Path name(Path path, Instant now, String end) {
+    Path name = path.resolveSibling(path.getFileName() + MARK + STAMP.format(now) + end);
+    return Files.exists(name, LinkOption.NOFOLLOW_LINKS)
+        ? name(path, now.plusSeconds(1), end)
+        : name;
   }
 
   /** What was moved aside to be kept. */

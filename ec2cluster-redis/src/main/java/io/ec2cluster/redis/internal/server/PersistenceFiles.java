@@ -30,6 +30,7 @@ public final class PersistenceFiles {
   /** A user cannot link a file that root has put there (proc(5), protected_hardlinks). */
   private static final String LINK_OR_COPY =
       """
+      [ -s "$2" ] || rm -f -- "$2"
       ln -T -- "$1" "$2" && exit
       [ ! -e "$2" ] && cp -pT -- "$1" "$2.new" && sync -- "$2.new" && mv -T -- "$2.new" "$2"
       """;
@@ -106,7 +107,24 @@ public final class PersistenceFiles {
     if (Files.isRegularFile(manifest())) {
       return listed(manifest());
     }
-    return Stream.of(appendOnlyFile()).filter(Files::isRegularFile).toList();
+    return Files.isRegularFile(appendOnlyFile()) && !isUnfinished()
+        ? List.of(appendOnlyFile())
+        : List.of();
+  }
+
+  /**
+   * Before version 7 the first append-only file is empty until its content is complete (aof.c,
+   * {@code startAppendOnly}). Only without a preamble does an empty data set look the same.
+   */
+  private boolean isUnfinished() {
+    return appendOnlyFile().toFile().length() == 0
+        && (!conf.has("aof-use-rdb-preamble") || conf.isYes("aof-use-rdb-preamble"))
+        && holdsKeys(rdbFile());
+  }
+
+  /** Whether there are append-only files that were written after the RDB file, in use or not. */
+  boolean hasLogAfterSnapshot() {
+    return appendOnlyFiles().stream().anyMatch(file -> modified(file).isAfter(modified(rdbFile())));
   }
 
   /** The files in a manifest, except old ones that wait to be deleted. */

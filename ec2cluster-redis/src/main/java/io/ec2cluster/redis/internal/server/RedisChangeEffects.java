@@ -20,7 +20,7 @@ public final class RedisChangeEffects {
               RedisSettings.User now = after.users().get(name);
               if (now == null) {
                 warnings.add(
-                    "the user '%s' stays on the present nodes, with its password and rights. To lock it out, keep it in the file with 'rules: -@all'"
+                    "the user '%s' is deleted, and its connections end. Its keys stay"
                         .formatted(name));
               } else if (!user.rules().isEmpty() && now.rules().isEmpty() && !now.admin()) {
                 warnings.add(
@@ -33,6 +33,8 @@ public final class RedisChangeEffects {
     }
     return new ChangeEffects(
         warnings,
-        List.copyOf(Sets.difference(before.settings().keySet(), after.settings().keySet())));
+        Sets.difference(before.settings().keySet(), after.settings().keySet()).stream()
+            .filter(name -> !ServerSettings.DEFAULTS.containsKey(name))
+            .toList());
   }
 }

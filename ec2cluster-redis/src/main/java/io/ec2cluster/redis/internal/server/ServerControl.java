@@ -62,6 +62,7 @@ public final class ServerControl {
     if (zeros > 0) {
       step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));
     }
+    server.lastPersistence().makeFirstAppendOnlyFile();
     Optional<ShutdownRecord> stopped = server.stopped();
     removeStopRecord();
     long log = LogTail.size(layout.logFile());

@@ -20,6 +20,9 @@ public final class ServerSettings {
 
   public static final String REPLICAOF = "replicaof";
 
+  /** Where ec2cluster differs from Redis, unless {@code redis.settings} has another value. */
+  static final Map<String, String> DEFAULTS = Map.of(AppendOnlyStart.SETTING, "yes");
+
   private static final int TOO_MANY_TO_LOSE = 2;
 
   /** Redis's default, and ours. */
@@ -87,7 +90,18 @@ public final class ServerSettings {
     settings.settings().keySet().stream()
         .filter(name -> name.contains("slave"))
         .forEach(name -> values.remove(currentName(name)));
+    values.putAll(DEFAULTS);
     values.putAll(server.sizedSettings());
+    return values;
+  }
+
+  /**
+   * {@code redis.settings}, with append-only files unless it says otherwise. The server's own file
+   * has no say in that, because every package ships it with {@code appendonly no}.
+   */
+  Map<String, String> ofUserOrDefault() {
+    Map<String, String> values = new LinkedHashMap<>(DEFAULTS);
+    values.putAll(settings.settings());
     return values;
   }
 

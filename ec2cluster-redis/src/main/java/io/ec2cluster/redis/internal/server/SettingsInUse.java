@@ -98,7 +98,7 @@ public final class SettingsInUse {
   Map<String, String> ofPersistence() {
     return kept()
         .map(working -> Maps.filterKeys(working.values(), name -> !isOfAddress(name)))
-        .orElseGet(server.settings()::settings);
+        .orElseGet(server.serverSettings()::ofUserOrDefault);
   }
 
   /** ec2cluster looks for the server where the configuration says. */
@@ -125,6 +125,10 @@ public final class SettingsInUse {
     Map<String, String> worked = working().map(kept -> merged(kept, configured)).orElse(configured);
     Set<String> names = new TreeSet<>(Sets.union(configured.keySet(), worked.keySet()));
     names.removeIf(name -> Objects.equals(configured.get(name), worked.get(name)));
+    if (!worked.containsKey(AppendOnlyStart.SETTING)) {
+      // Nobody has edited anything: AppendOnlyStart brings the default.
+      names.remove(AppendOnlyStart.SETTING);
+    }
     return names;
   }
 
@@ -268,7 +272,15 @@ public final class SettingsInUse {
     return note()
         .find()
         .filter(kept -> kept.detail(DATA).equals(server.layout().directory().toString()))
-        .map(kept -> MemorySettings.SHARES.resized(kept, server::memory));
+        .map(kept -> MemorySettings.SHARES.resized(kept, server::memory))
+        .map(this::withWrittenPersistence);
+  }
+
+  /** The data files follow the generated file, also if the note was not saved after that. */
+  private WorkingSettings.Snapshot withWrittenPersistence(WorkingSettings.Snapshot kept) {
+    Map<String, String> values = new LinkedHashMap<>(kept.values());
+    values.putAll(Maps.filterKeys(written(), AppendOnlyStart.SETTING::equals));
+    return new WorkingSettings.Snapshot(values, kept.pending(), kept.details());
   }
 
   /** A file that listens elsewhere has come with another node's disk. */

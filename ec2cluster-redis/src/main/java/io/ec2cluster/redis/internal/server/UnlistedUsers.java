@@ -20,13 +20,13 @@ public record UnlistedUsers(Server server) {
                     .formatted(names));
   }
 
-  /** Of those that a file has, as it does after their removal from {@code redis.users}. */
+  /** Of those that a file has, and that are not known as ours. */
   public Optional<String> accessWarning() {
     try (ServerConnection connection = server.open()) {
       return names(connection, isSaved(server.conf()))
           .map(
               names ->
-                  "these users are not in redis.users, and can still log in on this node: %s. To lock one out, list it with 'rules: -@all'"
+                  "these users are not in redis.users, and can still log in on this node: %s. To delete one, list it there and reload, then remove it and reload"
                       .formatted(names));
     } catch (ServerException unasked) {
       return Optional.of(

@@ -10,10 +10,12 @@ import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.MemoryLimit;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
+import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
+import io.ec2cluster.redis.internal.server.RemovedUsers;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
@@ -102,6 +104,7 @@ public final class Reload implements Maintenance {
     if (certificate.isPresent()) {
       certificate.get().renewIfPossible(step);
     }
+    new AppendOnlyStart(server).run(step);
     try (ServerConnection connection = server.open()) {
       Map<String, String> before = differing(connection);
       RuntimeConfig running = new RuntimeConfig(connection);
@@ -117,6 +120,7 @@ public final class Reload implements Maintenance {
     }
     new SettingsSteps(server, assignment.role(), () -> assignment).write();
     new SettingsTrial(server).accept();
+    new RemovedUsers(server).delete(step);
     new UserSteps(server).apply();
     new UnlistedUsers(server).accessWarning().ifPresent(text -> step.note("warning: " + text));
     for (Step rotation : PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps())) {
@@ -146,7 +150,7 @@ public final class Reload implements Maintenance {
     } catch (ServerException refused) {
       throw new EnvironmentException(refused.text(), refused);
     }
-    if (!new ApplicationUsers(server).exist()) {
+    if (!new ApplicationUsers(server).exist() || !new RemovedUsers(server).names().isEmpty()) {
       names.add("users");
     }
     return names;

@@ -43,27 +43,13 @@ public final class RolePreparation {
         .add(
             role == Role.PRIMARY ? unloadedDataStep() : compare(),
             new UserSteps(server).step(),
-            settings.withAction(
-                step -> {
-                  settings.action().run(step);
-                  warnOfSnapshots(step);
-                }))
+            settings)
         .addAll(
             role == Role.PRIMARY
                 ? List.of()
                 : new PasswordRotation(server).stepsOfReplica(assignment))
         .add(guard)
         .build();
-  }
-
-  /** Once for a cluster, and only if nobody has made that choice in {@code redis.settings}. */
-  private void warnOfSnapshots(StepContext step) {
-    if (assignment.get().founding()
-        && !server.settings().settings().containsKey("appendonly")
-        && !server.conf().isYes("appendonly")) {
-      step.note(
-          "warning: if all servers crash, the writes since the last snapshot are lost, by default up to an hour of them. To prevent that, add appendonly: \"yes\" to redis.settings");
-    }
   }
 
   private Step unloadedDataStep() {

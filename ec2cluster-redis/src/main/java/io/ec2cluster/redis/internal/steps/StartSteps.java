@@ -93,7 +93,6 @@ public final class StartSteps {
       throws InterruptedException {
     if (role == Role.PRIMARY) {
       requireData(outdated);
-      server.persistence().makeFirstAppendOnlyFile();
     }
     boolean lossy = role == Role.PRIMARY && server.lastRun().hasCrashed() && server.mayLackWrites();
     String files = server.persistence().description();

@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
+import io.ec2cluster.redis.internal.server.RemovedUsers;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
@@ -21,7 +22,11 @@ final class UserSteps {
   Step step() {
     return Step.named("set the passwords")
         .description("Create the users of redis.users, and let nobody in without a password")
-        .check(step -> hasUsers() && guard.gaps().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+        .check(
+            step ->
+                hasNotedUsers() && hasUsers() && guard.gaps().isEmpty()
+                    ? Check.State.DONE
+                    : Check.State.NEEDED)
         .action(
             step -> {
               apply();
@@ -30,6 +35,9 @@ final class UserSteps {
   }
 
   void apply() throws InterruptedException {
+    if (!hasNotedUsers()) {
+      new RemovedUsers(server).noteDeclared();
+    }
     if (!hasUsers()) {
       users.create();
     }
@@ -38,6 +46,14 @@ final class UserSteps {
 
   /** The users that have worked are in the server's own files. */
   private boolean hasUsers() {
-    return (server.inUse().keepsWorking() && server.config().isManaged()) || users.exist();
+    return keepsUsers() || users.exist();
+  }
+
+  private boolean hasNotedUsers() {
+    return keepsUsers() || new RemovedUsers(server).hasNotedDeclared();
+  }
+
+  private boolean keepsUsers() {
+    return server.inUse().keepsWorking() && server.config().isManaged();
   }
 }

@@ -10,7 +10,7 @@ import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Map;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +24,9 @@ class EmptyPrimaryGuardIT {
   private static final int NO = 10;
 
   private final RedisTestCluster cluster = new RedisTestCluster();
-  private final Node primary = cluster.node(11);
-  private final Node second = cluster.node(12);
-  private final Node third = cluster.node(13);
+  private final Node primary = cluster.snapshotting(11);
+  private final Node second = cluster.snapshotting(12);
+  private final Node third = cluster.snapshotting(13);
 
   @AfterEach
   void stopCluster() {
@@ -73,11 +73,14 @@ class EmptyPrimaryGuardIT {
     cluster.kill(primary);
 
     // A start without ec2cluster has made them, and would have been empty beside the full RDB file.
-    Files.createFile(primary.data().resolve("appendonly.aof"));
-    Node appendOnly =
-        cluster.again(primary, settings -> settings.settings(Map.of("appendonly", "yes")));
-    Files.writeString(primary.conf(), "appendonly yes\n" + Files.readString(primary.conf()));
-    Report report = expect(cluster.init(appendOnly), REFUSED);
+    Path folder = Files.createDirectory(primary.data().resolve("appendonlydir"));
+    Files.createFile(folder.resolve("appendonly.aof.1.incr.aof"));
+    Files.writeString(
+        folder.resolve("appendonly.aof.manifest"), "file appendonly.aof.1.incr.aof seq 1 type i\n");
+    Path generated = cluster.server(primary, Files::isWritable).layout().includeFile();
+    Files.writeString(
+        generated, Files.readString(generated).replace("appendonly no", "appendonly yes"));
+    Report report = expect(cluster.init(cluster.again(primary, settings -> settings)), REFUSED);
 
     assertThat(report.message()).contains("which hold nothing", "i-12", "dump.rdb holds keys");
     assertThat(cluster.ask(second, "DBSIZE")).isEqualTo("1");

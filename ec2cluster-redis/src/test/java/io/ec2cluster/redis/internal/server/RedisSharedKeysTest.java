@@ -61,7 +61,7 @@ class RedisSharedKeysTest {
       quoteCharacter = '`',
       textBlock =
           """
-          users: {a: {password: 'ssm:/a'}} | users: {} | the user 'a' stays
+          users: {a: {password: 'ssm:/a'}} | users: {} | the user 'a' is deleted
           users: {a: {password: 'ssm:/a', rules: +get}} | users: {a: {password: 'ssm:/a'}} | all keys
           """)
   void whatStaysIsNamed(String before, String after, String warning) {
