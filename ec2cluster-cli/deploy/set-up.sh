@@ -1,285 +1,296 @@
-# shellcheck shell=bash
-# The set-up of a node: the one source of all user data. After a change, run ./generate, which copies it into
-# cloudformation/ and user-data/. The Terraform module reads it directly.
-#
-# A line "## TAG..." starts a part, which goes to the scripts that have all of these tags:
-#   node                    every script
-#   group                   a node whose Auto Scaling group has the lifecycle hooks; else it is plain sh
-#   stack, terraform        what created that group
-#   database                Postgres or Redis
-#   postgres, redis, etcd   the engine
-# A dollar sign with braces is a placeholder, never a shell variable.
-## group
-# Sets the node up as docs/getting-started.md does, and reports whether that has worked.
-set -euo pipefail
-export AWS_DEFAULT_REGION='${Region}' GROUP='${Group}' DEBIAN_FRONTEND=noninteractive
-restore=none group_made=0 state=new
-imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
-token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
-instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
+# shellcheck shell=sh disable=SC2154
+# Sets a node up as docs/getting-started.md does. The user data loads these functions from /usr/lib/ec2cluster, runs them
+# with 'set -e', and provides those of install.sh. A node of a group also has those of launch.sh, and these parameters:
+#   every engine       GROUP AWS_DEFAULT_REGION engine stack url_suffix ssm_agent table authority zone
+#   Postgres, Redis    cluster zone_id bucket password_parameter application_secret admin_secret certificate_names
+#                      extra_packages failover restore_from restore_to
+#   Postgres           postgres_version pooler
+#   Redis              replicas_expected
+#   etcd               etcd_source etcd_version etcd_architecture etcd_checksum regions snapshots
+#                      client_certificates plain_across_regions
+lib=/usr/lib/ec2cluster
+etc=/etc/ec2cluster
 
-# A hook begins a moment after its cause.
-complete_hook() {
-  for _ in 1 2 3 4 5 6; do
-    aws autoscaling complete-lifecycle-action --auto-scaling-group-name '${Group}' --instance-id "$instance" \
-      --lifecycle-hook-name "${Group}-$1" --lifecycle-action-result "$2" && return 0
-    sleep 5
-  done
-  return 1
+set_up_postgres() {
+  prepare_machine
+  install_postgres "$postgres_version"
+  # Also without the pooler, because the stored configuration may turn it on. The agent runs its own, on the same port.
+  apt_get install pgbouncer
+  systemctl disable --now pgbouncer.service
+  set_up_database /var/lib/postgresql
 }
-## stack
-# Only a stack that waits for the instance accepts it.
-signal() {
-  aws cloudformation signal-resource --stack-name '${Group}' --logical-resource-id Group \
-    --unique-id "$instance" --status "$1" || true
-}
-## terraform
-# There is no stack to signal: Terraform waits until the instances are in service.
-signal() { :; }
-## group
-# The group tries again and again, so a node that never got data takes its empty volume with it.
-abandon() {
-  echo 'the set-up has failed, see above: the launch is abandoned' >&2
-  [[ -e /var/lib/ec2cluster && $restore != unchecked && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
-    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
-  signal FAILURE
-  complete_hook arrival ABANDON && complete_hook departure CONTINUE
-}
-## node
-fetch() {
-  case $1 in
-    s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
-    *) curl -fsS --location --retry 5 --output "$3" "$1" ;;
-  esac
-  echo "$2  $3" | sha256sum --check --quiet -
-}
-# The image's own updates may hold a lock, and a mirror may fail for a moment.
-apt_get() {
-  for pause in 5 30 0; do
-    apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
-    sleep "$pause"
-    apt_update
-  done
-  return 1
-}
-# Debian removes suites that its images name, such as backports. An installation fails if it needs one.
-apt_update() { apt-get -qq update || true; }
-## group
-# Not where this is run again by hand: that node may hold data.
-[ -e /var/lib/ec2cluster ] || trap abandon EXIT
 
-## group database
-apt_update
-apt_get install awscli default-jre-headless unzip
-## group etcd
-if command -v dnf >/dev/null; then
-  dnf -y -q install java-17-amazon-corretto-headless unzip
-else
-  apt_update
-  apt_get install awscli default-jre-headless unzip
-fi
-## node
-work=$(mktemp -d)
-cd "$work"
-fetch '${ProgramUrl}' '${ProgramChecksum}' ec2cluster
-if [ "$(head -c 2 ec2cluster)" != PK ]; then
-  mv ec2cluster ec2cluster.deb
-  apt_get install ./ec2cluster.deb
-elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
-  sh META-INF/ec2cluster/install ec2cluster
-else
-  echo '${ProgramUrl} lacks the launcher and the units: it is older than this user data; build it again' >&2
-  exit 1
-fi
-## group
-# Amazon Linux has the agent already. A cluster needs its node more than a shell on it.
-if [ '${SsmAgent}' = install ] && ! command -v dnf >/dev/null; then
-  s3=$(printenv AWS_ENDPOINT_URL || echo 'https://s3.${Region}.${UrlSuffix}')
-  curl -fsS --retry 5 --max-time 120 --output agent.deb \
-    "$s3/amazon-ssm-${Region}/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb" &&
-    apt_get install ./agent.deb || echo 'the SSM Agent is not installed, see above: this node has no shell' >&2
-fi
-/usr/lib/ec2cluster/ec2cluster-grow new 0 || echo 'this volume may be smaller than those of the other nodes' >&2
+set_up_redis() {
+  prepare_machine
+  install_redis
+  set_up_database /var/lib/redis
+}
+
+# set_up_database FOLDER
+set_up_database() {
+  watch_disks "$1"
+  # shellcheck disable=SC2086 # a list
+  [ -z "$extra_packages" ] || apt_get install $extra_packages
+  aws ssm get-parameter --name "$password_parameter" --with-decryption >/dev/null
+  configure_database
+  ec2cluster config check
+  require_same_settings
+  printf 'GROUP=%s\nHOOK=%s-departure\n' "$GROUP" "$GROUP" >/etc/default/ec2cluster-departure
+  group_made=$(seconds_of autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$GROUP" \
+    --query 'AutoScalingGroups[0].CreatedTime')
+  restores=no
+  # Only in a new group: after a later loss of all nodes, RestoreTo would be the wrong time.
+  if [ -n "$restore_from" ] && group_is_younger 86400; then
+    begin_restore
+  fi
+  start_database
+}
+
+set_up_etcd() {
+  prepare_machine
+  install_etcd
+  watch_disks /var/lib/etcd
+  [ -z "$authority" ] || prepare_etcd_certificates
+  configure_etcd
+  systemctl enable --now --no-block ec2cluster-etcd.service
+  # The service completes the hook itself, once its member votes.
+  "$lib/ec2cluster-arrival" ec2cluster-etcd.service
+  trap - EXIT
+  [ -z "$zone" ] || await_dns
+  signal SUCCESS
+}
+
+prepare_machine() {
+  # Amazon Linux has the agent already. A cluster needs its node more than a shell on it.
+  if [ "$ssm_agent" = install ] && ! command -v dnf >/dev/null; then
+    install_ssm_agent || echo 'the SSM Agent is not installed, see above: this node has no shell' >&2
+  fi
+  "$lib/ec2cluster-grow" new 0 || echo 'this volume may be smaller than those of the other nodes' >&2
+}
+
+install_ssm_agent() {
+  s3=${AWS_ENDPOINT_URL:-https://s3.$AWS_DEFAULT_REGION.$url_suffix}
+  work=$(mktemp -d) &&
+    curl -fsS --retry 5 --max-time 120 --output "$work/agent.deb" \
+      "$s3/amazon-ssm-$AWS_DEFAULT_REGION/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb" &&
+    apt_get install "$work/agent.deb" && rm -r "$work"
+}
+
 # watch_disks FOLDER
 watch_disks() {
-  printf 'FOLDER=%s\nGROUP=${Group}\nAWS_DEFAULT_REGION=${Region}\n' "$1" >/etc/default/ec2cluster-disks
-  systemctl enable --now ec2cluster-disks.timer || echo '${ProgramUrl} is older than this user data: no alarm watches the disks' >&2
+  printf 'FOLDER=%s\nGROUP=%s\nAWS_DEFAULT_REGION=%s\n' "$1" "$GROUP" "$AWS_DEFAULT_REGION" >/etc/default/ec2cluster-disks
+  systemctl enable --now ec2cluster-disks.timer
 }
-## group database
-cd /
-rm -r "$work"
-## database
-# An upgrade of the server's package restarts it without a handover. The pattern is the beginning of a name.
-echo 'Unattended-Upgrade::Package-Blacklist { "${Engine}"; };' >/etc/apt/apt.conf.d/52ec2cluster
-## postgres
-/usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-server=postgresql-${PostgresVersion}
-offered=$(apt-cache madison "$server")
-if [ -z "$offered" ]; then
-  echo "this image has no $server: installing the version of its distribution" >&2
-  server=postgresql
-fi
-apt_get install "$server" pgbackrest
-## group postgres
-watch_disks /var/lib/postgresql
-origin=pooler
-## redis
-/usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/redis
-apt_get install redis-server
-# The package leaves a folder that is there already, as the volume's is, to root.
-chown -R redis: /var/lib/redis
-chmod 750 /var/lib/redis
-## group redis
-watch_disks /var/lib/redis
-origin=origin
-## group database
-packages='${ExtraPackages}'
-# shellcheck disable=SC2086 # a list
-[ -z "$packages" ] || apt_get install $packages
-aws ssm get-parameter --name '${PasswordParameter}' --with-decryption >/dev/null
 
-# What has been deleted counts as old.
-ask() {
-  { said=$(aws "$@" --output text 2>&1 >&3); } 3>&1 || { echo "$said" >&2; [[ $said = *NotFound* ]] && echo @0; }
+# hold_back PREFIX: an upgrade of the server's package would restart it without a handover.
+hold_back() {
+  echo "Unattended-Upgrade::Package-Blacklist { \"$1\"; };" >/etc/apt/apt.conf.d/52ec2cluster
 }
-# A group that is older than both of these was made by an earlier template. Its new nodes accept what its old ones do.
-group_made=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names '${Group}' \
-  --query 'AutoScalingGroups[0].CreatedTime' --output text | date -f - +%s)
-secret_made=$(ask secretsmanager describe-secret --secret-id '${AdminSecret}' --query CreatedDate | date -f - +%s)
-first=$(ask ssm get-parameter --name "/ec2cluster/$GROUP/$origin:1" --query 'Parameter.[LastModifiedDate,Value]')
-origin_made=$(echo "$first" | cut -f 1 | date -f - +%s)
-earlier=$((group_made < secret_made && group_made < origin_made))
 
-# Version 0 of the cluster's configuration: it counts until the store has one.
-cat >/etc/ec2cluster/initial.yaml <<'END'
-failover: ${Failover}
-backup:
-  verify-every: 7d
-${Engine}:
-END
-## group postgres
-# The security group says from where. An earlier cluster has its user already, perhaps with another password by now.
-if [ "$earlier" = 1 ]; then
-  cat >>/etc/ec2cluster/initial.yaml <<'END'
-  hba: ["host app app 0.0.0.0/0 scram-sha-256"]
-END
-else
-  # The parameter's first version tells what the cluster began with, unless the group is older.
-  extensions='' statements=''
-  if ((group_made >= origin_made)) && [[ $first = *statements || $first = @0 ]]; then
-    extensions=', extensions: [pg_stat_statements]'
-    statements=', shared_preload_libraries: pg_stat_statements, log_min_duration_statement: 1s, log_parameter_max_length: "0"'
+# install_postgres VERSION
+install_postgres() {
+  hold_back postgres
+  "$lib/ec2cluster-volume" /dev/sdf /var/lib/postgresql
+  server=postgresql-$1
+  offered=$(apt-cache madison "$server")
+  if [ -z "$offered" ]; then
+    echo "this image has no $server: installing the version of its distribution" >&2
+    server=postgresql
   fi
-  cat >>/etc/ec2cluster/initial.yaml <<END
-  users:
-    app: {password: "secretsmanager:${ApplicationSecret}"}
-    admin: {password: "secretsmanager:${AdminSecret}", admin: true}
-  databases: {app: {owner: app$extensions}}
-  settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%$statements}
-END
-  if ((group_made < origin_made)); then
-    cat >>/etc/ec2cluster/initial.yaml <<'END'
-  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
-END
-  else
-    cat >>/etc/ec2cluster/initial.yaml <<'END'
-  hba: ["hostssl app +app 0.0.0.0/0 scram-sha-256", "hostssl all +admin 0.0.0.0/0 scram-sha-256"]
-  pooler: true
-END
-    apt_get install pgbouncer
-    # The agent runs its own, on the same port.
-    systemctl disable --now pgbouncer.service
-  fi
-fi
-## group redis
-cat >>/etc/ec2cluster/initial.yaml <<'END'
-  ${ReplicasSetting}
-  users:
-    app: {password: "secretsmanager:${ApplicationSecret}"}
-END
-if [ "$earlier" = 1 ]; then
-  cat >>/etc/ec2cluster/initial.yaml <<'END'
-  settings: {appendonly: "yes"}
-END
-else
-  cat >>/etc/ec2cluster/initial.yaml <<'END'
-    admin: {password: "secretsmanager:${AdminSecret}", admin: true}
-  settings: {appendonly: "yes", maxmemory: 60%}
-END
-fi
-## group database
-cat >/etc/ec2cluster/config.yaml <<'END'
-cluster: ${ClusterName}
-engine: ${Engine}
+  apt_get install "$server" pgbackrest
+}
+
+install_redis() {
+  hold_back redis
+  "$lib/ec2cluster-volume" /dev/sdf /var/lib/redis
+  apt_get install redis-server
+  # The package leaves a folder that is there already, as the volume's is, to root.
+  chown -R redis: /var/lib/redis
+  chmod 750 /var/lib/redis
+}
+
+install_etcd() {
+  work=$(mktemp -d)
+  archive=etcd-v$etcd_version-linux-$etcd_architecture
+  fetch "$etcd_source/v$etcd_version/$archive.tar.gz" "$etcd_checksum" "$work/etcd.tar.gz"
+  tar --extract --gzip --no-same-owner --file "$work/etcd.tar.gz" --directory "$work"
+  # etcd, etcdctl, and from 3.5 on etcdutl, which tests and restores snapshots.
+  install --mode=0755 "$work/$archive/etcd"* /usr/bin/
+  rm -r "$work"
+  "$lib/ec2cluster-volume" /dev/sdf /var/lib/etcd
+  getent passwd etcd >/dev/null || useradd --system --no-create-home --shell /sbin/nologin etcd
+}
+
+# Writes the node's own file, and version 0 of the cluster's configuration, which counts until the store has one.
+configure_database() {
+  from=''
+  [ -z "$restore_from" ] || [ "$restore_from" = "s3://$bucket/$cluster" ] || from="from: '$restore_from', "
+  cat >"$etc/config.yaml" <<END
+cluster: $cluster
+engine: $engine
 cloud: aws
-aws: {region: ${Region}, tag-role: true}
-cluster-config: s3://${Bucket}/_config/${ClusterName}
-cluster-config-initial: /etc/ec2cluster/initial.yaml
+aws: {region: $AWS_DEFAULT_REGION, tag-role: true}
+cluster-config: s3://$bucket/_config/$cluster
+cluster-config-initial: $etc/initial.yaml
 agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
-coordination: {table: ${Table}}
-backup: {to: "s3://${Bucket}/${ClusterName}"}
+coordination: {table: $table}
+backup: {${from}to: "s3://$bucket/$cluster"}
 dns:
-  zone-id: ${HostedZoneId}
-  primary-name: primary.${ClusterName}.${HostedZone}
-  replica-name: replica.${ClusterName}.${HostedZone}
+  zone-id: $zone_id
+  primary-name: primary.$cluster.$zone
+  replica-name: replica.$cluster.$zone
   primary-ttl: 5s
   target: local-ipv4
-${Engine}:
-  password: ssm:${PasswordParameter}
-## group postgres
+$engine:
+  password: ssm:$password_parameter
+END
+  cat >"$etc/initial.yaml" <<END
+failover: $failover
+backup:
+  verify-every: 7d
+$engine:
+  users:
+    app: {password: "secretsmanager:$application_secret"}
+    admin: {password: "secretsmanager:$admin_secret", admin: true}
+END
+  "configure_$engine"
+  [ -z "$authority" ] ||
+    echo "certificates: {authority: 'secretsmanager:$authority', names: [$certificate_names]}" >>"$etc/config.yaml"
+}
+
+configure_postgres() {
+  cat >>"$etc/config.yaml" <<'END'
   # The package makes a cluster of its own, which is moved aside while it is untouched.
   adopt-package-cluster: true
-## group database
+  sslmode: require
 END
-## group postgres
-# With the certificate that Debian's package has made.
-[ "$earlier" = 1 ] || echo '  sslmode: require' >>/etc/ec2cluster/config.yaml
-## group database
-authority='${Authority}'
-## group redis
-# The port speaks either TLS or plain text, and the nodes and clients of an older group speak plain text.
-if [ -n "$authority" ]; then
-  authority_made=$(aws secretsmanager describe-secret --secret-id "$authority" --query CreatedDate --output text | date -f - +%s)
-  if ((group_made < authority_made)); then
-    echo 'this cluster was created without certificates, and stays so: see docs/security.md' >&2
-    authority=
+  # The security group says from where.
+  cat >>"$etc/initial.yaml" <<'END'
+  databases: {app: {owner: app, extensions: [pg_stat_statements]}}
+  settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%, shared_preload_libraries: pg_stat_statements, log_min_duration_statement: 1s, log_parameter_max_length: "0"}
+  hba: ["hostssl app +app 0.0.0.0/0 scram-sha-256", "hostssl all +admin 0.0.0.0/0 scram-sha-256"]
+END
+  [ "$pooler" = no ] || echo '  pooler: true' >>"$etc/initial.yaml"
+}
+
+configure_redis() {
+  echo '  settings: {appendonly: "yes", maxmemory: 60%}' >>"$etc/initial.yaml"
+  [ "$replicas_expected" = 0 ] || echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
+}
+
+configure_etcd() {
+  {
+    cat <<END
+cluster: $GROUP
+cloud: aws
+coordination: {provider: dynamodb, table: $table}
+etcd:
+  group: {auto-scaling-group: $GROUP}
+  binary: /usr/bin/etcd
+  data-directory: /var/lib/etcd/main
+  snapshots: {to: '$snapshots'}
+END
+    [ -z "$zone" ] || echo "  zone: $zone"
+    [ -z "$regions" ] || echo "  regions: [$regions]"
+    [ -z "$authority" ] || echo "certificates: {authority: 'secretsmanager:$authority'}"
+  } >"$etc/config.yaml"
+}
+
+prepare_etcd_certificates() {
+  # The members of a group that is older than its secret speak plain HTTP. This failure rolls the update back.
+  group_made=$(seconds_of autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$GROUP" \
+    --query 'AutoScalingGroups[0].CreatedTime')
+  authority_made=$(seconds_of secretsmanager describe-secret --secret-id "$authority" --query CreatedDate)
+  [ "$authority_made" -le "$group_made" ] || refuse 'Certificates cannot be turned on in an existing stack: see docs/security.md'
+  command -v openssl >/dev/null || dnf -y -q install openssl
+  # All regions use the secret of the first.
+  [ -z "$regions" ] || authority=$(aws secretsmanager describe-secret --region "${regions%%,*}" \
+    --secret-id "ec2cluster/$GROUP/authority" --query ARN --output text)
+}
+
+# While the store is empty, each node has the version 0 of its own user data. A node with another one than the cluster's
+# might lack the pooler, a user or an access rule, and lock clients out once it serves them.
+require_same_settings() {
+  work=$(mktemp -d)
+  # A machine without a version 0 is told the stored version, or else the primary's, or nothing before the founding.
+  grep -v '^cluster-config-initial:' "$etc/config.yaml" >"$work/config.yaml"
+  if ec2cluster --config "$work/config.yaml" --output json config get >"$work/answer"; then
+    if grep -Eq '^ *"version" : 0,?$' "$work/answer" && ! grep -Eq '^ *"text" : "",?$' "$work/answer"; then
+      ec2cluster --config "$work/config.yaml" config get >"$work/theirs"
+      [ "$(what_clients_notice "$work/theirs")" = "$(what_clients_notice "$etc/initial.yaml")" ] ||
+        refuse_settings 'its nodes have other settings than this one would get'
+    fi
+  else
+    versions=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$GROUP" --output text \
+      --query 'AutoScalingGroups[0].Instances[].[LaunchTemplate.Version]')
+    [ "$(echo "$versions" | sort -u | wc -l)" = 1 ] ||
+      refuse_settings 'its settings are not known, see above, and its nodes come from other user data'
   fi
-fi
-## group database
-[ -z "$authority" ] ||
-  echo "certificates: {authority: 'secretsmanager:$authority', names: [${CertificateNames}]}" >>/etc/ec2cluster/config.yaml
-from='${RestoreFrom}'
-[[ -z $from || $from = 's3://${Bucket}/${ClusterName}' ]] || sed -i "s|^backup: .|&from: '$from', |" /etc/ec2cluster/config.yaml
-ec2cluster config check || { echo 'if ${ProgramUrl} is older than this user data, give the stack a newer one' >&2; exit 1; }
-cat >/etc/default/ec2cluster-departure <<'END'
-GROUP=${Group}
-HOOK=${Group}-departure
-END
-# Only in a new group: after a later loss of all nodes, RestoreTo would be the wrong time.
-if [ -n "$from" ] && (($(date +%s) - group_made < 86400)); then
-  restore=unchecked
-  /usr/lib/ec2cluster/ec2cluster-restore check '${RestoreTo}' "$group_made"
-  restore=begun
-  printf 'GROUP=${Group}\nAWS_DEFAULT_REGION=${Region}\nTIME=%s\nSINCE=%s\n' '${RestoreTo}' "$group_made" >/etc/default/ec2cluster-restore
+  rm -r "$work"
+}
+
+# what_clients_notice FILE: its lines, but for those that may follow a parameter.
+what_clients_notice() {
+  sed -E '/^ *(#|$|failover:|replicas-expected:)/d' "$1"
+}
+
+refuse_settings() {
+  refuse "this node does not join the cluster $cluster, because $1. Store them first, on one of those nodes and with an" \
+    "operator's permissions: ec2cluster config get >cluster.yaml && ec2cluster config apply cluster.yaml"
+}
+
+# Ends the set-up of a node that has no data yet.
+refuse() {
+  echo "$*" >&2
+  state=empty
+  exit 1
+}
+
+begin_restore() {
+  state=empty
+  "$lib/ec2cluster-restore" check "$restore_to" "$group_made"
+  state=new restores=yes
+  printf 'GROUP=%s\nAWS_DEFAULT_REGION=%s\nTIME=%s\nSINCE=%s\n' "$GROUP" "$AWS_DEFAULT_REGION" "$restore_to" "$group_made" \
+    >/etc/default/ec2cluster-restore
   systemctl enable --now ec2cluster-restore.service
-fi
-systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service ec2cluster-departure.service
+}
+
+start_database() {
+  systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service ec2cluster-departure.service
+  result=SUCCESS
+  arrive
+  waits=yes
+  if group_is_younger 1800; then
+    await_dns
+    # A restore's first nodes cannot wait for their data: the creation of their group would time out.
+    [ "$restores" = no ] || waits=no
+  fi
+  signal "$result"
+  # In service is who has the data.
+  while [ "$state" = working ] && [ "$waits" = yes ]; do
+    aws autoscaling record-lifecycle-action-heartbeat --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
+      --lifecycle-hook-name "$GROUP-arrival" || true
+    arrive
+  done
+  trap - EXIT
+  complete_hook arrival CONTINUE || echo 'the group holds no launch of this instance' >&2
+}
 
 # Without a primary or a backup (11) a stack is not created, but the node stays and waits for one.
-result=SUCCESS
 arrive() {
-  state=$(/usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-init.service) || { [ $? = 11 ] || exit 1; result=FAILURE; }
+  state=$("$lib/ec2cluster-arrival" ec2cluster-init.service) || { [ $? = 11 ] || exit 1; result=FAILURE; }
 }
-arrive
-# Route 53 needs a minute to spread a new cluster's names, and a resolver that is asked earlier remembers their absence.
-young=$(($(date +%s) - group_made <= 1800))
-((!young)) || sleep "$(printenv DNS_SPREAD || echo 60)"
-signal "$result"
-# In service is who has the data. A restore's first nodes cannot wait for that: the creation of their group would time out.
-while [[ $state = working && ($restore = none || $young = 0) ]]; do
-  aws autoscaling record-lifecycle-action-heartbeat --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
-    --lifecycle-hook-name "$GROUP-arrival" || true
-  arrive
-done
-trap - EXIT
-complete_hook arrival CONTINUE || echo 'the group holds no launch of this instance' >&2
+
+# Route 53 needs a minute to spread new names, and a resolver that is asked earlier remembers their absence.
+await_dns() {
+  sleep "${DNS_SPREAD:-60}"
+}
+
+group_is_younger() {
+  [ $(($(date +%s) - group_made)) -le "$1" ]
+}
+
+# seconds_of ARGUMENT...: the time that the AWS CLI prints, since 1970.
+seconds_of() {
+  time=$(aws "$@" --output text) && date -d "$time" +%s
+}

@@ -65,7 +65,7 @@ Parameters:
   ProgramBucket:
     Type: String
     Default: ""
-    Description: The bucket of an s3 URL; the instances may read from it then.
+    Description: The bucket of an s3 URL; the instances may read that file then.
   ProgramChecksum:
     Type: String
     AllowedPattern: "[0-9a-f]{64}"
@@ -96,7 +96,7 @@ Parameters:
     Type: String
     Default: ""
     AllowedPattern: "[a-z0-9.-]*"
-    Description: A bucket for a snapshot every half hour; empty for none.
+    Description: A bucket with versioning for a snapshot every half hour; empty for a new one, which outlives the stack.
   SnapshotPrefix:
     Type: String
     Default: etcd
@@ -104,7 +104,6 @@ Parameters:
     Description: What the snapshots' keys begin with; a slash follows.
   Certificates:
     Type: String
-    Default: "no"
     AllowedValues: ["no", "yes"]
     Description: yes, members and clients use TLS, with certificates of the cluster's own authority. It cannot be changed later.
   ClientCidr:
@@ -149,7 +148,7 @@ Conditions:
   HasZone: !Not [!Equals [!Ref HostedZone, ""]]
   HasOtherRegions: !Not [!Equals [!Ref ActiveRegions, ""]]
   HasTableName: !Not [!Equals [!Ref TableName, ""]]
-  HasSnapshots: !Not [!Equals [!Ref SnapshotBucket, ""]]
+  MakesSnapshotBucket: !Equals [!Ref SnapshotBucket, ""]
   HasProgramBucket: !Not [!Equals [!Ref ProgramBucket, ""]]
   HasClientCidr: !Not [!Equals [!Ref ClientCidr, ""]]
   HasClientSecurityGroup: !Not [!Equals [!Ref ClientSecurityGroup, ""]]
@@ -174,6 +173,33 @@ Resources:
       KeySchema:
         - AttributeName: key
           KeyType: HASH
+
+  Snapshots:
+    Type: AWS::S3::Bucket
+    Condition: MakesSnapshotBucket
+    DeletionPolicy: RetainExceptOnCreate
+    UpdateReplacePolicy: Retain
+    Properties:
+      BucketEncryption:
+        ServerSideEncryptionConfiguration:
+          - ServerSideEncryptionByDefault:
+              SSEAlgorithm: AES256
+      PublicAccessBlockConfiguration:
+        BlockPublicAcls: true
+        BlockPublicPolicy: true
+        IgnorePublicAcls: true
+        RestrictPublicBuckets: true
+      # The nodes cannot delete a version, so what they delete or overwrite stays for 14 days.
+      VersioningConfiguration:
+        Status: Enabled
+      LifecycleConfiguration:
+        Rules:
+          - Status: Enabled
+            AbortIncompleteMultipartUpload:
+              DaysAfterInitiation: 2
+            NoncurrentVersionExpiration:
+              NoncurrentDays: 14
+            ExpiredObjectDeleteMarker: true
 
   # With them the table and the buckets are reached without a NAT gateway, and so also when its zone fails.
   DynamoDbEndpoint:
@@ -384,29 +410,27 @@ Resources:
                     - ec2:RevokeSecurityGroupIngress
                   Resource: !Sub "arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:security-group/${MemberSecurityGroup.GroupId}"
                 - !Ref AWS::NoValue
-              - !If
-                - HasSnapshots
-                - Sid: ListTheSnapshots
-                  Effect: Allow
-                  Action: s3:ListBucket
-                  Resource: !Sub "arn:${AWS::Partition}:s3:::${SnapshotBucket}"
-                - !Ref AWS::NoValue
-              - !If
-                - HasSnapshots
-                - Sid: KeepFetchAndRemoveSnapshots
-                  Effect: Allow
-                  Action:
-                    - s3:PutObject
-                    - s3:GetObject
-                    - s3:DeleteObject
-                  Resource: !Sub "arn:${AWS::Partition}:s3:::${SnapshotBucket}/${SnapshotPrefix}/*"
-                - !Ref AWS::NoValue
+              - Sid: ListTheSnapshots
+                Effect: Allow
+                Action: s3:ListBucket
+                Resource: !Sub
+                  - "arn:${AWS::Partition}:s3:::${Bucket}"
+                  - Bucket: !If [MakesSnapshotBucket, !Ref Snapshots, !Ref SnapshotBucket]
+              - Sid: KeepFetchAndRemoveSnapshots
+                Effect: Allow
+                Action:
+                  - s3:PutObject
+                  - s3:GetObject
+                  - s3:DeleteObject
+                Resource: !Sub
+                  - "arn:${AWS::Partition}:s3:::${Bucket}/${SnapshotPrefix}/*"
+                  - Bucket: !If [MakesSnapshotBucket, !Ref Snapshots, !Ref SnapshotBucket]
               - !If
                 - HasProgramBucket
                 - Sid: FetchTheProgram
                   Effect: Allow
                   Action: s3:GetObject
-                  Resource: !Sub "arn:${AWS::Partition}:s3:::${ProgramBucket}/*"
+                  Resource: !Sub ["arn:${AWS::Partition}:s3:::${Path}", Path: !Join ["", !Split ["s3://", !Ref ProgramUrl]]]
                 - !Ref AWS::NoValue
         # What the user data needs beside it.
         - PolicyName: node
@@ -545,37 +569,13 @@ Resources:
             Fn::Sub:
               - |
                 #!/bin/bash
-                # Generated from deploy/set-up.sh, parts: node group stack etcd
-                # Sets the node up as docs/getting-started.md does, and reports whether that has worked.
-                set -euo pipefail
-                export AWS_DEFAULT_REGION='${AWS::Region}' GROUP='${AWS::StackName}' DEBIAN_FRONTEND=noninteractive
-                restore=none group_made=0 state=new
-                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
-                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
-                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
-
-                # A hook begins a moment after its cause.
-                complete_hook() {
-                  for _ in 1 2 3 4 5 6; do
-                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name '${AWS::StackName}' --instance-id "$instance" \
-                      --lifecycle-hook-name "${AWS::StackName}-$1" --lifecycle-action-result "$2" && return 0
-                    sleep 5
-                  done
-                  return 1
-                }
-                # Only a stack that waits for the instance accepts it.
-                signal() {
-                  aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
-                    --unique-id "$instance" --status "$1" || true
-                }
-                # The group tries again and again, so a node that never got data takes its empty volume with it.
-                abandon() {
-                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
-                  [[ -e /var/lib/ec2cluster && $restore != unchecked && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
-                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
-                  signal FAILURE
-                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
-                }
+                export GROUP='${AWS::StackName}' AWS_DEFAULT_REGION='${AWS::Region}'
+                engine=etcd stack=$GROUP url_suffix='${AWS::URLSuffix}' ssm_agent='${SsmAgent}'
+                program_url='${ProgramUrl}' program_checksum='${ProgramChecksum}'
+                table='${Table}' authority='${Authority}' zone='${HostedZone}'
+                etcd_source='${EtcdSource}' etcd_version='${EtcdVersion}' etcd_architecture='${EtcdArchitecture}'
+                etcd_checksum='${EtcdChecksum}' regions='${ActiveRegions}' snapshots='s3://${Bucket}/${SnapshotPrefix}'
+                # Generated from deploy/install.sh
                 fetch() {
                   case $1 in
                     s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
@@ -586,7 +586,7 @@ Resources:
                 # The image's own updates may hold a lock, and a mirror may fail for a moment.
                 apt_get() {
                   for pause in 5 30 0; do
-                    apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
+                    DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
                     sleep "$pause"
                     apt_update
                   done
@@ -594,90 +594,64 @@ Resources:
                 }
                 # Debian removes suites that its images name, such as backports. An installation fails if it needs one.
                 apt_update() { apt-get -qq update || true; }
+                # install_program URL SUM: installs the package or the jar, and loads the functions of its set-up.sh.
+                install_program() {
+                  work=$(mktemp -d)
+                  cd "$work"
+                  fetch "$1" "$2" ec2cluster
+                  if [ "$(head -c 2 ec2cluster)" != PK ]; then
+                    mv ec2cluster ec2cluster.deb
+                    apt_get install ./ec2cluster.deb
+                  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+                    sh META-INF/ec2cluster/install ec2cluster
+                  fi
+                  cd /
+                  rm -r "$work"
+                  [ -e /usr/lib/ec2cluster/set-up.sh ] || { echo "$1 is older than this user data: use the program of the same version" >&2; exit 1; }
+                  . /usr/lib/ec2cluster/set-up.sh
+                }
+                # End of the generated lines.
+                # Generated from deploy/launch.sh
+                set -euo pipefail
+                state=new
+                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
+                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
+                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
+                # A hook begins a moment after its cause.
+                complete_hook() {
+                  for _ in 1 2 3 4 5 6; do
+                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
+                      --lifecycle-hook-name "$GROUP-$1" --lifecycle-action-result "$2" && return 0
+                    sleep 5
+                  done
+                  return 1
+                }
+                # Only a stack that waits for the instance accepts it. Terraform has no stack: it waits until the instances are in service.
+                signal() {
+                  [ -z "$stack" ] || aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id Group \
+                    --unique-id "$instance" --status "$1" || true
+                }
+                # The group tries again and again, so a node that never got data takes its empty volume with it.
+                abandon() {
+                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
+                  [[ -e /var/lib/ec2cluster && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
+                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
+                  signal FAILURE
+                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
+                }
                 # Not where this is run again by hand: that node may hold data.
                 [ -e /var/lib/ec2cluster ] || trap abandon EXIT
-
                 if command -v dnf >/dev/null; then
                   dnf -y -q install java-17-amazon-corretto-headless unzip
                 else
                   apt_update
                   apt_get install awscli default-jre-headless unzip
                 fi
-                work=$(mktemp -d)
-                cd "$work"
-                fetch '${ProgramUrl}' '${ProgramChecksum}' ec2cluster
-                if [ "$(head -c 2 ec2cluster)" != PK ]; then
-                  mv ec2cluster ec2cluster.deb
-                  apt_get install ./ec2cluster.deb
-                elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
-                  sh META-INF/ec2cluster/install ec2cluster
-                else
-                  echo '${ProgramUrl} lacks the launcher and the units: it is older than this user data; build it again' >&2
-                  exit 1
-                fi
-                # Amazon Linux has the agent already. A cluster needs its node more than a shell on it.
-                if [ '${SsmAgent}' = install ] && ! command -v dnf >/dev/null; then
-                  s3=$(printenv AWS_ENDPOINT_URL || echo 'https://s3.${AWS::Region}.${AWS::URLSuffix}')
-                  curl -fsS --retry 5 --max-time 120 --output agent.deb \
-                    "$s3/amazon-ssm-${AWS::Region}/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb" &&
-                    apt_get install ./agent.deb || echo 'the SSM Agent is not installed, see above: this node has no shell' >&2
-                fi
-                /usr/lib/ec2cluster/ec2cluster-grow new 0 || echo 'this volume may be smaller than those of the other nodes' >&2
-                # watch_disks FOLDER
-                watch_disks() {
-                  printf 'FOLDER=%s\nGROUP=${AWS::StackName}\nAWS_DEFAULT_REGION=${AWS::Region}\n' "$1" >/etc/default/ec2cluster-disks
-                  systemctl enable --now ec2cluster-disks.timer || echo '${ProgramUrl} is older than this user data: no alarm watches the disks' >&2
-                }
+                install_program "$program_url" "$program_checksum"
+                "set_up_$engine"
                 # End of the generated lines.
-                archive='etcd-v${EtcdVersion}-linux-${EtcdArchitecture}'
-                fetch "${EtcdSource}/v${EtcdVersion}/$archive.tar.gz" '${EtcdChecksum}' etcd.tar.gz
-                tar --extract --gzip --no-same-owner --file etcd.tar.gz
-                # etcd, etcdctl, and from 3.5 on etcdutl, which tests and restores snapshots.
-                install --mode=0755 "$archive/etcd"* /usr/bin/
-                cd /
-                rm -r "$work"
-                /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/etcd
-                watch_disks /var/lib/etcd
-                getent passwd etcd >/dev/null || useradd --system --no-create-home --shell /sbin/nologin etcd
-
-                cat >/etc/ec2cluster/config.yaml <<'END'
-                cluster: ${AWS::StackName}
-                cloud: aws
-                coordination: {provider: dynamodb, table: ${Table}}
-                etcd:
-                  group: {auto-scaling-group: ${AWS::StackName}}
-                  binary: /usr/bin/etcd
-                  data-directory: /var/lib/etcd/main
-                  ${ZoneSetting}
-                  ${RegionsSetting}
-                  ${SnapshotsSetting}
-                END
-                authority='${Authority}'
-                if [ -n "$authority" ]; then
-                  # The members of a group that is older than its secret speak plain HTTP. This failure rolls the update back.
-                  group_made=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names '${AWS::StackName}' \
-                    --query 'AutoScalingGroups[0].CreatedTime' --output text | date -f - +%s)
-                  authority_made=$(aws secretsmanager describe-secret --secret-id "$authority" --query CreatedDate --output text | date -f - +%s)
-                  ((authority_made <= group_made)) || { echo 'Certificates cannot be turned on in an existing stack: see docs/security.md' >&2; exit 1; }
-                  command -v openssl >/dev/null || dnf -y -q install openssl
-                  # All regions use the secret of the first.
-                  first=$(echo '${ActiveRegions}' | cut -d, -f1)
-                  [ -z "$first" ] || authority=$(aws secretsmanager describe-secret --region "$first" \
-                    --secret-id 'ec2cluster/${AWS::StackName}/authority' --query ARN --output text)
-                  echo "certificates: {authority: 'secretsmanager:$authority'}" >>/etc/ec2cluster/config.yaml
-                fi
-                systemctl enable --now --no-block ec2cluster-etcd.service
-
-                # The service completes the hook itself, once its member votes.
-                /usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-etcd.service
-                trap - EXIT
-                # Route 53 needs a minute to spread the records, and a resolver that is asked earlier remembers their absence.
-                [ -z '${HostedZone}' ] || sleep "$(printenv DNS_SPREAD || echo 60)"
-                signal SUCCESS
-              - ZoneSetting: !If [HasZone, !Sub "zone: ${HostedZone}", "# no zone: no records"]
+              - Bucket: !If [MakesSnapshotBucket, !Ref Snapshots, !Ref SnapshotBucket]
                 Authority: !If [HasCertificates, !Ref AuthoritySecret, ""]
-                RegionsSetting: !If [HasOtherRegions, !Sub "regions: [${ActiveRegions}]", "# one region"]
-                SnapshotsSetting: !If [HasSnapshots, !Sub "snapshots: {to: 's3://${SnapshotBucket}/${SnapshotPrefix}'}", "# no snapshots"]
 
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
@@ -732,6 +706,8 @@ Outputs:
     Value: !If [HasAlarmTopic, !Ref AlarmTopic, "WARNING: they tell nobody. Set AlarmTopic."]
   Group:
     Value: !Ref Group
+  SnapshotBucket:
+    Value: !If [MakesSnapshotBucket, !Ref Snapshots, !Ref SnapshotBucket]
   Table:
     Value: !Ref Table
   MemberSecurityGroup:

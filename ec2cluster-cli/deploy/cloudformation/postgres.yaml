@@ -58,6 +58,11 @@ Parameters:
     Default: 17
     AllowedValues: [15, 17]
     Description: 15 makes Debian 12 the default image. An image that lacks this version gets its own. Changing it upgrades no data.
+  Pooler:
+    Type: String
+    Default: "no"
+    AllowedValues: ["no", "yes"]
+    Description: yes, a PgBouncer on port 6432, for applications that need no session (docs/pooler.md). Later, use 'config apply'.
   ProgramUrl:
     Type: String
     AllowedPattern: (https|s3)://[A-Za-z0-9./_~+-]+
@@ -65,7 +70,7 @@ Parameters:
   ProgramBucket:
     Type: String
     Default: ""
-    Description: The bucket of an s3 URL; the instances may read from it then.
+    Description: The bucket of an s3 URL; the instances may read that file then.
   ProgramChecksum:
     Type: String
     AllowedPattern: "[0-9a-f]{64}"
@@ -109,7 +114,6 @@ Parameters:
     Description: Seconds for which a terminating node is held. One that the cluster needs prolongs that up to 100 times, or 48 hours.
   Certificates:
     Type: String
-    Default: "no"
     AllowedValues: ["no", "yes"]
     Description: yes, each node gets a certificate of the cluster's own authority. Read "Certificates" in docs/security.md before you change it.
   ClientCidr:
@@ -227,7 +231,7 @@ Resources:
         PasswordLength: 40
         ExcludePunctuation: true
 
-  # The password of the user admin. Its age and the parameter's tell the user data whether an earlier template has made the group.
+  # The password of the user admin.
   AdminSecret:
     Type: AWS::SecretsManager::Secret
     DeletionPolicy: Delete
@@ -237,14 +241,6 @@ Resources:
       GenerateSecretString:
         PasswordLength: 40
         ExcludePunctuation: true
-
-  PoolerParameter:
-    Type: AWS::SSM::Parameter
-    Properties:
-      Name: !Sub "/ec2cluster/${AWS::StackName}/pooler"
-      Description: From its first version a new node learns what its cluster began with.
-      Type: String
-      Value: statements
 
   # With them the table and the buckets are reached without a NAT gateway, and so also when its zone fails.
   DynamoDbEndpoint:
@@ -427,6 +423,7 @@ Resources:
       ToPort: 5432
       SourceSecurityGroupId: !Ref ClientSecurityGroup
 
+  # Also with Pooler=no, because the stored configuration may turn the pooler on.
   PoolerFromMembers:
     Type: AWS::EC2::SecurityGroupIngress
     Properties:
@@ -606,10 +603,6 @@ Resources:
                 Effect: Allow
                 Action: ssm:GetParameter
                 Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${PasswordParameter}"
-              - Sid: ReadThePoolerParameter
-                Effect: Allow
-                Action: ssm:GetParameter
-                Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/ec2cluster/${AWS::StackName}/pooler*"
               - Sid: ReadTheApplicationsPassword
                 Effect: Allow
                 Action: secretsmanager:GetSecretValue
@@ -767,7 +760,7 @@ Resources:
                 - Sid: FetchTheProgram
                   Effect: Allow
                   Action: s3:GetObject
-                  Resource: !Sub "arn:${AWS::Partition}:s3:::${ProgramBucket}/*"
+                  Resource: !Sub ["arn:${AWS::Partition}:s3:::${Path}", Path: !Join ["", !Split ["s3://", !Ref ProgramUrl]]]
                 - !Ref AWS::NoValue
 
   InstanceProfile:
@@ -818,37 +811,15 @@ Resources:
             Fn::Sub:
               - |
                 #!/bin/bash
-                # Generated from deploy/set-up.sh, parts: node group stack database postgres
-                # Sets the node up as docs/getting-started.md does, and reports whether that has worked.
-                set -euo pipefail
-                export AWS_DEFAULT_REGION='${AWS::Region}' GROUP='${AWS::StackName}' DEBIAN_FRONTEND=noninteractive
-                restore=none group_made=0 state=new
-                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
-                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
-                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
-
-                # A hook begins a moment after its cause.
-                complete_hook() {
-                  for _ in 1 2 3 4 5 6; do
-                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name '${AWS::StackName}' --instance-id "$instance" \
-                      --lifecycle-hook-name "${AWS::StackName}-$1" --lifecycle-action-result "$2" && return 0
-                    sleep 5
-                  done
-                  return 1
-                }
-                # Only a stack that waits for the instance accepts it.
-                signal() {
-                  aws cloudformation signal-resource --stack-name '${AWS::StackName}' --logical-resource-id Group \
-                    --unique-id "$instance" --status "$1" || true
-                }
-                # The group tries again and again, so a node that never got data takes its empty volume with it.
-                abandon() {
-                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
-                  [[ -e /var/lib/ec2cluster && $restore != unchecked && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
-                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
-                  signal FAILURE
-                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
-                }
+                export GROUP='${AWS::StackName}' AWS_DEFAULT_REGION='${AWS::Region}'
+                engine=postgres stack=$GROUP url_suffix='${AWS::URLSuffix}' ssm_agent='${SsmAgent}'
+                program_url='${ProgramUrl}' program_checksum='${ProgramChecksum}'
+                table='${Table}' authority='${Authority}' zone='${HostedZone}'
+                cluster='${ClusterName}' zone_id='${HostedZoneId}' bucket='${Bucket}' password_parameter='${PasswordParameter}'
+                application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names=''
+                extra_packages='${ExtraPackages}' failover='${Failover}' restore_from='${RestoreFrom}' restore_to='${RestoreTo}'
+                postgres_version='${PostgresVersion}' pooler='${Pooler}'
+                # Generated from deploy/install.sh
                 fetch() {
                   case $1 in
                     s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
@@ -859,7 +830,7 @@ Resources:
                 # The image's own updates may hold a lock, and a mirror may fail for a moment.
                 apt_get() {
                   for pause in 5 30 0; do
-                    apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
+                    DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
                     sleep "$pause"
                     apt_update
                   done
@@ -867,168 +838,61 @@ Resources:
                 }
                 # Debian removes suites that its images name, such as backports. An installation fails if it needs one.
                 apt_update() { apt-get -qq update || true; }
+                # install_program URL SUM: installs the package or the jar, and loads the functions of its set-up.sh.
+                install_program() {
+                  work=$(mktemp -d)
+                  cd "$work"
+                  fetch "$1" "$2" ec2cluster
+                  if [ "$(head -c 2 ec2cluster)" != PK ]; then
+                    mv ec2cluster ec2cluster.deb
+                    apt_get install ./ec2cluster.deb
+                  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+                    sh META-INF/ec2cluster/install ec2cluster
+                  fi
+                  cd /
+                  rm -r "$work"
+                  [ -e /usr/lib/ec2cluster/set-up.sh ] || { echo "$1 is older than this user data: use the program of the same version" >&2; exit 1; }
+                  . /usr/lib/ec2cluster/set-up.sh
+                }
+                # End of the generated lines.
+                # Generated from deploy/launch.sh
+                set -euo pipefail
+                state=new
+                imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
+                token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
+                instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
+                # A hook begins a moment after its cause.
+                complete_hook() {
+                  for _ in 1 2 3 4 5 6; do
+                    aws autoscaling complete-lifecycle-action --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
+                      --lifecycle-hook-name "$GROUP-$1" --lifecycle-action-result "$2" && return 0
+                    sleep 5
+                  done
+                  return 1
+                }
+                # Only a stack that waits for the instance accepts it. Terraform has no stack: it waits until the instances are in service.
+                signal() {
+                  [ -z "$stack" ] || aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id Group \
+                    --unique-id "$instance" --status "$1" || true
+                }
+                # The group tries again and again, so a node that never got data takes its empty volume with it.
+                abandon() {
+                  echo 'the set-up has failed, see above: the launch is abandoned' >&2
+                  [[ -e /var/lib/ec2cluster && $state != empty ]] || aws ec2 modify-instance-attribute --instance-id "$instance" \
+                    --block-device-mappings 'DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true}' || true
+                  signal FAILURE
+                  complete_hook arrival ABANDON && complete_hook departure CONTINUE
+                }
                 # Not where this is run again by hand: that node may hold data.
                 [ -e /var/lib/ec2cluster ] || trap abandon EXIT
-
-                apt_update
-                apt_get install awscli default-jre-headless unzip
-                work=$(mktemp -d)
-                cd "$work"
-                fetch '${ProgramUrl}' '${ProgramChecksum}' ec2cluster
-                if [ "$(head -c 2 ec2cluster)" != PK ]; then
-                  mv ec2cluster ec2cluster.deb
-                  apt_get install ./ec2cluster.deb
-                elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
-                  sh META-INF/ec2cluster/install ec2cluster
+                if command -v dnf >/dev/null; then
+                  dnf -y -q install java-17-amazon-corretto-headless unzip
                 else
-                  echo '${ProgramUrl} lacks the launcher and the units: it is older than this user data; build it again' >&2
-                  exit 1
+                  apt_update
+                  apt_get install awscli default-jre-headless unzip
                 fi
-                # Amazon Linux has the agent already. A cluster needs its node more than a shell on it.
-                if [ '${SsmAgent}' = install ] && ! command -v dnf >/dev/null; then
-                  s3=$(printenv AWS_ENDPOINT_URL || echo 'https://s3.${AWS::Region}.${AWS::URLSuffix}')
-                  curl -fsS --retry 5 --max-time 120 --output agent.deb \
-                    "$s3/amazon-ssm-${AWS::Region}/latest/debian_$(dpkg --print-architecture)/amazon-ssm-agent.deb" &&
-                    apt_get install ./agent.deb || echo 'the SSM Agent is not installed, see above: this node has no shell' >&2
-                fi
-                /usr/lib/ec2cluster/ec2cluster-grow new 0 || echo 'this volume may be smaller than those of the other nodes' >&2
-                # watch_disks FOLDER
-                watch_disks() {
-                  printf 'FOLDER=%s\nGROUP=${AWS::StackName}\nAWS_DEFAULT_REGION=${AWS::Region}\n' "$1" >/etc/default/ec2cluster-disks
-                  systemctl enable --now ec2cluster-disks.timer || echo '${ProgramUrl} is older than this user data: no alarm watches the disks' >&2
-                }
-                cd /
-                rm -r "$work"
-                # An upgrade of the server's package restarts it without a handover. The pattern is the beginning of a name.
-                echo 'Unattended-Upgrade::Package-Blacklist { "postgres"; };' >/etc/apt/apt.conf.d/52ec2cluster
-                /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-                server=postgresql-${PostgresVersion}
-                offered=$(apt-cache madison "$server")
-                if [ -z "$offered" ]; then
-                  echo "this image has no $server: installing the version of its distribution" >&2
-                  server=postgresql
-                fi
-                apt_get install "$server" pgbackrest
-                watch_disks /var/lib/postgresql
-                origin=pooler
-                packages='${ExtraPackages}'
-                # shellcheck disable=SC2086 # a list
-                [ -z "$packages" ] || apt_get install $packages
-                aws ssm get-parameter --name '${PasswordParameter}' --with-decryption >/dev/null
-
-                # What has been deleted counts as old.
-                ask() {
-                  { said=$(aws "$@" --output text 2>&1 >&3); } 3>&1 || { echo "$said" >&2; [[ $said = *NotFound* ]] && echo @0; }
-                }
-                # A group that is older than both of these was made by an earlier template. Its new nodes accept what its old ones do.
-                group_made=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names '${AWS::StackName}' \
-                  --query 'AutoScalingGroups[0].CreatedTime' --output text | date -f - +%s)
-                secret_made=$(ask secretsmanager describe-secret --secret-id 'ec2cluster/${AWS::StackName}/users/admin' --query CreatedDate | date -f - +%s)
-                first=$(ask ssm get-parameter --name "/ec2cluster/$GROUP/$origin:1" --query 'Parameter.[LastModifiedDate,Value]')
-                origin_made=$(echo "$first" | cut -f 1 | date -f - +%s)
-                earlier=$((group_made < secret_made && group_made < origin_made))
-
-                # Version 0 of the cluster's configuration: it counts until the store has one.
-                cat >/etc/ec2cluster/initial.yaml <<'END'
-                failover: ${Failover}
-                backup:
-                  verify-every: 7d
-                postgres:
-                END
-                # The security group says from where. An earlier cluster has its user already, perhaps with another password by now.
-                if [ "$earlier" = 1 ]; then
-                  cat >>/etc/ec2cluster/initial.yaml <<'END'
-                  hba: ["host app app 0.0.0.0/0 scram-sha-256"]
-                END
-                else
-                  # The parameter's first version tells what the cluster began with, unless the group is older.
-                  extensions='' statements=''
-                  if ((group_made >= origin_made)) && [[ $first = *statements || $first = @0 ]]; then
-                    extensions=', extensions: [pg_stat_statements]'
-                    statements=', shared_preload_libraries: pg_stat_statements, log_min_duration_statement: 1s, log_parameter_max_length: "0"'
-                  fi
-                  cat >>/etc/ec2cluster/initial.yaml <<END
-                  users:
-                    app: {password: "secretsmanager:${AWS::StackName}/app"}
-                    admin: {password: "secretsmanager:ec2cluster/${AWS::StackName}/users/admin", admin: true}
-                  databases: {app: {owner: app$extensions}}
-                  settings: {shared_buffers: 25%, effective_cache_size: 75%, maintenance_work_mem: 5%$statements}
-                END
-                  if ((group_made < origin_made)); then
-                    cat >>/etc/ec2cluster/initial.yaml <<'END'
-                  hba: ["hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256"]
-                END
-                  else
-                    cat >>/etc/ec2cluster/initial.yaml <<'END'
-                  hba: ["hostssl app +app 0.0.0.0/0 scram-sha-256", "hostssl all +admin 0.0.0.0/0 scram-sha-256"]
-                  pooler: true
-                END
-                    apt_get install pgbouncer
-                    # The agent runs its own, on the same port.
-                    systemctl disable --now pgbouncer.service
-                  fi
-                fi
-                cat >/etc/ec2cluster/config.yaml <<'END'
-                cluster: ${ClusterName}
-                engine: postgres
-                cloud: aws
-                aws: {region: ${AWS::Region}, tag-role: true}
-                cluster-config: s3://${Bucket}/_config/${ClusterName}
-                cluster-config-initial: /etc/ec2cluster/initial.yaml
-                agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
-                coordination: {table: ${Table}}
-                backup: {to: "s3://${Bucket}/${ClusterName}"}
-                dns:
-                  zone-id: ${HostedZoneId}
-                  primary-name: primary.${ClusterName}.${HostedZone}
-                  replica-name: replica.${ClusterName}.${HostedZone}
-                  primary-ttl: 5s
-                  target: local-ipv4
-                postgres:
-                  password: ssm:${PasswordParameter}
-                  # The package makes a cluster of its own, which is moved aside while it is untouched.
-                  adopt-package-cluster: true
-                END
-                # With the certificate that Debian's package has made.
-                [ "$earlier" = 1 ] || echo '  sslmode: require' >>/etc/ec2cluster/config.yaml
-                authority='${Authority}'
-                [ -z "$authority" ] ||
-                  echo "certificates: {authority: 'secretsmanager:$authority', names: []}" >>/etc/ec2cluster/config.yaml
-                from='${RestoreFrom}'
-                [[ -z $from || $from = 's3://${Bucket}/${ClusterName}' ]] || sed -i "s|^backup: .|&from: '$from', |" /etc/ec2cluster/config.yaml
-                ec2cluster config check || { echo 'if ${ProgramUrl} is older than this user data, give the stack a newer one' >&2; exit 1; }
-                cat >/etc/default/ec2cluster-departure <<'END'
-                GROUP=${AWS::StackName}
-                HOOK=${AWS::StackName}-departure
-                END
-                # Only in a new group: after a later loss of all nodes, RestoreTo would be the wrong time.
-                if [ -n "$from" ] && (($(date +%s) - group_made < 86400)); then
-                  restore=unchecked
-                  /usr/lib/ec2cluster/ec2cluster-restore check '${RestoreTo}' "$group_made"
-                  restore=begun
-                  printf 'GROUP=${AWS::StackName}\nAWS_DEFAULT_REGION=${AWS::Region}\nTIME=%s\nSINCE=%s\n' '${RestoreTo}' "$group_made" >/etc/default/ec2cluster-restore
-                  systemctl enable --now ec2cluster-restore.service
-                fi
-                systemctl enable --now --no-block ec2cluster-init.service ec2cluster-agent.service ec2cluster-departure.service
-
-                # Without a primary or a backup (11) a stack is not created, but the node stays and waits for one.
-                result=SUCCESS
-                arrive() {
-                  state=$(/usr/lib/ec2cluster/ec2cluster-arrival ec2cluster-init.service) || { [ $? = 11 ] || exit 1; result=FAILURE; }
-                }
-                arrive
-                # Route 53 needs a minute to spread a new cluster's names, and a resolver that is asked earlier remembers their absence.
-                young=$(($(date +%s) - group_made <= 1800))
-                ((!young)) || sleep "$(printenv DNS_SPREAD || echo 60)"
-                signal "$result"
-                # In service is who has the data. A restore's first nodes cannot wait for that: the creation of their group would time out.
-                while [[ $state = working && ($restore = none || $young = 0) ]]; do
-                  aws autoscaling record-lifecycle-action-heartbeat --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
-                    --lifecycle-hook-name "$GROUP-arrival" || true
-                  arrive
-                done
-                trap - EXIT
-                complete_hook arrival CONTINUE || echo 'the group holds no launch of this instance' >&2
+                install_program "$program_url" "$program_checksum"
+                "set_up_$engine"
                 # End of the generated lines.
               - Bucket: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]
                 Authority: !If [HasCertificates, !Ref AuthoritySecret, ""]
@@ -1038,7 +902,7 @@ Resources:
   # That protection also holds a deletion, a rollback and a smaller InstanceCount: see "Delete a stack" in docs/aws.md.
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
-    DependsOn: [AdminSecret, PoolerParameter]
+    DependsOn: AdminSecret
     CreationPolicy:
       ResourceSignal:
         Count: !Ref InstanceCount

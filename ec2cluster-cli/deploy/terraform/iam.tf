@@ -16,7 +16,7 @@ locals {
       failover       = replace(local.documented.failover, "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
       backup         = replace(replace(local.documented.backup, "PREFIX", var.name), "BUCKET", local.bucket)
       cluster-config = replace(replace(local.documented.cluster-config, "PREFIX", local.store), "BUCKET", local.bucket)
-      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.pooler_statements, local.authority_statements, local.program_statements, local.topic_statements, local.restore_statements) })
+      node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.authority_statements, local.program_statements, local.topic_statements, local.restore_statements) })
     },
     var.ssm_agent ? { ssm-agent = local.documented.ssm-agent } : {},
   )
@@ -130,14 +130,6 @@ locals {
         "ForAllValues:StringEquals" = { "aws:TagKeys" = ["ec2cluster:role", "ec2cluster:role:${var.name}"] }
       }
     },
-  ]
-  pooler_statements = [
-    for parameter in aws_ssm_parameter.pooler : {
-      Sid      = "ReadThePoolerParameter"
-      Effect   = "Allow"
-      Action   = "ssm:GetParameter"
-      Resource = "${local.arn}:ssm:${local.location}:parameter${parameter.name}*"
-    }
   ]
   authority_statements = [
     for secret in aws_secretsmanager_secret.authority : {

@@ -10,13 +10,18 @@ data "aws_autoscaling_groups" "existing" {
 }
 
 # A cluster stays on the release of Debian that it began with, whatever the default becomes. This is created before the
-# group, so a group that exists without it was made by a version of this module whose default was Debian 12.
+# group, so the release of a group that exists without it is not known.
 resource "terraform_data" "first_debian" {
-  input            = coalesce(local.chosen_debian, contains(data.aws_autoscaling_groups.existing.names, var.name) ? 12 : 13)
+  input            = coalesce(local.chosen_debian, contains(data.aws_autoscaling_groups.existing.names, var.name) ? 0 : 13)
   triggers_replace = var.name
 
   lifecycle {
     ignore_changes = [input]
+
+    postcondition {
+      condition     = self.input != 0
+      error_message = "The state does not say which release of Debian the nodes of ${var.name} have. Set postgres_version, also for Redis: 15 for Debian 12, or 17 for Debian 13."
+    }
   }
 }
 
@@ -40,36 +45,37 @@ locals {
   replica_name = "replica.${var.name}.${local.zone}"
   node_tags    = merge(var.tags, { Name = var.name, "ec2cluster:group" = var.name })
 
-  # The parts of the shared script that are for this node; its first lines explain them.
-  set_up = join("\n", [
-    for part in split("\n## ", replace(file("${path.module}/../set-up.sh"), "\r", "")) : regex("(?s)\n(.*)", part)[0]
-    if length(setsubtract(split(" ", regex(".*", part)), ["node", "group", "terraform", "database", var.engine])) == 0
-  ])
-  user_data = templatestring(local.set_up, {
-    AdminSecret       = aws_secretsmanager_secret.admin.name
-    ApplicationSecret = aws_secretsmanager_secret.application.name
-    Authority         = join("", aws_secretsmanager_secret.authority[*].arn)
-    Bucket            = local.bucket
-    CertificateNames  = var.certificates ? join(", ", aws_lb.this[*].dns_name) : ""
-    ClusterName       = var.name
-    Engine            = var.engine
-    ExtraPackages     = join(" ", var.extra_packages)
-    Failover          = var.failover
-    Group             = var.name
-    HostedZone        = local.zone
-    HostedZoneId      = var.hosted_zone.zone_id
-    PasswordParameter = aws_ssm_parameter.members.name
-    PostgresVersion   = local.debian == 12 ? 15 : 17
-    ProgramChecksum   = var.program.sha256
-    ProgramUrl        = var.program.url
-    Region            = local.region
-    ReplicasSetting   = "replicas-expected: ${var.instance_count - 1}"
-    RestoreFrom       = var.restore_from
-    RestoreTo         = var.restore_to
-    SsmAgent          = var.ssm_agent ? "install" : "none"
-    Table             = aws_dynamodb_table.heartbeats.name
-    UrlSuffix         = data.aws_partition.current.dns_suffix
-  })
+  # set-up.sh lists them. The validations of the variables admit no quote.
+  parameters = {
+    admin_secret       = aws_secretsmanager_secret.admin.name
+    application_secret = aws_secretsmanager_secret.application.name
+    authority          = join("", aws_secretsmanager_secret.authority[*].arn)
+    bucket             = local.bucket
+    certificate_names  = var.certificates ? join(", ", aws_lb.this[*].dns_name) : ""
+    cluster            = var.name
+    engine             = var.engine
+    extra_packages     = join(" ", var.extra_packages)
+    failover           = var.failover
+    password_parameter = aws_ssm_parameter.members.name
+    pooler             = var.pooler ? "yes" : "no"
+    postgres_version   = local.debian == 12 ? 15 : 17
+    program_checksum   = var.program.sha256
+    program_url        = var.program.url
+    replicas_expected  = var.instance_count - 1
+    restore_from       = var.restore_from
+    restore_to         = var.restore_to
+    ssm_agent          = var.ssm_agent ? "install" : "none"
+    stack              = ""
+    table              = aws_dynamodb_table.heartbeats.name
+    url_suffix         = data.aws_partition.current.dns_suffix
+    zone               = local.zone
+    zone_id            = var.hosted_zone.zone_id
+  }
+  user_data = join("\n", concat(
+    ["#!/bin/bash", "export GROUP='${var.name}' AWS_DEFAULT_REGION='${local.region}'"],
+    [for name, value in local.parameters : "${name}='${value}'"],
+    [for name in ["install", "launch"] : replace(file("${path.module}/../${name}.sh"), "\r", "")],
+  ))
 }
 
 resource "aws_security_group" "nodes" {
@@ -88,6 +94,7 @@ resource "aws_security_group" "nodes" {
     security_groups = concat(var.client_security_group_ids, var.peer_security_group_ids, aws_security_group.load_balancer[*].id)
   }
 
+  # Also without var.pooler, because the stored configuration may turn the pooler on.
   dynamic "ingress" {
     for_each = local.pooler_ports
     content {
@@ -136,10 +143,10 @@ resource "aws_launch_template" "node" {
   instance_type          = var.instance_type
   key_name               = var.key_name
   vpc_security_group_ids = concat([aws_security_group.nodes.id], var.extra_security_group_ids)
-  user_data              = base64encode("#!/bin/bash\n${local.user_data}")
+  user_data              = base64encode(local.user_data)
   tags                   = var.tags
   # No node gets the user data before it may read what that names.
-  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application, aws_ssm_parameter.pooler, terraform_data.first_certificates]
+  depends_on = [aws_iam_role_policy.node, aws_secretsmanager_secret_version.admin, aws_secretsmanager_secret_version.application, terraform_data.first_certificates]
 
   iam_instance_profile {
     arn = aws_iam_instance_profile.node.arn

@@ -95,15 +95,6 @@ ephemeral "aws_secretsmanager_random_password" "new" {
   depends_on = [aws_secretsmanager_secret.application]
 }
 
-resource "aws_ssm_parameter" "pooler" {
-  count          = 1
-  name           = "/ec2cluster/${var.name}/${var.engine == "postgres" ? "pooler" : "origin"}"
-  description    = "From its first version a new node learns what its cluster began with"
-  type           = "String"
-  insecure_value = var.engine == "postgres" ? "statements" : "admin"
-  tags           = var.tags
-}
-
 resource "aws_ssm_parameter" "members" {
   name             = "/ec2cluster/${var.name}/password"
   description      = "The password that the nodes of the cluster share"
@@ -126,7 +117,6 @@ resource "aws_secretsmanager_secret_version" "application" {
   secret_string_wo_version = 1
 }
 
-# From its age and that of the parameter above, the user data learns whether an earlier version of this module has made the group.
 resource "aws_secretsmanager_secret" "admin" {
   name_prefix = "ec2cluster/${var.name}/users/admin-"
   description = "The password of the user admin"

@@ -317,8 +317,19 @@ variable "restore_to" {
 variable "certificates" {
   description = "Whether each node gets a certificate of the cluster's own authority. Read 'Certificates' in docs/security.md before you change it."
   type        = bool
+  nullable    = false
+}
+
+variable "pooler" {
+  description = "Whether Postgres gets a PgBouncer on port 6432, for applications that need no session. Later, use 'config apply'."
+  type        = bool
   default     = false
   nullable    = false
+
+  validation {
+    condition     = !var.pooler || var.engine == "postgres"
+    error_message = "Only Postgres has a pooler."
+  }
 }
 
 variable "failover" {

@@ -30,8 +30,7 @@ write_files:
 runcmd:
 - |
   set -e
-  export DEBIAN_FRONTEND=noninteractive
-  # Generated from deploy/set-up.sh, parts: node database postgres
+  # Generated from deploy/install.sh
   fetch() {
     case $1 in
       s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
@@ -42,7 +41,7 @@ runcmd:
   # The image's own updates may hold a lock, and a mirror may fail for a moment.
   apt_get() {
     for pause in 5 30 0; do
-      apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
+      DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
       sleep "$pause"
       apt_update
     done
@@ -50,29 +49,25 @@ runcmd:
   }
   # Debian removes suites that its images name, such as backports. An installation fails if it needs one.
   apt_update() { apt-get -qq update || true; }
-  work=$(mktemp -d)
-  cd "$work"
-  fetch 'URL' 'SUM' ec2cluster
-  if [ "$(head -c 2 ec2cluster)" != PK ]; then
-    mv ec2cluster ec2cluster.deb
-    apt_get install ./ec2cluster.deb
-  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
-    sh META-INF/ec2cluster/install ec2cluster
-  else
-    echo 'URL lacks the launcher and the units: it is older than this user data; build it again' >&2
-    exit 1
-  fi
-  # An upgrade of the server's package restarts it without a handover. The pattern is the beginning of a name.
-  echo 'Unattended-Upgrade::Package-Blacklist { "postgres"; };' >/etc/apt/apt.conf.d/52ec2cluster
-  /usr/lib/ec2cluster/ec2cluster-volume /dev/sdf /var/lib/postgresql
-  server=postgresql-17
-  offered=$(apt-cache madison "$server")
-  if [ -z "$offered" ]; then
-    echo "this image has no $server: installing the version of its distribution" >&2
-    server=postgresql
-  fi
-  apt_get install "$server" pgbackrest
+  # install_program URL SUM: installs the package or the jar, and loads the functions of its set-up.sh.
+  install_program() {
+    work=$(mktemp -d)
+    cd "$work"
+    fetch "$1" "$2" ec2cluster
+    if [ "$(head -c 2 ec2cluster)" != PK ]; then
+      mv ec2cluster ec2cluster.deb
+      apt_get install ./ec2cluster.deb
+    elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+      sh META-INF/ec2cluster/install ec2cluster
+    fi
+    cd /
+    rm -r "$work"
+    [ -e /usr/lib/ec2cluster/set-up.sh ] || { echo "$1 is older than this user data: use the program of the same version" >&2; exit 1; }
+    . /usr/lib/ec2cluster/set-up.sh
+  }
   # End of the generated lines.
+  install_program 'URL' 'SUM'
+  install_postgres 17
   password=$(aws ssm get-parameter --region 'REGION' --name 'PARAMETER' --with-decryption --query Parameter.Value --output text)
   echo "$password" | install -m 600 -o postgres /dev/stdin /etc/ec2cluster/postgres.password
   password=$(aws ssm get-parameter --region 'REGION' --name 'APPLICATION' --with-decryption --query Parameter.Value --output text)

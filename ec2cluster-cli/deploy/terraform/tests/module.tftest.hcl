@@ -35,6 +35,7 @@ variables {
   subnet_ids          = ["subnet-0a", "subnet-0b", "subnet-0c"]
   hosted_zone         = { zone_id = "Z0123456789ABC", name = "example.org." }
   program             = { url = "s3://programs/ec2cluster.deb", sha256 = "0000000000000000000000000000000000000000000000000000000000000000" }
+  certificates        = false
   deletion_protection = false
   alarm_topic_arns    = ["arn:aws-cn:sns:cn-north-1:123456789012:maindb"]
 }
@@ -70,7 +71,7 @@ run "defaults_are_safe" {
     error_message = "The protection must cover the zone and the bucket."
   }
   assert {
-    condition     = one(aws_autoscaling_group.nodes.initial_lifecycle_hook).name == "maindb-arrival" && strcontains(local.user_data, "HOOK=${aws_autoscaling_lifecycle_hook.departure.name}\n")
+    condition     = one(aws_autoscaling_group.nodes.initial_lifecycle_hook).name == "maindb-arrival" && aws_autoscaling_lifecycle_hook.departure.name == "maindb-departure" && strcontains(local.user_data, "GROUP='maindb'")
     error_message = "The hooks must have the names that the nodes complete."
   }
   assert {
@@ -91,8 +92,8 @@ run "defaults_are_safe" {
     error_message = "By default clients use the DNS names."
   }
   assert {
-    condition     = strcontains(local.user_data, "server=postgresql-17") && length(regexall("redis|etcd|cloudformation|##", local.user_data)) == 0
-    error_message = "The user data must have the parts for Postgres, and no others."
+    condition     = alltrue([for line in ["engine='postgres'", "postgres_version='17'", "pooler='no'", "stack=''"] : strcontains(local.user_data, "\n${line}\n")])
+    error_message = "The user data must ask for Postgres 17 without the pooler, and signal no stack."
   }
 }
 
@@ -144,15 +145,15 @@ run "redis_with_options" {
   }
 
   assert {
-    condition     = strcontains(local.user_data, "replicas-expected: 1\n") && !strcontains(local.user_data, "postgres")
-    error_message = "The user data must have the parts for Redis, and no others."
+    condition     = strcontains(local.user_data, "replicas_expected='1'") && strcontains(local.user_data, "engine='redis'")
+    error_message = "The user data must ask for Redis with one replica."
   }
   assert {
-    condition     = length(aws_s3_bucket.backups) == 0 && strcontains(local.user_data, "s3://earlier/maindb")
+    condition     = length(aws_s3_bucket.backups) == 0 && strcontains(local.user_data, "bucket='earlier'")
     error_message = "The backups must go to the named bucket."
   }
   assert {
-    condition     = strcontains(local.user_data, "cluster-config: ${output.cluster_config}\n") && yamldecode(output.operator_configuration).cluster-config == "s3://earlier/_config/maindb"
+    condition     = output.cluster_config == "s3://earlier/_config/maindb" && yamldecode(output.operator_configuration).cluster-config == "s3://earlier/_config/maindb"
     error_message = "Nodes and operators must use the same store, in that bucket."
   }
   assert {
@@ -201,7 +202,7 @@ run "alarms_growth_and_restore" {
     error_message = "The nodes must be allowed to read those backups and to tell the topic."
   }
   assert {
-    condition     = can(regex("TIME=%s.* '2026-01-31T12:00:00Z' .*>/etc/default/ec2cluster-restore", local.user_data)) && length(local.user_data) < 15000
+    condition     = strcontains(local.user_data, "restore_to='2026-01-31T12:00:00Z'") && length(local.user_data) < 15000
     error_message = "The user data must restore to that time, and fit into EC2's 16 KB."
   }
 }
@@ -286,7 +287,7 @@ run "certificates_name_the_load_balancer" {
   }
 
   assert {
-    condition     = strcontains(local.user_data, "names: [nlb.example.org]")
+    condition     = strcontains(local.user_data, "certificate_names='nlb.example.org'")
     error_message = "Clients of the load balancer must be able to verify the nodes."
   }
   assert {
@@ -299,12 +300,14 @@ run "wrong_combinations_are_refused" {
   command = plan
 
   variables {
+    engine           = "redis"
+    pooler           = true
     load_balancer    = true
     postgres_version = 16
     restore_to       = "2026-01-31T12:00:00Z"
   }
 
-  expect_failures = [var.load_balancer, var.postgres_version, var.restore_to]
+  expect_failures = [var.pooler, var.load_balancer, var.postgres_version, var.restore_to]
 }
 
 run "a_chosen_version_gets_its_image" {
@@ -315,12 +318,12 @@ run "a_chosen_version_gets_its_image" {
   }
 
   assert {
-    condition     = strcontains(data.aws_ssm_parameter.debian[0].name, "/12/") && strcontains(local.user_data, "server=postgresql-15")
+    condition     = strcontains(data.aws_ssm_parameter.debian[0].name, "/12/") && strcontains(local.user_data, "postgres_version='15'")
     error_message = "Postgres 15 must run on Debian 12."
   }
 }
 
-run "an_existing_cluster_keeps_its_version" {
+run "the_version_of_an_existing_cluster_is_not_guessed" {
   command = plan
 
   override_data {
@@ -328,10 +331,7 @@ run "an_existing_cluster_keeps_its_version" {
     values = { names = ["maindb"] }
   }
 
-  assert {
-    condition     = strcontains(data.aws_ssm_parameter.debian[0].name, "/12/") && strcontains(local.user_data, "server=postgresql-15")
-    error_message = "A cluster from before Debian 13 was the default must stay on 12."
-  }
+  expect_failures = [terraform_data.first_debian]
 }
 
 run "redis_begins_with_certificates" {

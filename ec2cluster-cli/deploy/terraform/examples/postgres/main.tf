@@ -2,6 +2,7 @@ module "maindb" {
   source       = "../.."
   name         = "maindb"
   engine       = "postgres"
+  certificates = true
   vpc_id       = "vpc-0123abcd"
   subnet_ids   = ["subnet-0a", "subnet-0b", "subnet-0c"]
   client_cidrs = ["10.0.0.0/16"]

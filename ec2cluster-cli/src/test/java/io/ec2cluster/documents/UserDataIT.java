@@ -103,7 +103,10 @@ class UserDataIT {
       throws IOException, InterruptedException {
     String script = YAML.readTree(Files.readString(snippet)).path("runcmd").path(0).asText();
     String machine = "mktemp() { echo '%s'; }; curl() { echo damaged >ec2cluster; }\n";
-    String firstSteps = script.substring(0, script.indexOf("\nif ")).replace("SUM", "0".repeat(64));
+    String firstSteps =
+        script
+            .substring(0, script.indexOf("\n", script.indexOf("'SUM'")))
+            .replace("'SUM'", "0".repeat(64));
 
     Ended ended =
         Ended.of("sh", "-c", machine.formatted(directory) + firstSteps + "\necho goes on");

@@ -50,7 +50,7 @@ abstract class CommonClients {
   @Timeout(1200)
   void launch() throws IOException, InterruptedException {
     vpc = new Vpc(engine.id + "-clients", DNS_DELAY);
-    Stack stack = Stack.of(vpc, engine, Program.deb());
+    Stack stack = Stack.of(vpc, engine, Program.deb(), Stack.pooled(engine));
     cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
     vpc.awaitName(cluster.replicaName());
   }

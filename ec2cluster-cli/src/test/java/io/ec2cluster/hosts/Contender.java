@@ -32,7 +32,7 @@ record Contender(
   /** From the template, with more lines in the configuration. */
   static Contender ec2cluster(Vpc vpc, Engine engine, String more)
       throws IOException, InterruptedException {
-    Stack stack = Stack.of(vpc, engine, Program.deb());
+    Stack stack = Stack.of(vpc, engine, Program.deb(), Stack.pooled(engine));
     Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
     if (!more.isEmpty()) {
       cluster.configure(more + "\n");

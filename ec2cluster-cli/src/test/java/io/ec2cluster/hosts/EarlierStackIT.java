@@ -16,8 +16,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
 
 /**
- * A stack from before the store is updated. Its old node is replaced as the manual says, and the
- * volume that it leaves is pruned.
+ * A stack whose nodes have the pooler by their user data is updated to user data without it. Its
+ * old node is replaced as the manual says, and the volume that it leaves is pruned.
  */
 @OnHosts
 @Timeout(1500)
@@ -25,48 +25,37 @@ import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
 class EarlierStackIT {
   private static final Engine ENGINE = Engine.POSTGRES;
 
-  /** Turns the files of today's set-up into those of that time, and adds an operator's edit. */
-  private static final String EARLIER =
-      """
-      cd /etc/ec2cluster; rm initial.yaml
-      echo of-members | install -m 600 -o postgres /dev/stdin postgres.password
-      echo changed-by-hand | install -m 600 -o postgres /dev/stdin app.password
-      sed -i -e /^cluster-config/d -e '/^  password:/d' -e '1a failover: automatic' config.yaml
-      cat >>config.yaml <<END
-        password-file: /etc/ec2cluster/postgres.password
-        hba: ["host app app 0.0.0.0/0 scram-sha-256"]
-        users: {app: {password-file: /etc/ec2cluster/app.password}}
-        databases: {app: {owner: app}}
-        settings: {work_mem: 7MB}
-      END
-      """;
-
   @Test
   void theApplicationNoticesNothing(@TempDir Path folder) throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("earlier-stack");
         Ec2Client ec2 = vpc.client(Ec2Client.builder())) {
-      Map<String, String> parameters = Map.of("InstanceCount", "2", "ExtraPackages", "etcd-client");
-      Stack stack = Stack.earlier(vpc, ENGINE, Program.deb(), parameters);
+      Map<String, String> parameters = Map.of("InstanceCount", "3", "ExtraPackages", "etcd-client");
+      Stack stack = Stack.of(vpc, ENGINE, Program.deb(), parameters);
       offerSsmAgent(vpc, folder);
       List<Host> nodes = stack.boot(ENGINE.dataFolder);
       Host old = nodes.get(0);
-      Host added = nodes.get(1);
-      old.write("/root/earlier", EARLIER);
-      old.run("sed 's|^ec2cluster config check|sh -e /root/earlier; &|' /root/user-data >/root/a");
-      old.run("bash /root/a");
+      Host early = nodes.get(1);
+      Host added = nodes.get(2);
+      old.run(
+          "sed \"s/pooler='no'/pooler=yes/\" /root/user-data >/root/earlier; bash /root/earlier");
       ClassArchive.install(old);
-      sql(old, "CREATE TABLE written AS SELECT 7 AS number");
+      Await.until(() -> sql(old, "CREATE TABLE written AS SELECT 7 AS number"));
 
+      assertThat(early.attempt("bash /root/user-data").output())
+          .contains("its nodes have other settings", "ec2cluster config apply");
+      assertThat(Stack.signals(vpc, early)).contains("maindb-arrival ABANDON");
+      early.powerOff();
+
+      old.runAsOperator(
+          "cd /root; ec2cluster config get >cluster.yaml && ec2cluster config apply cluster.yaml");
       added.run("bash /root/user-data");
       ClassArchive.install(added);
 
       added.run("dpkg --status etcd-client amazon-ssm-agent");
-      Cluster cluster = new Cluster(vpc, ENGINE, Stack.NAME, nodes);
+      Cluster cluster = new Cluster(vpc, ENGINE, Stack.NAME, List.of(old, added));
       assertThat(cluster.awaitAll()).isEqualTo(old);
-      assertThat(sql(added, ENGINE.reading)).isEqualTo("7");
+      Await.until(() -> assertThat(sql(added, ENGINE.reading)).isEqualTo("7"));
 
-      old.runAsOperator("ec2cluster config move --to " + stack.output("ClusterConfig"));
-      Await.until(() -> assertThat(sql(added, "SHOW work_mem")).isEqualTo("7MB"));
       cluster.awaitAll().run("ec2cluster handover");
       assertThat(cluster.awaitAll()).isEqualTo(added);
       added.run("ec2cluster reload");
@@ -81,12 +70,12 @@ class EarlierStackIT {
       tag(ec2, unknown, "Name");
       vpc.metadata(old).put("meta-data/autoscaling/target-lifecycle-state", "Terminated");
       Await.until(() -> assertThat(old.log()).contains("is held: 1 of the nodes that stay"));
-      stack.resize(3);
+      stack.resize(4);
       Host last = stack.launch(ENGINE.dataFolder).get(0);
       Await.until(() -> assertThat(Stack.signals(vpc, old)).contains("maindb-departure CONTINUE"));
       stack.terminate(old);
       new Cluster(vpc, ENGINE, Stack.NAME, List.of(added, last)).awaitAll();
-      assertThat(sql(last, "SHOW work_mem")).isEqualTo("7MB");
+      Await.until(() -> assertThat(sql(last, "SELECT sum(number) FROM written")).isEqualTo("15"));
       assertThat(added.runAsOperator("ec2cluster volumes prune --dry-run 2>&1"))
           .contains("Delete " + copy)
           .containsPattern(unknown + " .* stays: ");
@@ -103,11 +92,11 @@ class EarlierStackIT {
     }
   }
 
-  /** Without TLS, and with a password that the stack's secret does not have. */
+  /** Through the node's pooler. */
   private static String sql(Host server, String sql) {
     return server.run(
-        "PGSSLMODE=disable PGPASSWORD=changed-by-hand psql -XAtq -h %s -U app -c '%s'"
-            .formatted(server.address(), sql));
+        "PGPASSWORD=%s psql -XAtq -h %s -p 6432 -U app -c '%s'"
+            .formatted(Stack.APPLICATION_PASSWORD, server.address(), sql));
   }
 
   private static String dataVolume(Ec2Client ec2, Host node) {

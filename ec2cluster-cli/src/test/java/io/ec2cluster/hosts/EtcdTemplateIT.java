@@ -25,7 +25,7 @@ class EtcdTemplateIT {
       for deb in debs/etcd-*.deb; do dpkg-deb --extract $deb files; done
       cp files/usr/bin/etcd* $release; cp $release/etcdctl /usr/bin
       tar -c $release | gzip -1 >$release.tar.gz
-      aws s3 mb s3://programs >/dev/null; aws s3 cp --quiet $release.tar.gz s3://programs/etcd/v3.4.23/
+      aws s3 mb s3://programs >/dev/null; aws s3 cp --quiet --acl public-read $release.tar.gz s3://programs/etcd/v3.4.23/
       sha256sum $release.tar.gz | cut -c -64
       """;
 
@@ -139,7 +139,7 @@ class EtcdTemplateIT {
             "InstanceCount",
             Integer.toString(size),
             "EtcdSource",
-            "s3://programs/etcd",
+            client.run("echo $AWS_ENDPOINT_URL/programs/etcd"),
             "EtcdVersion",
             "3.4.23",
             "EtcdChecksum",

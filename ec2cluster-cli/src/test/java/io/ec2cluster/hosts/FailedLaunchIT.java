@@ -26,10 +26,11 @@ class FailedLaunchIT {
       out.putNextEntry(new ZipEntry("META-INF/MANIFEST.MF"));
     }
     try (Vpc vpc = new Vpc("jar-without-units")) {
-      Map<String, String> one = Map.of("InstanceCount", "1", "EtcdChecksum", "0".repeat(64));
+      Map<String, String> one =
+          Map.of("InstanceCount", "1", "Certificates", "no", "EtcdChecksum", "0".repeat(64));
       Host node = new Stack(vpc, "etcd", jar, one).boot("/var/lib/etcd").get(0);
 
-      assertAbandoned(vpc, node, "ec2cluster.jar lacks the launcher and the units");
+      assertAbandoned(vpc, node, "ec2cluster.jar is older than this user data");
     }
   }
 
@@ -44,7 +45,8 @@ class FailedLaunchIT {
 
       // By now it could hold data.
       List<String> before = Stack.signals(vpc, node);
-      assertThat(node.attempt("sed 's/^fetch .*/false/' /root/user-data | bash").exitCode())
+      assertThat(
+              node.attempt("sed 's/^install_program .*/false/' /root/user-data | bash").exitCode())
           .isOne();
       assertThat(Stack.signals(vpc, node)).as("after a second run by hand").isEqualTo(before);
     }

@@ -9,6 +9,7 @@ import io.ec2cluster.hosts.Application.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,9 +35,11 @@ final class JudgedCluster implements AutoCloseable {
 
   JudgedCluster(Vpc vpc, Engine engine, int nodes) throws IOException, InterruptedException {
     vpc.spreadOverZones();
-    stack = Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", Integer.toString(nodes)));
+    Map<String, String> parameters = new HashMap<>(Stack.pooled(engine));
+    parameters.put("InstanceCount", Integer.toString(nodes));
+    stack = Stack.of(vpc, engine, Program.deb(), parameters);
     if (engine == Engine.POSTGRES) {
-      stack.editUserData("settings: {", "settings: {" + Trouble.POSTGRES_SETTINGS + ", ");
+      stack.editSetUp("settings: {", "settings: {" + Trouble.POSTGRES_SETTINGS + ", ");
     }
     cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
     assertThat(cluster.isInTable()).as("a new cluster is in format 2").isTrue();

@@ -34,7 +34,10 @@ final class Migrations {
       vpc.use(Debian.BOOKWORM);
       Stack first =
           Stack.of(
-              vpc, ENGINE, Program.deb(), Map.of("InstanceCount", count, "PostgresVersion", "15"));
+              vpc,
+              ENGINE,
+              Program.deb(),
+              Map.of("InstanceCount", count, "PostgresVersion", "15", "Pooler", "yes"));
       Cluster older = new Cluster(vpc, ENGINE, Stack.NAME, first.launch(ENGINE.dataFolder));
       admit(older, "migrator");
       sql(older.primary(), "CREATE ROLE migrator SUPERUSER LOGIN PASSWORD '" + PASSWORD + "'");
@@ -48,6 +51,8 @@ final class Migrations {
               count,
               "BackupBucket",
               first.output("BackupBucket"),
+              "Pooler",
+              "yes",
               "PeerSecurityGroup",
               first.output("MemberSecurityGroup"));
       Stack second = Stack.of(vpc, ENGINE, Program.deb(), parameters);

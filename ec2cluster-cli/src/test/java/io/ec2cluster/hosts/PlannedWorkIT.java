@@ -21,7 +21,7 @@ class PlannedWorkIT {
   void pgbenchRunsThroughAChangeOfSharedBuffersAndTenHandovers()
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("planned-work")) {
-      Stack stack = Stack.of(vpc, Engine.POSTGRES, Program.deb());
+      Stack stack = Stack.of(vpc, Engine.POSTGRES, Program.deb(), Stack.pooled(Engine.POSTGRES));
       Cluster cluster =
           new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
       PooledLoad load = new PooledLoad(cluster, vpc.launch("application"));

@@ -1,7 +1,5 @@
 package io.ec2cluster.hosts;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ec2cluster.testing.standin.TemplateStack;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,10 +20,15 @@ final class Stack {
   static final String APPLICATION_PASSWORD = "of-the-application";
   static final String ADMIN_PASSWORD = "of-the-administrator";
 
+  /** The edit of the set-up by which pgBackRest finds the stand-in of S3. */
+  static final Map<String, String> BACKUPS_THROUGH_GATEWAY =
+      Map.of("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ");
+
   /** The key among the parameters for a stack's name that is not its cluster's. */
   static final String OWN_NAME = "StackName";
 
   private static final String BUCKET = "programs";
+  private static final String SET_UP = "/usr/lib/ec2cluster/set-up.sh";
 
   private final Vpc vpc;
   private final String name;
@@ -58,7 +61,7 @@ final class Stack {
     String text =
         Files.readString(Program.deployOf(program).resolve("cloudformation/" + template + ".yaml"));
     if (template.equals(Engine.POSTGRES.id)) {
-      text = text.replace("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ");
+      edits.putAll(BACKUPS_THROUGH_GATEWAY);
     }
     if (text.contains("ApplicationSecret")) {
       // moto 5.2.1 makes no secrets of a template.
@@ -84,11 +87,10 @@ final class Stack {
     return stack.equals(NAME) ? ofTheFirst : ofTheFirst + "-" + stack;
   }
 
-  private static void createAdminSecret(Vpc vpc, String stack) {
-    vpc.account().createSecret("ec2cluster/" + stack + "/users/admin", own(stack, ADMIN_PASSWORD));
-  }
-
-  /** The stack of Postgres or Redis, with only the parameters that have no default. */
+  /**
+   * The stack of Postgres or Redis, with only the parameters that have no default. Redis has no
+   * certificates, because most clients of the tests speak plain text.
+   */
   static Stack of(Vpc vpc, Engine engine, Path program) throws IOException, InterruptedException {
     return of(vpc, engine, program, Map.of());
   }
@@ -96,28 +98,8 @@ final class Stack {
   /** The same with further parameters, or other values. */
   static Stack of(Vpc vpc, Engine engine, Path program, Map<String, String> more)
       throws IOException, InterruptedException {
-    createAdminSecret(vpc, nameIn(more));
-    return withoutAdmin(vpc, engine, program, more);
-  }
-
-  /** One that an earlier template has made: an update has added a secret and a parameter. */
-  static Stack earlier(Vpc vpc, Engine engine, Path program, Map<String, String> more)
-      throws IOException, InterruptedException {
-    Stack stack = withoutAdmin(vpc, engine, program, more);
-    // The user data compares whole seconds.
-    Thread.sleep(1000);
-    createAdminSecret(vpc, nameIn(more));
-    String pooler = "/ec2cluster/" + nameIn(more) + "/pooler";
-    try (SsmClient ssm = vpc.client(SsmClient.builder())) {
-      ssm.deleteParameter(request -> request.name(pooler));
-      ssm.putParameter(
-          request -> request.name(pooler).type(ParameterType.STRING).value("statements"));
-    }
-    return stack;
-  }
-
-  private static Stack withoutAdmin(Vpc vpc, Engine engine, Path program, Map<String, String> more)
-      throws IOException, InterruptedException {
+    String admin = "ec2cluster/" + nameIn(more) + "/users/admin";
+    vpc.account().createSecret(admin, own(nameIn(more), ADMIN_PASSWORD));
     String parameter = "/ec2cluster/" + nameIn(more) + "/password";
     String password = own(nameIn(more), "of-members");
     try (SsmClient ssm = vpc.client(SsmClient.builder())) {
@@ -129,8 +111,14 @@ final class Stack {
     parameters.put("HostedZone", Vpc.ZONE);
     parameters.put("HostedZoneId", Vpc.ZONE_ID);
     parameters.put("PasswordParameter", parameter);
+    parameters.put("Certificates", engine == Engine.POSTGRES ? "yes" : "no");
     parameters.putAll(more);
     return new Stack(vpc, engine.id, program, parameters);
+  }
+
+  /** The parameters that ask for the pooler, if the engine has one. */
+  static Map<String, String> pooled(Engine engine) {
+    return engine == Engine.POSTGRES ? Map.of("Pooler", "yes") : Map.of();
   }
 
   /**
@@ -149,7 +137,7 @@ final class Stack {
 
   /** The same, but the user data is only put at {@code /root/user-data}. */
   List<Host> boot(String dataFolder) throws InterruptedException {
-    String userData = userData();
+    String userData = withSetUp(stack.userData(), edits);
     List<Host> launched = new ArrayList<>();
     for (String id : TemplateStack.all(stack.group(), "//Instances/member/InstanceId")) {
       if (hosts.stream().noneMatch(host -> host.instanceId().equals(id))) {
@@ -168,18 +156,21 @@ final class Stack {
     return launched;
   }
 
-  /** Replaces a text in the user data of the hosts that boot from now on. */
-  void editUserData(String text, String replacement) {
+  /** Replaces a text in the set-up of the hosts that boot from now on. */
+  void editSetUp(String text, String replacement) {
     edits.put(text, replacement);
   }
 
-  private String userData() throws InterruptedException {
-    String script = stack.userData();
+  /** User data that replaces texts in the package's set-up as it loads it. */
+  static String withSetUp(String userData, Map<String, String> edits) {
+    StringBuilder sed = new StringBuilder("sed -e ''");
+    String script = userData;
     for (Map.Entry<String, String> edit : edits.entrySet()) {
-      assertThat(script).contains(edit.getKey());
+      sed.append(" -e 's|%s|%s|'".formatted(edit.getKey(), edit.getValue()));
+      // The benchmarks also launch earlier versions, whose user data holds the set-up.
       script = script.replace(edit.getKey(), edit.getValue());
     }
-    return script;
+    return script.replace(". " + SET_UP, ". <(%s %s)".formatted(sed, SET_UP));
   }
 
   /** The group ends a host's instance, and starts another one, which has no host yet. */

@@ -29,7 +29,7 @@ class StackCertificatesIT {
   void postgresAndItsPoolerAreVerified() throws IOException, InterruptedException {
     check(
         Engine.POSTGRES,
-        Map.of(),
+        Stack.pooled(Engine.POSTGRES),
         """
         export PGPASSWORD=%s PGHOST=%s PGUSER=app PGSSLMODE=verify-full PGSSLROOTCERT=/root/authority.pem
         psql -p 5432 -c '' && psql -p 6432 -Atc "SELECT 'OK'"

@@ -39,10 +39,18 @@ class TerraformIT {
       project.configure(
           """
           engine = "%s"
+          %s
           hosted_zone = { zone_id = "%s", name = "%s" }
           program = { url = "s3://programs/a.deb", sha256 = filesha256("%s") }
           """
-              .formatted(engine.id, Vpc.ZONE_ID, Vpc.ZONE, Program.deb().toAbsolutePath()));
+              .formatted(
+                  engine.id,
+                  engine == Engine.POSTGRES
+                      ? "certificates = true\npooler = true"
+                      : "certificates = false",
+                  Vpc.ZONE_ID,
+                  Vpc.ZONE,
+                  Program.deb().toAbsolutePath()));
       project.apply();
 
       Cluster cluster = new Cluster(vpc, engine, "maindb", launch(vpc, engine, project));
@@ -155,7 +163,7 @@ class TerraformIT {
             "--query=LaunchTemplateVersions[0].LaunchTemplateData.UserData");
     String script = new String(Base64.getDecoder().decode(encoded), UTF_8);
     return engine == Engine.POSTGRES
-        ? script.replace("backup: {", "backup: {" + AwsGateway.PGBACKREST + ", ")
+        ? Stack.withSetUp(script, Stack.BACKUPS_THROUGH_GATEWAY)
         : script;
   }
 }

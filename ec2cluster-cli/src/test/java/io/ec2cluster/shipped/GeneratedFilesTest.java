@@ -18,12 +18,12 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void changeOfTheScriptReachesOnlyTheFilesWithItsTags(@TempDir Path folder)
+  void changeOfAScriptReachesOnlyTheFilesThatHoldIt(@TempDir Path folder)
       throws IOException, InterruptedException {
     run("cp", "-R", "deploy", folder.toString());
     Path deploy = folder.resolve("deploy");
-    Path script = deploy.resolve("set-up.sh");
-    Files.writeString(script, Files.readString(script) + "## redis\necho '${Region}' \\& more\n");
+    Path script = deploy.resolve("launch.sh");
+    Files.writeString(script, Files.readString(script) + "echo \\& more\n");
     String generate = deploy.resolve("generate").toString();
 
     ProcessResult stale = run("sh", generate, "--check");
@@ -31,14 +31,14 @@ class GeneratedFilesTest {
     assertThat(stale.exitCode()).isOne();
     assertThat(stale.err().lines())
         .map(line -> line.replaceAll("generate: | is out of date.*", ""))
-        .containsExactly("cloudformation/redis.yaml", "user-data/redis.yaml");
+        .containsExactly(
+            "cloudformation/etcd.yaml",
+            "cloudformation/postgres.yaml",
+            "cloudformation/redis.yaml");
 
     assertThat(run("sh", generate).exitCode()).isZero();
 
-    assertThat(deploy.resolve("cloudformation/redis.yaml"))
-        .content()
-        .contains("echo '${AWS::Region}' \\& more\n");
-    assertThat(deploy.resolve("user-data/redis.yaml")).content().contains("echo 'REGION' \\& more");
+    assertThat(deploy.resolve("cloudformation/redis.yaml")).content().contains("echo \\& more\n");
     assertThat(run("sh", generate, "--check").exitCode()).isZero();
   }
 

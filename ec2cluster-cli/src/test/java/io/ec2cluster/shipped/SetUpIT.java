@@ -6,42 +6,36 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Parts of a template's user data, with scripts in the place of the programs. */
+/** Functions of the set-up in the user data, with scripts in the place of the programs. */
 @Tag("ci")
 class SetUpIT {
+  private static final String INITIAL = "failover: automatic\npostgres:\n  hba: [a]\n";
+
   /** Every {@code apt-get update} fails, and so does the first installation. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          restore=none  | up                 | SUCCESS CONTINUE
-          restore=none  | waiting            | SUCCESS CONTINUE
-          restore=none  | working working up | SUCCESS x-arrival x-arrival CONTINUE
-          restore=none  | working failed     | SUCCESS x-arrival FAILURE ABANDON CONTINUE
-          restore=none  | empty              | DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true} FAILURE ABANDON CONTINUE
-          restore=begun | working up         | SUCCESS x-arrival CONTINUE
-          restore=begun group_made=$(date +%s) | working up | SUCCESS CONTINUE
+          restores=no  | up                 | SUCCESS CONTINUE
+          restores=no  | waiting            | SUCCESS CONTINUE
+          restores=no  | working working up | SUCCESS x-arrival x-arrival CONTINUE
+          restores=no  | working failed     | SUCCESS x-arrival FAILURE ABANDON CONTINUE
+          restores=no  | empty              | DeviceName=/dev/sdf,Ebs={DeleteOnTermination=true} FAILURE ABANDON CONTINUE
+          restores=yes | working up         | SUCCESS x-arrival CONTINUE
+          restores=yes group_made=$(date +%s) | working up | SUCCESS CONTINUE
           """)
   void aNodeGoesIntoServiceOnceItHasTheData(
       String variables, String verdicts, String told, @TempDir Path folder) throws Exception {
-    Files.writeString(
-        folder.resolve("user-data"),
-        lines("set -euo", "work=$(")
-            + variables
-            + "\n"
-            + lines("systemctl enable --now --no", "# End of"));
-    StandInPrograms machine =
-        new StandInPrograms(folder, Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", "none"));
-    machine.add("curl", "echo i-1");
-    machine.add("sleep", "");
+    StandInPrograms machine = machine(folder, "group_made=0 " + variables + "; start_database");
     machine.add("systemctl", "mkdir state");
-    machine.add("apt-get", "[ $2 != update ] && ! mkdir tried");
     machine.add("aws", "for last; do :; done; echo $last >>told");
     machine.add(
         "ec2cluster-arrival",
@@ -52,41 +46,68 @@ class SetUpIT {
     assertThat(folder.resolve("told")).as(outcome.output()).hasContent(told.replace(' ', '\n'));
   }
 
-  /** The group is from 2026. A word that is no date is the code of an error. */
+  /** The cluster's configuration is what a machine without a version 0 is told. */
   @ParameterizedTest
-  @CsvSource({
-    "2025-01-01, 2025-01-01, earlier=0",
-    "2027-01-01, 2027-01-01, earlier=1",
-    "2027-01-01, 2025-01-01, earlier=0",
-    "ResourceNotFoundException, 2025-01-01, earlier=0",
-    "2025-01-01, ParameterNotFound, earlier=0",
-    "ThrottlingException, 2025-01-01, ThrottlingException",
-    "2025-01-01, AccessDeniedException, AccessDeniedException"
-  })
-  void aDeletedOrRecreatedSecretNeitherFailsNorChangesANewNode(
-      String secret, String parameter, String lastLine, @TempDir Path folder) throws Exception {
-    Files.writeString(
-        folder.resolve("user-data"),
-        "set -euo pipefail; GROUP=x origin=x\n"
-            + lines("ask() {", "# Version 0")
-            + "echo earlier=$earlier");
-    StandInPrograms machine = new StandInPrograms(folder, Map.of());
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0    |                                             | 1 2 | joins
+          0    | '# 0\\nfailover: off\\npostgres:\\n  hba: [a]' | 1 2 | joins
+          0    | 'postgres:\\n  hba: [a]\\n  pooler: true'      | 2 2 | have other settings
+          0    | 'postgres:\\n  hba: [b]'                       | 1 2 | have other settings
+          10   | 'postgres:\\n  hba: [b]'                       | 1 2 | joins
+          none |                                             | 2 2 | joins
+          none |                                             | 1 2 | are not known
+          """)
+  void aNodeWithOtherSettingsThanItsClusterIsRefused(
+      String version, @Nullable String text, String launched, String verdict, @TempDir Path folder)
+      throws Exception {
+    StandInPrograms machine = machine(folder, "require_same_settings; trap - EXIT; echo joins");
+    Files.writeString(folder.resolve("initial.yaml"), INITIAL);
+    Files.writeString(folder.resolve("config.yaml"), "cluster: x\ncluster-config-initial: y\n");
+    machine.add(
+        "ec2cluster",
+        """
+        [ %1$s != none ] && ! grep initial "$2" || exit 3
+        case $3 in --output) printf '{\\n "version" : %1$s,\\n "text" : "%2$s"\\n}\\n' ;; *) printf '%2$s' ;; esac
+        """
+            .formatted(version, Objects.toString(text, "")));
     machine.add(
         "aws",
-        """
-        case $1 in autoscaling) answer=2026-01-01 ;; secretsmanager) answer=%s ;; ssm) answer=%s ;; esac
-        case $answer in 2*) echo $answer ;; *) echo $answer >&2; exit 254 ;; esac
-        """
-            .formatted(secret, parameter));
+        "case $2 in describe-*) printf '%%s\\n' %s ;; *) echo \"$*\" ;; esac".formatted(launched));
 
-    assertThat(machine.run("bash user-data").output()).endsWith(lastLine + "\n");
+    String output =
+        machine.run("mkdir state; sed -i 's/^.*|| trap/trap/' user-data; bash user-data").output();
+
+    assertThat(output).contains(verdict);
+    assertThat(output.contains("DeleteOnTermination=true"))
+        .isEqualTo(output.contains("ABANDON"))
+        .isEqualTo(!verdict.equals("joins"));
   }
 
-  private static String lines(String from, String until) throws IOException {
-    String all = Files.readString(Path.of("deploy/cloudformation/postgres.yaml"));
-    return all.substring(all.indexOf(from), all.indexOf(until))
-        .replaceAll("\\$\\{[\\w:]+}", "x")
-        .replace("/usr/lib/ec2cluster/", "")
-        .replace("/var/lib/ec2cluster", "state");
+  /** Its file {@code user-data} ends with these commands in place of the installation. */
+  private static StandInPrograms machine(Path folder, String commands) throws IOException {
+    String launch = Files.readString(Path.of("deploy/launch.sh"));
+    Files.writeString(
+        folder.resolve("user-data"),
+        String.join(
+            "\n",
+            "GROUP=x stack=x cluster=x",
+            Files.readString(Path.of("deploy/install.sh")),
+            launch
+                .substring(0, launch.indexOf("\ninstall_program"))
+                .replace("/var/lib/ec2cluster", "state"),
+            Files.readString(Path.of("deploy/set-up.sh")),
+            "lib=bin etc=.",
+            commands));
+    StandInPrograms machine =
+        new StandInPrograms(
+            folder,
+            Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", "none", "TMPDIR", folder.toString()));
+    machine.add("curl", "echo i-1");
+    machine.add("sleep", "");
+    machine.add("apt-get", "[ $4 != update ] && ! mkdir tried");
+    return machine;
   }
 }

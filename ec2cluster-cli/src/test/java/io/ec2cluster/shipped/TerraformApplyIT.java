@@ -25,6 +25,7 @@ class TerraformApplyIT {
       program = { url = "s3://programs/ec2cluster.deb", sha256 = sha256("") }
       client_cidrs = ["10.0.0.0/16"]
       load_balancer = true
+      certificates = true
       %s
       """;
   private static final String FIRST_DEBIAN = "module.cluster.terraform_data.first_debian";
@@ -78,6 +79,8 @@ class TerraformApplyIT {
 
       // The state of a module from before Debian 13 was the default.
       assertThat(project.attempt("state", "rm", FIRST_DEBIAN).exitCode()).isZero();
+      assertThat(project.attempt("plan").err()).contains("Set postgres_version");
+      project.configure(ARGUMENTS.formatted("postgres", changes + "\npostgres_version = 15"));
       assertThat(project.attempt("plan").out()).containsPattern("\\+ input += 12\n");
 
       assertDestroyKeepsBackups(project, folder);

@@ -15,6 +15,7 @@ import io.ec2cluster.testing.standin.IamPolicy;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PythonProgram;
+import io.ec2cluster.testing.standin.TemplateStack;
 import io.ec2cluster.testing.standin.TestSettings;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -207,6 +208,7 @@ class TemplateIT {
     Configuration loaded = configuration(script, directory);
     EtcdSettings etcd = loaded.section("etcd", EtcdSettings.class);
     assertThat(etcd.group().autoScalingGroup()).contains(stack);
+    assertThat(etcd.snapshots().orElseThrow().to()).matches("s3://etcd-.+/etcd");
     assertThat(etcd.dataDirectory()).isEqualTo(Path.of("/var/lib/etcd/main"));
     assertThat(loaded.cluster().coordination().table()).startsWith(stack);
   }
@@ -220,13 +222,16 @@ class TemplateIT {
       Files.createFile(release.resolve(file));
     }
     String install =
-        Files.readAllLines(TEMPLATE).stream()
+        Files.readAllLines(TEMPLATE.resolveSibling("../set-up.sh")).stream()
             .filter(line -> line.strip().startsWith("install ") && line.contains("$archive"))
             .findFirst()
             .orElseThrow();
 
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", install.replace("/usr/bin/", "bin/"));
-    shell.directory(directory.toFile()).environment().put("archive", "release");
+    shell
+        .directory(directory.toFile())
+        .environment()
+        .putAll(Map.of("work", ".", "archive", "release"));
 
     assertThat(shell.start().waitFor()).isZero();
     assertThat(installed.toFile().list()).containsExactlyInAnyOrder("etcd", "etcdctl", "etcdutl");
@@ -262,19 +267,12 @@ class TemplateIT {
   }
 
   /** Read as 'config check' reads it. */
-  private static Configuration configuration(String script, Path directory) throws IOException {
+  private static Configuration configuration(String script, Path directory)
+      throws IOException, InterruptedException {
     Path file = directory.resolve("config.yaml");
-    Files.writeString(file, written(script, "/etc/ec2cluster/config.yaml"));
+    TemplateStack.runSetUp(script, "configure_etcd", directory);
     return Configuration.load(
         Optional.of(file), ConfigurationScope.of(Map.of(), Map.of("etcd", EtcdSettings.class)));
-  }
-
-  /** What a here-document of the script writes. */
-  private static String written(String script, String file) {
-    int begin = script.indexOf("cat >" + file + " <<'END'\n");
-    assertThat(begin).as(file).isPositive();
-    int text = script.indexOf('\n', begin) + 1;
-    return script.substring(text, script.indexOf("\nEND\n", text) + 1);
   }
 
   private ResponseLaunchTemplateData launchTemplate() {
@@ -322,6 +320,7 @@ class TemplateIT {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("VpcId", vpc);
     parameters.put("SubnetIds", subnets);
+    parameters.put("Certificates", "no");
     parameters.put("EtcdChecksum", SUM);
     parameters.put("ProgramUrl", "https://example.org/ec2cluster.jar");
     parameters.put("ProgramChecksum", SUM);

@@ -8,6 +8,7 @@ import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,33 +47,25 @@ class TemplateIT extends GroupTemplateContract {
   }
 
   @Override
-  protected void checkSection(Record section, boolean earlier) {
+  protected void checkSection(Record section) {
     PostgresSettings settings = (PostgresSettings) section;
     assertThat(settings.dataDirectory()).as("that of the package").isEmpty();
     assertThat(settings.adoptPackageCluster()).isTrue();
     assertThat(settings.password().orElseThrow()).hasToString("ssm:/ec2cluster/maindb/password");
     assertThat(settings.hba())
+        .as("with TLS, also for alternating users")
         .isNotEmpty()
-        .allMatch(line -> line.startsWith(earlier ? "host " : "hostssl "));
-    assertThat(settings.sslmode().isPresent()).isEqualTo(!earlier);
-    assertThat(settings.users().containsKey("admin")).isEqualTo(!earlier);
-    assertThat(settings.settings().containsKey("shared_buffers")).isEqualTo(!earlier);
-    assertThat(settings.settings().containsKey("shared_preload_libraries")).isEqualTo(!earlier);
-    assertThat(settings.pooler()).isEqualTo(!earlier);
-    assertThat(settings.hba())
-        .as("alternating users")
-        .allMatch(line -> line.contains(" +") != earlier);
+        .allMatch(line -> line.startsWith("hostssl ") && line.contains(" +"));
+    assertThat(settings.sslmode()).contains("require");
+    assertThat(settings.users()).containsKeys("app", "admin");
+    assertThat(settings.settings()).containsKeys("shared_buffers", "shared_preload_libraries");
+    assertThat(settings.pooler()).isFalse();
   }
 
   @Test
-  void nodeOfAStackFromBeforeThePoolerIsLikeItsOldNodes(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    PostgresSettings settings = (PostgresSettings) sectionAfterUpdate(directory, "ssm");
+  void poolerComesOnRequest(@TempDir Path directory) throws IOException, InterruptedException {
+    PostgresSettings settings = (PostgresSettings) sectionWith(Map.of("Pooler", "yes"), directory);
 
-    assertThat(settings.pooler()).isFalse();
-    assertThat(settings.settings()).doesNotContainKey("shared_preload_libraries");
-    assertThat(settings.hba())
-        .containsExactly(
-            "hostssl app app 0.0.0.0/0 scram-sha-256", "hostssl all admin 0.0.0.0/0 scram-sha-256");
+    assertThat(settings.pooler()).isTrue();
   }
 }

@@ -37,12 +37,11 @@ class TemplateIT extends GroupTemplateContract {
   }
 
   @Override
-  protected void checkSection(Record section, boolean earlier) {
+  protected void checkSection(Record section) {
     RedisSettings settings = (RedisSettings) section;
     assertThat(settings.password().orElseThrow()).hasToString("ssm:/ec2cluster/maindb/password");
-    assertThat(settings.users()).containsKey("app");
-    assertThat(settings.users().containsKey("admin")).isEqualTo(!earlier);
-    assertThat(settings.settings().containsKey("maxmemory")).isEqualTo(!earlier);
+    assertThat(settings.users()).containsKeys("app", "admin");
+    assertThat(settings.settings()).containsKey("maxmemory");
     assertThat(settings.replicasExpected()).contains(2);
     assertThat(settings.settings()).containsEntry("appendonly", "yes");
   }

@@ -38,6 +38,7 @@ public abstract class GroupTemplateContract {
   private static final String SECRET = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:app";
   private static final String AGENT = "8008";
   private static final Path DEPLOY = Path.of("..", "ec2cluster-cli", "deploy");
+  private static final Path SET_UP = DEPLOY.resolve("set-up.sh");
 
   private final String stack = engine() + "-" + UUID.randomUUID().toString().substring(0, 8);
   private final MotoServer moto;
@@ -64,12 +65,8 @@ public abstract class GroupTemplateContract {
   /** The engine's keys that the store may hold. */
   protected abstract List<SharedKey> sharedKeys();
 
-  /**
-   * Checks what the user data configures.
-   *
-   * @param earlier whether a template from before the store has made the group
-   */
-  protected abstract void checkSection(Record section, boolean earlier);
+  /** Checks what the user data configures. */
+  protected abstract void checkSection(Record section);
 
   private Path template() {
     return DEPLOY.resolve("cloudformation").resolve(engine() + ".yaml");
@@ -86,6 +83,7 @@ public abstract class GroupTemplateContract {
     parameters.put("HostedZone", "example.org");
     parameters.put("HostedZoneId", "Z0123456789ABC");
     parameters.put("PasswordParameter", PASSWORD);
+    parameters.put("Certificates", "no");
     parameters.put("ProgramUrl", "https://example.org/ec2cluster.jar");
     parameters.put("ProgramChecksum", "0".repeat(64));
     parameters.putAll(more);
@@ -156,7 +154,7 @@ public abstract class GroupTemplateContract {
     TemplateStack made = create(Map.of());
 
     assertThat(all(made.launchTemplate(), kept)).containsExactly("/dev/sdf");
-    assertThat(made.userData()).contains("/ec2cluster-volume /dev/sdf /var/lib/" + engine());
+    assertThat(SET_UP).content().contains("/ec2cluster-volume\" /dev/sdf /var/lib/" + engine());
   }
 
   @Test
@@ -215,7 +213,15 @@ public abstract class GroupTemplateContract {
                 "PRIMARY", "primary.maindb.example.org",
                 "REPLICA", "replica.maindb.example.org"));
 
-    TemplateStack made = create(Map.of("ProgramBucket", "programs", "SsmAgent", "none"));
+    TemplateStack made =
+        create(
+            Map.of(
+                "ProgramUrl",
+                "s3://programs/a.deb",
+                "ProgramBucket",
+                "programs",
+                "SsmAgent",
+                "none"));
 
     assertThat(made.policy(engine()).statements()).isEqualTo(documented.statements());
     String table = configuration(made.userData(), directory).cluster().coordination().table();
@@ -283,7 +289,8 @@ public abstract class GroupTemplateContract {
           .isEqualTo(node.allows("secretsmanager:GetSecretValue", secrets + shop, List.of()))
           .isEqualTo(owner.equals(stack));
     }
-    assertThat(made.userData()).contains("--name '" + PASSWORD + "' --with-decryption");
+    assertThat(node.allows("s3:GetObject", "arn:aws:s3:::programs/a.deb", List.of())).isTrue();
+    assertThat(node.allows("s3:GetObject", "arn:aws:s3:::programs/other", List.of())).isFalse();
   }
 
   @Test
@@ -308,8 +315,11 @@ public abstract class GroupTemplateContract {
   }
 
   @Test
-  void backupsGoToABucketThatIsNamed() throws IOException, InterruptedException {
-    assertThat(create(Map.of("BackupBucket", "earlier")).userData())
+  void backupsGoToABucketThatIsNamed(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    String script = create(Map.of("BackupBucket", "earlier")).userData();
+
+    assertThat(configuration(script, directory).cluster().backup().to())
         .contains("s3://earlier/maindb");
   }
 
@@ -328,19 +338,13 @@ public abstract class GroupTemplateContract {
         .noneMatch(action -> node.allows(action, other, List.of()));
     // moto 5.2.1 would not show such policies.
     assertThat(Files.readString(template())).doesNotContain("ManagedPolicyArns");
-    assertThat(made.userData())
-        .contains(
-            "if [ 'install' = install ] ",
-            "'https://s3.eu-west-1.amazonaws.com'",
-            "$s3/amazon-ssm-eu-west-1/latest/debian_");
+    assertThat(made.userData()).contains("ssm_agent='install'", "url_suffix='amazonaws.com'");
   }
 
   /** moto 5.2.1 makes no alarms of a template. */
   @Test
   void alarmWatchesWhatTheNodesReport() throws IOException, InterruptedException {
-    String script = create(Map.of()).userData();
-
-    assertThat(script).contains("\nwatch_disks /var/lib/" + engine(), "\\nGROUP=" + stack + "\\n");
+    assertThat(create(Map.of()).userData()).contains("GROUP='" + stack + "'");
     assertThat(DEPLOY.resolve("systemd/ec2cluster-disks"))
         .content()
         .contains(
@@ -418,8 +422,6 @@ public abstract class GroupTemplateContract {
     // EC2's limit of user data, before Base64.
     assertThat(script.length()).isLessThan(16 << 10);
     assertThat(script).startsWith("#!/bin/bash\n").doesNotContain("${", "[Service]");
-    assertThat(written(script, "/etc/default/ec2cluster-departure"))
-        .isEqualTo("GROUP=%1$s\nHOOK=%1$s-departure\n".formatted(stack));
 
     Configuration loaded = configuration(script, directory);
     ClusterSettings cluster = loaded.cluster();
@@ -429,7 +431,7 @@ public abstract class GroupTemplateContract {
     assertThat(cluster.aws().tagRole()).isTrue();
     assertThat(cluster.failover()).isEqualTo(FailoverPolicy.AUTOMATIC);
     assertThat(cluster.agent().listen()).isEqualTo("0.0.0.0:" + AGENT);
-    checkSection(loaded.section(engine(), section()), false);
+    checkSection(loaded.section(engine(), section()));
   }
 
   @Test
@@ -440,12 +442,10 @@ public abstract class GroupTemplateContract {
   }
 
   @Test
-  void nodeOfAnEarlierStackAcceptsWhatItsOldNodesDo(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    Configuration loaded =
-        configuration(create(Map.of()).userData(), directory, "secretsmanager|ssm");
-
-    checkSection(loaded.section(engine(), section()), true);
+  void noUpdateChangesCertificatesByADefault() throws IOException {
+    assertThat(template())
+        .content()
+        .contains("  Certificates:\n    Type: String\n    AllowedValues");
   }
 
   @Test
@@ -476,38 +476,16 @@ public abstract class GroupTemplateContract {
     }
   }
 
+  /** The engine's section on a node of a stack with these parameters. */
+  protected Record sectionWith(Map<String, String> parameters, Path directory)
+      throws IOException, InterruptedException {
+    return configuration(create(parameters).userData(), directory).section(engine(), section());
+  }
+
+  /** Writes the node's file and version 0, and reads both as a node does. */
   private Configuration configuration(String script, Path directory)
       throws IOException, InterruptedException {
-    return configuration(script, directory, "none");
-  }
-
-  /** The engine's section on a new node, where an update has added the resources of a service. */
-  protected Record sectionAfterUpdate(Path directory, String service)
-      throws IOException, InterruptedException {
-    return configuration(create(Map.of()).userData(), directory, service)
-        .section(engine(), section());
-  }
-
-  /** Runs the lines that write the node's file and version 0, and reads both as a node does. */
-  private Configuration configuration(String script, Path directory, String laterServices)
-      throws IOException, InterruptedException {
-    String lines =
-        script
-            .substring(script.indexOf("\nask() {"), script.indexOf("\nec2cluster config check"))
-            .replace("/etc/ec2cluster", directory.toString());
-    String aws =
-        """
-        GROUP=maindb origin=origin
-        apt_get() { :; }; systemctl() { :; }
-        aws() { case $1 in
-          autoscaling) echo 2026-02-01T10:00:00.123000+00:00 ;;
-          %s) echo 2026-02-01T10:01:00+00:00 ;;
-          *) echo 2026-02-01T10:59:00+01:00 ;;
-        esac | case $* in *,Value*) sed 's/$/\\tstatements/' ;; *) cat ;; esac; }
-        """
-            .formatted(laterServices);
-    assertThat(new ProcessBuilder("bash", "-euc", aws + lines).inheritIO().start().waitFor())
-        .isZero();
+    TemplateStack.runSetUp(script, "configure_database", directory);
     Configuration own = load(directory.resolve("config.yaml"));
     Path initial = own.cluster().clusterConfigInitial().orElseThrow();
     return own.withShared(initial.toString(), Files.readString(initial), sharedKeys());
@@ -516,13 +494,5 @@ public abstract class GroupTemplateContract {
   private Configuration load(Path file) {
     return Configuration.load(
         Optional.of(file), ConfigurationScope.of(Map.of(), Map.of(engine(), section())));
-  }
-
-  /** What a here-document of the script writes. */
-  private static String written(String script, String file) {
-    int begin = script.indexOf("cat >" + file + " <<'END'\n");
-    assertThat(begin).as(file).isPositive();
-    int text = script.indexOf('\n', begin) + 1;
-    return script.substring(text, script.indexOf("\nEND\n", text) + 1);
   }
 }

@@ -3,6 +3,7 @@ package io.ec2cluster.testing.standin;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -103,6 +104,27 @@ public final class TemplateStack {
   public String userData() throws InterruptedException {
     String encoded = only(launchTemplate(), "//launchTemplateData/userData");
     return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Runs a function of the package's set-up with the parameters of some user data.
+   *
+   * @param folder stands for {@code /etc/ec2cluster}
+   */
+  public static void runSetUp(String userData, String function, Path folder)
+      throws IOException, InterruptedException {
+    String script =
+        userData.substring(0, userData.indexOf("# Generated from"))
+            + ". ../ec2cluster-cli/deploy/set-up.sh; etc=$0; "
+            + function;
+    Process shell =
+        new ProcessBuilder("bash", "-euc", script, folder.toString())
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (shell.waitFor() != 0) {
+      throw new AssertionError(function + " has failed: " + said);
+    }
   }
 
   /** A policy that stands in its role, the output {@code Role}. */

@@ -1,0 +1,37 @@
+# shellcheck shell=sh
+# Installs ec2cluster. This is part of all user data: ./generate copies what follows the first empty line.
+
+fetch() {
+  case $1 in
+    s3://*) aws s3 cp --only-show-errors "$1" "$3" ;;
+    *) curl -fsS --location --retry 5 --output "$3" "$1" ;;
+  esac
+  echo "$2  $3" | sha256sum --check --quiet -
+}
+# The image's own updates may hold a lock, and a mirror may fail for a moment.
+apt_get() {
+  for pause in 5 30 0; do
+    DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
+    sleep "$pause"
+    apt_update
+  done
+  return 1
+}
+# Debian removes suites that its images name, such as backports. An installation fails if it needs one.
+apt_update() { apt-get -qq update || true; }
+# install_program URL SUM: installs the package or the jar, and loads the functions of its set-up.sh.
+install_program() {
+  work=$(mktemp -d)
+  cd "$work"
+  fetch "$1" "$2" ec2cluster
+  if [ "$(head -c 2 ec2cluster)" != PK ]; then
+    mv ec2cluster ec2cluster.deb
+    apt_get install ./ec2cluster.deb
+  elif unzip -q ec2cluster 'META-INF/ec2cluster/*'; then
+    sh META-INF/ec2cluster/install ec2cluster
+  fi
+  cd /
+  rm -r "$work"
+  [ -e /usr/lib/ec2cluster/set-up.sh ] || { echo "$1 is older than this user data: use the program of the same version" >&2; exit 1; }
+  . /usr/lib/ec2cluster/set-up.sh
+}
