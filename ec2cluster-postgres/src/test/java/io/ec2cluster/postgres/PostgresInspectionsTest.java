@@ -115,11 +115,11 @@ class PostgresInspectionsTest {
     install("usr/sbin", "pgbouncer");
     debian("auto");
 
-    assertThat(notesWith("PgBouncer 1.20.1"))
+    assertThat(notesWith("PgBouncer 1.21.0"))
         .singleElement()
         .asString()
         .contains("prepareThreshold=0");
-    assertThat(notesWith("PgBouncer 1.21.0")).isEmpty();
+    assertThat(notesWith("PgBouncer 1.22.0")).isEmpty();
   }
 
   private List<String> notesWith(String pgbouncer) {

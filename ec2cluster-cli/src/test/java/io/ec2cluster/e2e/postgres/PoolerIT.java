@@ -129,6 +129,36 @@ class PoolerIT {
     assertThat(admits(second, cluster.port, login)).isFalse();
   }
 
+  /** PgBouncer gives the next client the session that was used last. */
+  @Order(2)
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          SET search_path = north           | current_setting('search_path') = 'north'
+          SET shop.tenant = 'north'         | current_setting('shop.tenant', true) = 'north'
+          SET ROLE app                      | current_user = 'app'
+          CREATE TEMP TABLE bills ()        | to_regclass('bills') IS NOT NULL
+          LISTEN bills                      | EXISTS (SELECT FROM pg_listening_channels())
+          SELECT pg_advisory_lock(1)        | EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory')
+          PREPARE bills AS SELECT 1         | EXISTS (SELECT FROM pg_prepared_statements WHERE from_sql)
+          DECLARE c CURSOR WITH HOLD FOR VALUES (1) | EXISTS (SELECT FROM pg_cursors WHERE is_holdable)
+          """)
+  void noClientInheritsTheStateOfAnother(String statement, String inherited) throws SQLException {
+    try (Connection one = cluster.connect(second, cluster.port, "app?user=app_clone");
+        Connection other = cluster.connect(second, cluster.port, "app?user=app_clone");
+        Statement change = one.createStatement()) {
+      change.execute(statement);
+
+      // The first queries may get another session, while that one is being reset.
+      for (int round = 0; round < 20; round++) {
+        assertThat(answer(other, "SELECT (%s) IS TRUE".formatted(inherited))).isEqualTo("f");
+      }
+    }
+  }
+
   @Order(3)
   @Test
   void followsThePrimaryWhenItTakesAccessAway() {

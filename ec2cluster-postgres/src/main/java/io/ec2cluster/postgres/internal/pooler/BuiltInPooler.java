@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class BuiltInPooler implements ManagedPooler {
   private static final Finding TOO_OLD =
       Finding.warning(
-          "a driver's prepared statements fail through the pooler, because PgBouncer is older than 1.21",
+          "a driver's prepared statements fail through the pooler, because PgBouncer is older than 1.22",
           "upgrade it, or set prepareThreshold=0 for pgjdbc, prepare_threshold=None for psycopg, and default_query_exec_mode=exec for pgx");
 
   private final boolean on;

@@ -16,17 +16,23 @@ import java.util.function.Supplier;
 final class PoolerConfig {
   static final String POOL_SIZE = "default_pool_size";
 
-  static final int FIRST_WITH_PREPARED_STATEMENTS = 1021;
+  /** 1.21 has them too, but does not notice that DISCARD ALL drops them (PgBouncer's changelog). */
+  static final int FIRST_WITH_PREPARED_STATEMENTS = 1022;
+
   private static final String SSLMODE = "server_tls_sslmode";
 
   /**
    * After a refused login PgBouncer turns all clients away until it tries again, by default for 15
    * s. Some drivers send extra_float_digits, whose default is exact from Postgres 12 on. After a
-   * burst, idle connections would keep the server full for ten minutes.
+   * burst, idle connections would keep the server full for ten minutes. Without the reset after
+   * each transaction, the next client would inherit the session's settings, role, temporary tables,
+   * cursors and locks.
    */
   private static final String FIXED =
       """
       pool_mode = transaction
+      server_reset_query = DISCARD ALL
+      server_reset_query_always = 1
       auth_type = hba
       max_client_conn = 10000
       listen_backlog = 1024
