@@ -6,7 +6,7 @@
 #                      extra_packages failover restore_from restore_to
 #   Postgres           postgres_version pooler
 #   Redis              replicas_expected
-#   etcd               etcd_source etcd_version etcd_architecture etcd_checksum regions snapshots
+#   etcd               etcd_source etcd_version etcd_architecture etcd_checksum regions snapshots record_name
 #                      client_certificates plain_across_regions
 lib=/usr/lib/ec2cluster
 etc=/etc/ec2cluster
@@ -179,6 +179,10 @@ configure_redis() {
 }
 
 configure_etcd() {
+  name=${record_name:-$GROUP}
+  # Route 53 compares the policy with names in lower case, and CloudFormation cannot convert one.
+  [ -z "$zone" ] || [ "$name" = "$(echo "$name" | tr '[:upper:]' '[:lower:]')" ] ||
+    refuse "the stack's name $GROUP has capitals: set the parameter RecordName to the same name in lower case"
   {
     cat <<END
 cluster: $GROUP
@@ -190,7 +194,7 @@ etcd:
   data-directory: /var/lib/etcd/main
   snapshots: {to: '$snapshots'}
 END
-    [ -z "$zone" ] || echo "  zone: $zone"
+    [ -z "$zone" ] || printf '  zone: %s\n  name: "%s"\n' "$zone" "$name"
     [ -z "$regions" ] || echo "  regions: [$regions]"
     [ -z "$authority" ] || echo "certificates: {authority: 'secretsmanager:$authority'}"
   } >"$etc/config.yaml"

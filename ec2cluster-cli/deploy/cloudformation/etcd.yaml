@@ -80,6 +80,11 @@ Parameters:
     Default: ""
     AllowedPattern: (Z[A-Z0-9]+)?
     Description: Its id, for the role; needed with HostedZone.
+  RecordName:
+    Type: String
+    Default: ""
+    AllowedPattern: "[a-z0-9-]*"
+    Description: The records are below NAME.ZONE; empty for the stack's name. If that has capitals, give it here in lower case.
   ActiveRegions:
     Type: String
     Default: ""
@@ -146,6 +151,7 @@ Rules:
 
 Conditions:
   HasZone: !Not [!Equals [!Ref HostedZone, ""]]
+  HasRecordName: !Not [!Equals [!Ref RecordName, ""]]
   HasOtherRegions: !Not [!Equals [!Ref ActiveRegions, ""]]
   HasTableName: !Not [!Equals [!Ref TableName, ""]]
   MakesSnapshotBucket: !Equals [!Ref SnapshotBucket, ""]
@@ -387,12 +393,22 @@ Resources:
                 - !Ref AWS::NoValue
               - !If
                 - HasZone
+                - Sid: ReadTheZone
+                  Effect: Allow
+                  Action: route53:ListResourceRecordSets
+                  Resource: !Sub "arn:${AWS::Partition}:route53:::hostedzone/${HostedZoneId}"
+                - !Ref AWS::NoValue
+              - !If
+                - HasZone
                 - Sid: PublishTheMembers
                   Effect: Allow
-                  Action:
-                    - route53:ListResourceRecordSets
-                    - route53:ChangeResourceRecordSets
+                  Action: route53:ChangeResourceRecordSets
                   Resource: !Sub "arn:${AWS::Partition}:route53:::hostedzone/${HostedZoneId}"
+                  Condition:
+                    ForAllValues:StringLike:
+                      route53:ChangeResourceRecordSetsNormalizedRecordNames:
+                        - !Sub ["${Name}.${HostedZone}", Name: !If [HasRecordName, !Ref RecordName, !Ref "AWS::StackName"]]
+                        - !Sub ["*.${Name}.${HostedZone}", Name: !If [HasRecordName, !Ref RecordName, !Ref "AWS::StackName"]]
                 - !Ref AWS::NoValue
               - !If
                 - HasOtherRegions
@@ -575,6 +591,7 @@ Resources:
                 table='${Table}' authority='${Authority}' zone='${HostedZone}'
                 etcd_source='${EtcdSource}' etcd_version='${EtcdVersion}' etcd_architecture='${EtcdArchitecture}'
                 etcd_checksum='${EtcdChecksum}' regions='${ActiveRegions}' snapshots='s3://${Bucket}/${SnapshotPrefix}'
+                record_name='${RecordName}'
                 # Generated from deploy/install.sh
                 fetch() {
                   case $1 in

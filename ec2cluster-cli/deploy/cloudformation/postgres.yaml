@@ -90,7 +90,7 @@ Parameters:
     Type: String
     Default: ""
     AllowedPattern: ([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?
-    Description: A bucket of this region for the backups, such as that of an earlier stack; empty for a new one, which outlives the stack.
+    Description: A versioned bucket of this region for the backups, such as an earlier stack's; empty for a new one, which outlives the stack.
   RestoreFrom:
     Type: String
     Default: ""
@@ -548,6 +548,9 @@ Resources:
                   - dynamodb:GetItem
                   - dynamodb:PutItem
                 Resource: !GetAtt Table.Arn
+                Condition:
+                  ForAllValues:StringLike:
+                    dynamodb:LeadingKeys: [!Sub "*/${ClusterName}/*", doctor]
               - Sid: CheckTheRouteToTheTable
                 Effect: Allow
                 Action:
@@ -562,7 +565,7 @@ Resources:
             Statement:
               - Sid: ListTheBackups
                 Effect: Allow
-                Action: s3:ListBucket
+                Action: ["s3:ListBucket", "s3:GetBucketVersioning"]
                 Resource: !Sub
                   - "arn:${AWS::Partition}:s3:::${Bucket}"
                   - Bucket: !If [MakesBackupBucket, !Ref Backups, !Ref BackupBucket]

@@ -13,7 +13,7 @@ locals {
     {
       (var.engine) = replace(replace(replace(local.documented[var.engine],
       "PRIMARY", local.primary_name), "REPLICA", local.replica_name), "ZONE", var.hosted_zone.zone_id)
-      failover       = replace(local.documented.failover, "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
+      failover       = replace(replace(local.documented.failover, "CLUSTER", var.name), "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
       backup         = replace(replace(local.documented.backup, "PREFIX", var.name), "BUCKET", local.bucket)
       cluster-config = replace(replace(local.documented.cluster-config, "PREFIX", local.store), "BUCKET", local.bucket)
       node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.authority_statements, local.program_statements, local.topic_statements, local.restore_statements) })

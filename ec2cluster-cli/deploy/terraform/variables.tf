@@ -279,7 +279,7 @@ variable "gateway_endpoints" {
 
 # The name of a bucket that the same apply creates is unknown to the plan, and could be null. That a string is not false is known.
 variable "backup_bucket" {
-  description = "An existing bucket of this region for the backups, such as that of an earlier cluster. By default a new one."
+  description = "An existing versioned bucket of this region for the backups, such as that of an earlier cluster. By default a new one."
   type        = any
   default     = false
   nullable    = false

@@ -110,7 +110,7 @@ run "policies_name_only_this_cluster" {
     error_message = "The role must have these six policies."
   }
   assert {
-    condition     = length(regexall("ZONE|PRIMARY|REPLICA|REGION|ACCOUNT|TABLE|BUCKET|PREFIX|arn:aws:", join("", values(local.policies)))) == 0
+    condition     = length(regexall("CLUSTER|ZONE|PRIMARY|REPLICA|REGION|ACCOUNT|TABLE|BUCKET|PREFIX|arn:aws:", join("", values(local.policies)))) == 0
     error_message = "A placeholder or the wrong partition is left in a policy."
   }
   assert {
@@ -118,6 +118,7 @@ run "policies_name_only_this_cluster" {
       "\"_ec2cluster.primary.maindb.example.org\"",
       "\"arn:aws-cn:route53:::hostedzone/Z0123456789ABC\"",
       "\"arn:aws-cn:dynamodb:cn-north-1:123456789012:table/ec2cluster-maindb\"",
+      "\"*/maindb/*\"",
       "\"arn:aws-cn:s3:::maindb-backups-1/maindb/*\"",
       "\"arn:*:ec2:*:*:instance/$${ec2:InstanceID}\"",
       "\"arn:aws-cn:s3:::maindb-backups-1/_config/maindb/*\"",

@@ -172,8 +172,9 @@ class IamIT {
   @Test
   void itemsAreKnownByTheirKeys() throws IOException, InterruptedException {
     String table = stack.output("Table");
-    getItem(table, "any");
-    refused(DENIED_IN_JSON, "dynamodb:GetItem", () -> getItem("another", "any"));
+    getItem(table, "role/maindb/1");
+    refused(DENIED_IN_JSON, "dynamodb:GetItem", () -> getItem(table, "role/maindb2/1"));
+    refused(DENIED_IN_JSON, "dynamodb:GetItem", () -> getItem("another", "role/maindb/1"));
 
     allowOnly(
         """

@@ -76,6 +76,10 @@ final class Stack {
       }
     }
     this.stack = TemplateStack.create(vpc.moto(), Vpc.REGION, name, text, all);
+    if (!template.equals("etcd")) {
+      // moto 5.2.1 does not apply a template's versioning.
+      vpc.account().setVersioning(stack.output("BackupBucket"), "Enabled");
+    }
   }
 
   private static String nameIn(Map<String, String> parameters) {

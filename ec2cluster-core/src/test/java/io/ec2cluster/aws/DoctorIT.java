@@ -158,7 +158,7 @@ class DoctorIT {
       IamPolicy all =
           IamPolicy.read(
               Path.of("..", "ec2cluster-cli", "deploy", "iam", "ssm.json"),
-              Map.of("REGION", "eu-west-1", "ACCOUNT", "123456789012"));
+              Map.of("REGION", "eu-west-1", "ACCOUNT", "123456789012", "CLUSTER", "maindb"));
       ssm.allow(all);
       DoctorReport allowed = examine(Optional.of("ssm"));
       ssm.allow(all.without("ssm:ListCommands"));

@@ -41,7 +41,7 @@ class SsmPolicyIT {
   private static IamPolicy policy() throws IOException {
     return IamPolicy.read(
         Path.of("..", "ec2cluster-cli", "deploy", "iam", "ssm.json"),
-        Map.of("REGION", "eu-west-1", "ACCOUNT", "123456789012"));
+        Map.of("REGION", "eu-west-1", "ACCOUNT", "123456789012", "CLUSTER", "maindb"));
   }
 
   @BeforeEach
@@ -105,6 +105,15 @@ class SsmPolicyIT {
     assertThat(result.lastWords(1))
         .contains("could not be cancelled, and may go on there", "permission " + CANCEL + " on ");
     assertThat(ssm.statuses()).containsExactly("Pending");
+  }
+
+  @Test
+  void instancesOfOtherClustersAreNotAllowed() throws IOException {
+    String instance = "arn:aws:ec2:eu-west-1:123456789012:instance/" + OTHER.instanceId();
+    Map<String, List<String>> foreign = Map.of("ssm:resourceTag/cluster", List.of("other"));
+
+    assertThat(policy().allows("ssm:SendCommand", instance, foreign)).isFalse();
+    assertThat(policy().allows("ssm:SendCommand", instance, Map.of())).isFalse();
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.coordination.Coordination;
 import io.ec2cluster.coordination.Lease;
 import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
@@ -73,15 +74,24 @@ class EtcdPolicyIT {
     this.moto = moto;
   }
 
-  private static IamPolicy policy(String table, String zoneId) throws IOException {
+  private IamPolicy policy(String table, String zoneId) throws IOException {
     return IamPolicy.read(
         Path.of("..", "ec2cluster-cli", "deploy", "iam", "etcd.json"),
         Map.of(
-            "REGION", REGION,
-            "ACCOUNT", "123456789012",
-            "GROUP", GroupStandIn.NAME,
-            "TABLE", table,
-            "ZONE", zoneId));
+            "REGION",
+            REGION,
+            "ACCOUNT",
+            "123456789012",
+            "GROUP",
+            GroupStandIn.NAME,
+            "TABLE",
+            table,
+            "CLUSTER",
+            "maindb",
+            "RECORDS",
+            "maindb." + zoneName,
+            "ZONE",
+            zoneId));
   }
 
   @BeforeAll
@@ -174,7 +184,7 @@ class EtcdPolicyIT {
             .orElseThrow()) {
       lease.requireHeld();
     }
-    DnsName name = DnsName.of("member" + names + "." + zoneName);
+    DnsName name = DnsName.of("member" + names + ".maindb." + zoneName);
     RecordSet set = RecordSet.pointing(name, Duration.ofSeconds(60), "10.0.0.1");
     assertThat(cloud.zone().list(name)).isEmpty();
     cloud.zone().apply(ChangeBatch.commented("a test").create(set).build());
@@ -185,6 +195,22 @@ class EtcdPolicyIT {
     try (PolicyLink link = new PolicyLink(moto, policy, REGION);
         AwsCloud cloud = cloud(link.environment())) {
       work(cloud);
+    }
+  }
+
+  @Test
+  void recordsOfOtherClustersAreNotChanged() {
+    try (PolicyLink link = new PolicyLink(moto, policy, REGION);
+        AwsCloud cloud = cloud(link.environment())) {
+      RecordStore items = new Coordination(cloud.records(), Time.system(), new Random(1)).records();
+      DnsName name = DnsName.of("othermaindb." + zoneName);
+      RecordSet set = RecordSet.pointing(name, Duration.ofSeconds(60), "10.0.0.1");
+
+      assertThatThrownBy(() -> items.create(RecordKey.of("etcd", "other", "founding"), "one"))
+          .hasMessageContaining("permission dynamodb:");
+      assertThatThrownBy(
+              () -> cloud.zone().apply(ChangeBatch.commented("a test").create(set).build()))
+          .hasMessageContaining("permission route53:ChangeResourceRecordSets on ");
     }
   }
 

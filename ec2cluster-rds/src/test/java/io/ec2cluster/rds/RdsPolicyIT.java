@@ -156,18 +156,40 @@ class RdsPolicyIT {
                     .map(action -> Arguments.of(required, action)));
   }
 
+  @Test
+  void onlyThePoolsNameMayChange() {
+    for (String name : List.of("replica.cluster1.example.com", "www.example.com")) {
+      assertThat(
+              policy()
+                  .allows(
+                      "route53:ChangeResourceRecordSets",
+                      "arn:aws:route53:::hostedzone/Z1",
+                      Map.of(
+                          "route53:ChangeResourceRecordSetsNormalizedRecordNames", List.of(name))))
+          .isEqualTo(name.startsWith("replica"));
+    }
+  }
+
   /** With the names of the documentation's example. */
   private static IamPolicy policy() {
     try {
       return IamPolicy.read(
           Path.of("..", "ec2cluster-cli", "deploy", "iam", "rds.json"),
           Map.of(
-              "REGION", "eu-west-1",
-              "ACCOUNT", "123456789012",
-              "MASTER", "cluster1m*",
-              "REPLICAS", "cluster1s*",
-              "SNAPSHOT", "nightly",
-              "ZONE", "Z1"));
+              "REGION",
+              "eu-west-1",
+              "ACCOUNT",
+              "123456789012",
+              "MASTER",
+              "cluster1m*",
+              "REPLICAS",
+              "cluster1s*",
+              "SNAPSHOT",
+              "nightly",
+              "POOL",
+              "replica.cluster1.example.com",
+              "ZONE",
+              "Z1"));
     } catch (IOException e) {
       throw new AssertionError("the documentation's policy cannot be read", e);
     }

@@ -17,6 +17,7 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.host.RunnableProgram;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.backup.BackupBucket;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerClaim;
@@ -87,6 +88,7 @@ public final class CoreInspections implements EngineModule {
               "check dns.zone-id or dns.zone, dns.primary-name, and the permissions to read the"
                   + " zone",
               () -> zone(context)));
+      BackupBucket.find(context).map(BackupBucket::inspection).ifPresent(all::add);
       if (context.settings().dns().replicaName().isPresent()) {
         all.add(
             new Inspection(

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.backup.BackupBucket;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.role.phase.RolePhase;
@@ -17,9 +18,9 @@ import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 
 /**
- * Keeps {@code init} from founding an empty cluster over backups, and from waiting for a primary
- * that is gone. It refuses instead of waiting, because {@code restore} needs the node's lock; the
- * unit of {@code init} tries again.
+ * Keeps {@code init} from founding an empty cluster over backups or with a bucket that cannot
+ * protect them, and from waiting for a primary that is gone. It refuses instead of waiting, because
+ * {@code restore} needs the node's lock; the unit of {@code init} tries again.
  */
 final class BootstrapGuard {
   private final OperationContext context;
@@ -48,6 +49,9 @@ final class BootstrapGuard {
     // This also refuses another cluster's repository.
     Inventory source = Interruptible.ask(repository.get()::sourceAtAGlance);
     repository.get().requireWriter(source);
+    if (founds && source.catalog().backups().isEmpty()) {
+      BackupBucket.find(context).ifPresent(BackupBucket::requireVersioning);
+    }
     boolean ordered = founds && context.settings().backup().from().isPresent();
     if (!empty || (source.catalog().backups().isEmpty() && !ordered)) {
       return;

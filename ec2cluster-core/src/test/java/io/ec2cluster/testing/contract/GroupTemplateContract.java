@@ -229,7 +229,15 @@ public abstract class GroupTemplateContract {
         .isEqualTo(
             IamPolicy.read(
                     DEPLOY.resolve("iam/failover.json"),
-                    Map.of("REGION", REGION, "ACCOUNT", "123456789012", "TABLE", table))
+                    Map.of(
+                        "REGION",
+                        REGION,
+                        "ACCOUNT",
+                        "123456789012",
+                        "TABLE",
+                        table,
+                        "CLUSTER",
+                        "maindb"))
                 .statements());
     IamPolicy node = made.policy("node");
     assertThat(node.actions())

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,8 +21,8 @@ import java.util.stream.StreamSupport;
 
 /**
  * A policy of IAM as the documentation shows it: statements that allow, with actions, resources and
- * no other conditions than those on tags, the calling instance, metrics and what is changed in a
- * zone. Immutable.
+ * no other conditions than those on tags, the calling instance, metrics, the keys of items and what
+ * is changed in a zone. Immutable.
  *
  * @param statements its statements
  */
@@ -30,6 +31,7 @@ public record IamPolicy(List<JsonNode> statements) {
   private static final String ACTION = "Action";
   private static final String CONDITION = "Condition";
   private static final String FOR_ALL = "ForAllValues:StringEquals";
+  private static final String ALL_LIKE = "ForAllValues:StringLike";
   private static final String EQUALS = "StringEquals";
   private static final String ARN_LIKE = "ArnLike";
   private static final String CALLER = "ec2:SourceInstanceARN";
@@ -37,10 +39,15 @@ public record IamPolicy(List<JsonNode> statements) {
   /** A tag of the resource (IAM user guide, "AWS global condition context keys"). */
   private static final String RESOURCE_TAG = "aws:ResourceTag/";
 
-  /** Those of tags, and Route 53's (its developer guide, "Using IAM policy conditions"). */
+  private static final String SSM_TAG = "ssm:resourceTag/";
+
+  /**
+   * Those of tags and items, and Route 53's (its developer guide, "Using IAM policy conditions").
+   */
   private static final Set<String> KEYS =
       Set.of(
           "aws:TagKeys",
+          "dynamodb:LeadingKeys",
           "route53:ChangeResourceRecordSetsNormalizedRecordNames",
           "route53:ChangeResourceRecordSetsRecordTypes",
           "route53:ChangeResourceRecordSetsActions");
@@ -128,7 +135,8 @@ public record IamPolicy(List<JsonNode> statements) {
         .map(statement -> statement.path(CONDITION))
         .anyMatch(
             condition ->
-                isMet(condition.path(FOR_ALL), context)
+                isMet(condition.path(FOR_ALL), context, String::equals)
+                    && isMet(condition.path(ALL_LIKE), context, IamPolicy::matches)
                     && hasAll(condition.path(EQUALS), context)
                     && isCaller(condition.path(ARN_LIKE), resource, context));
   }
@@ -142,12 +150,18 @@ public record IamPolicy(List<JsonNode> statements) {
 
   /** A key that the request does not have is met by "for all" (IAM user guide, set operators). */
   private static boolean isMet(
-      JsonNode condition, Map<String, ? extends Collection<String>> context) {
+      JsonNode condition,
+      Map<String, ? extends Collection<String>> context,
+      BiPredicate<String, String> fits) {
     return condition.properties().stream()
         .allMatch(
             each -> {
               Collection<String> values = context.get(each.getKey());
-              return values == null || texts(each.getValue()).toList().containsAll(values);
+              return values == null
+                  || values.stream()
+                      .allMatch(
+                          value ->
+                              texts(each.getValue()).anyMatch(given -> fits.test(given, value)));
             });
   }
 
@@ -195,9 +209,12 @@ public record IamPolicy(List<JsonNode> statements) {
   private static boolean isKnown(Map.Entry<String, JsonNode> condition) {
     Predicate<String> key =
         switch (condition.getKey()) {
-          case FOR_ALL -> KEYS::contains;
+          case FOR_ALL, ALL_LIKE -> KEYS::contains;
           case EQUALS ->
-              name -> name.startsWith(RESOURCE_TAG) || name.equals("cloudwatch:namespace");
+              name ->
+                  name.startsWith(RESOURCE_TAG)
+                      || name.startsWith(SSM_TAG)
+                      || name.equals("cloudwatch:namespace");
           case ARN_LIKE -> CALLER::equals;
           default -> name -> false;
         };

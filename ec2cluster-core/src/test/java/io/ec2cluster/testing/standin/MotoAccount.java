@@ -29,6 +29,7 @@ public final class MotoAccount {
   public static final String ID = "123456789012";
 
   private static final String FORM = "application/x-www-form-urlencoded";
+  private static final String XML = "application/xml";
   private static final String DISKS = "//blockDeviceMapping/item";
   private static final Map<String, String> VERSIONS =
       Map.of(
@@ -74,7 +75,13 @@ public final class MotoAccount {
             .formatted(name, name);
     String answer =
         succeeded(
-            send("/2013-04-01/hostedzone", "route53", request, "Content-Type", "application/xml"));
+            send(
+                "POST",
+                "/2013-04-01/hostedzone",
+                "route53",
+                request,
+                "Content-Type",
+                "application/xml"));
     return all(answer, "//HostedZone/Id").get(0).replace("/hostedzone/", "");
   }
 
@@ -82,6 +89,18 @@ public final class MotoAccount {
   public String createSecret(String name, String value) {
     String answer = succeeded(secrets("CreateSecret", Map.of("Name", name, "SecretString", value)));
     return json(answer).required("ARN").asText();
+  }
+
+  /** Makes a bucket. */
+  public void createBucket(String name) {
+    succeeded(send("PUT", "/" + name, "s3", "", "Content-Type", XML));
+  }
+
+  /** Sets the versioning of a bucket to {@code Enabled} or {@code Suspended}. */
+  public void setVersioning(String bucket, String status) {
+    String body =
+        "<VersioningConfiguration><Status>%s</Status></VersioningConfiguration>".formatted(status);
+    succeeded(send("PUT", "/" + bucket + "?versioning", "s3", body, "Content-Type", XML));
   }
 
   Optional<String> secretArn(String id) {
@@ -200,11 +219,12 @@ public final class MotoAccount {
             .collect(
                 Collectors.joining(
                     "", "Action=" + action + "&Version=" + VERSIONS.get(service), ""));
-    return send("/", service, body, "Content-Type", FORM);
+    return send("POST", "/", service, body, "Content-Type", FORM);
   }
 
   private HttpResponse<String> secrets(String action, Map<String, String> fields) {
     return send(
+        "POST",
         "/",
         "secretsmanager",
         JSON.valueToTree(fields).toString(),
@@ -225,7 +245,8 @@ public final class MotoAccount {
     return answer.body();
   }
 
-  private HttpResponse<String> send(String path, String service, String body, String... headers) {
+  private HttpResponse<String> send(
+      String method, String path, String service, String body, String... headers) {
     HttpRequest request =
         HttpRequest.newBuilder(moto.endpoint().resolve(path))
             .headers(headers)
@@ -234,7 +255,7 @@ public final class MotoAccount {
                 "Authorization",
                 "AWS4-HMAC-SHA256 Credential=testing/20260101/%s/%s/aws4_request, SignedHeaders=host, Signature=none"
                     .formatted(region, service))
-            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     try {
       return http.send(request, HttpResponse.BodyHandlers.ofString());

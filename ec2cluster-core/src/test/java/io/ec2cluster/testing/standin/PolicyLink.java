@@ -24,6 +24,7 @@ public final class PolicyLink implements AutoCloseable {
   private static final Pattern SCOPE =
       Pattern.compile("Credential=[^/]+/[0-9]+/[^/]+/(?<service>[a-z0-9]+)/aws4_request");
   private static final Pattern TABLE = Pattern.compile("\"TableName\":\"(?<name>[^\"]+)\"");
+  private static final Pattern ITEM = Pattern.compile("\"key\":\\{\"S\":\"(?<key>[^\"]+)\"");
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (?<status>\\d+)[^\\r]*+");
   private static final String ACCOUNT = "123456789012";
 
@@ -76,6 +77,10 @@ public final class PolicyLink implements AutoCloseable {
   }
 
   private static Map<String, List<String>> context(String service, StandInRequest request) {
+    Matcher item = ITEM.matcher(request.body());
+    if (service.equals("dynamodb") && item.find()) {
+      return Map.of("dynamodb:LeadingKeys", List.of(item.group("key")));
+    }
     if (!service.equals("route53") || !request.method().equals("POST")) {
       return Map.of();
     }

@@ -3,6 +3,7 @@ package io.ec2cluster.testing.standin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a request needs to be allowed (Service Authorization Reference, "Actions, resources, and
@@ -13,6 +14,10 @@ final class SsmPermissions {
   private static final String USER = "arn:aws:sts::123456789012:assumed-role/stand-in/i-1";
   private static final String PLACE = "eu-west-1:123456789012:";
 
+  /** Every node is one of this cluster. */
+  private static final Map<String, List<String>> TAGS =
+      Map.of("ssm:resourceTag/cluster", List.of("maindb"));
+
   private SsmPermissions() {}
 
   /**
@@ -22,7 +27,7 @@ final class SsmPermissions {
    */
   static void check(IamPolicy policy, String action, JsonNode body) {
     resources(action, body).stream()
-        .filter(resource -> !policy.allows("ssm:" + action, resource, List.of()))
+        .filter(resource -> !policy.allows("ssm:" + action, resource, TAGS))
         .findFirst()
         .ifPresent(
             resource -> {

@@ -59,7 +59,7 @@ public final class S3Objects implements TextObjects {
    * Sends each text with its headers. Java's HTTP client loses the reason of a refusal that comes
    * in place of "100 Continue".
    */
-  private static S3Client client(AwsCloud aws) {
+  static S3Client client(AwsCloud aws) {
     return aws.clients()
         .regional(
             "S3",

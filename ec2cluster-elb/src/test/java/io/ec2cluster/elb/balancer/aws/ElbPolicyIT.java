@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.elb.balancer.BalancerId;
 import io.ec2cluster.elb.balancer.LoadBalancer;
 import io.ec2cluster.elb.balancer.Standby;
 import io.ec2cluster.elb.balancer.aws.FleetStandIn.Instance;
@@ -148,16 +149,15 @@ class ElbPolicyIT {
   }
 
   @Test
-  void theLedgerMayBeReadAndWritten() throws IOException {
+  void theLedgerMayBeReadAndWrittenButNoRecordOfADatabase() throws IOException {
     assertThat(policy().actions()).containsAll(LEDGER);
+    String table = "arn:aws:dynamodb:eu-west-1:123456789012:table/ec2cluster";
+    String ledger = BalancerId.parse("classic/web").ledger().text();
     for (String action : LEDGER) {
-      assertThat(
-              policy()
-                  .allows(
-                      action,
-                      "arn:aws:dynamodb:eu-west-1:123456789012:table/ec2cluster",
-                      List.of()))
-          .isTrue();
+      for (String key : List.of(ledger, "role/maindb/1")) {
+        assertThat(policy().allows(action, table, Map.of("dynamodb:LeadingKeys", List.of(key))))
+            .isEqualTo(key.equals(ledger));
+      }
     }
   }
 }
