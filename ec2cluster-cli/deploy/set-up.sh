@@ -196,6 +196,12 @@ etcd:
 END
     [ -z "$zone" ] || printf '  zone: %s\n  name: "%s"\n' "$zone" "$name"
     [ -z "$regions" ] || echo "  regions: [$regions]"
+    [ "$plain_across_regions" = no ] || echo '  plain-across-regions: true'
+    if [ -z "$authority" ] || [ "$client_certificates" = no ]; then
+      echo '  client-cert-auth: false'
+    elif [ "$client_certificates" = yes ]; then
+      echo '  client-cert-auth: true'
+    fi
     [ -z "$authority" ] || echo "certificates: {authority: 'secretsmanager:$authority'}"
   } >"$etc/config.yaml"
 }

@@ -110,7 +110,19 @@ Parameters:
   Certificates:
     Type: String
     AllowedValues: ["no", "yes"]
-    Description: yes, members and clients use TLS, with certificates of the cluster's own authority. It cannot be changed later.
+    Description: yes, members and clients use TLS and the cluster's own authority; no, whoever reaches port 2379 may do all. It cannot be changed later.
+  ClientCertificates:
+    Type: String
+    Default: ""
+    AllowedValues: ["", "no", "yes"]
+    Description: >-
+      With Certificates, whether clients need one too. Empty, a new cluster demands them, and the update of one that has not
+      done so fails.
+  PlainAcrossRegions:
+    Type: String
+    Default: "no"
+    AllowedValues: ["no", "yes"]
+    Description: yes allows ActiveRegions without Certificates, so that all data crosses the internet unencrypted.
   ClientCidr:
     Type: String
     Default: ""
@@ -148,6 +160,13 @@ Rules:
     Assertions:
       - Assert: !Not [!Equals [!Ref TableName, ""]]
         AssertDescription: TableName is needed with ActiveRegions.
+      - Assert: !Or [!Equals [!Ref Certificates, "yes"], !Equals [!Ref PlainAcrossRegions, "yes"]]
+        AssertDescription: Certificates=yes is needed with ActiveRegions, or else PlainAcrossRegions=yes.
+  OnlyTlsHasClientCertificates:
+    RuleCondition: !Equals [!Ref ClientCertificates, "yes"]
+    Assertions:
+      - Assert: !Equals [!Ref Certificates, "yes"]
+        AssertDescription: Certificates=yes is needed with ClientCertificates=yes.
 
 Conditions:
   HasZone: !Not [!Equals [!Ref HostedZone, ""]]
@@ -591,7 +610,7 @@ Resources:
                 table='${Table}' authority='${Authority}' zone='${HostedZone}'
                 etcd_source='${EtcdSource}' etcd_version='${EtcdVersion}' etcd_architecture='${EtcdArchitecture}'
                 etcd_checksum='${EtcdChecksum}' regions='${ActiveRegions}' snapshots='s3://${Bucket}/${SnapshotPrefix}'
-                record_name='${RecordName}'
+                record_name='${RecordName}' client_certificates='${ClientCertificates}' plain_across_regions='${PlainAcrossRegions}'
                 # Generated from deploy/install.sh
                 fetch() {
                   case $1 in

@@ -1,17 +1,19 @@
 #cloud-config
 # An etcd member on Debian 12 or 13, of the Auto Scaling group GROUP.
-# The role needs deploy/iam/etcd.json; TABLE is made by "ec2cluster etcd coordination create".
+# The role needs deploy/iam/etcd.json and certificates.json; TABLE is made by "ec2cluster etcd coordination create".
+# Clients need a certificate, from "ec2cluster etcd certificates issue".
 # The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
 # If a step fails, the later ones are left out, and 'cloud-init status' says "error".
 # Replace URL (of the package or of ec2cluster.jar), SUM (its SHA-256), TABLE and GROUP.
 package_update: true
-packages: [default-jre-headless, curl, unzip, awscli]
+packages: [default-jre-headless, curl, unzip, awscli, openssl]
 write_files:
 - path: /etc/ec2cluster/config.yaml
   content: |
     cluster: maindb
     cloud: aws
     coordination: {provider: dynamodb, table: TABLE}
+    certificates: {authority: "secretsmanager:ec2cluster/maindb/authority"}
     etcd:
       group: {auto-scaling-group: GROUP}
       zone: example.org

@@ -33,11 +33,15 @@ class EtcdTemplateIT {
   void threeHostsFoundAClusterAndANewOneReplacesAMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-template")) {
       Host client = vpc.launch("client");
-      Stack stack = stack(vpc, client, 3);
+      Stack stack = stack(vpc, client, 3, "yes");
 
       List<Host> founders = stack.launch(DATA);
       Host ended = founders.get(0);
+      issue(client, ended);
       etcdctl(client, ended, "put key before");
+      String anybody =
+          "etcdctl --cacert /root/tls/authority.pem --endpoints=https://%s:2379 del key";
+      assertThat(client.attempt(anybody.formatted(ended.address())).succeeded()).isFalse();
       assertVoters(client, founders);
 
       stack.terminate(ended);
@@ -51,6 +55,10 @@ class EtcdTemplateIT {
       for (Host member : List.of(ended, founders.get(1), founders.get(2), replacement)) {
         assertThat(Stack.signals(vpc, member)).containsExactly("Group SUCCESS");
       }
+      String report = "systemctl start ec2cluster-disks; cat /run/ec2cluster-disks/metrics";
+      Await.until(() -> assertThat(replacement.run(report)).contains("Writable=1"));
+      String list = "aws s3 ls --recursive s3://" + stack.output("SnapshotBucket");
+      Await.until(() -> assertThat(client.run(list)).containsPattern("etcd/maindb-.*\\.snapshot"));
     }
   }
 
@@ -62,14 +70,10 @@ class EtcdTemplateIT {
       Host client = vpc.launch("client");
       Host member = stack(vpc, client, 1, "yes").launch(DATA).get(0);
 
-      client.write("/root/authority.pem", member.run("ec2cluster certificates authority"));
+      issue(client, member);
       member.run("ec2cluster etcd certificates renew --force");
 
-      assertThat(
-              client.run(
-                  "etcdctl --command-timeout=30s --cacert /root/authority.pem --endpoints=https://%s:2379 put key value"
-                      .formatted(member.address())))
-          .isEqualTo("OK");
+      assertThat(etcdctl(client, member, "put key value")).isEqualTo("OK");
     }
   }
 
@@ -136,6 +140,10 @@ class EtcdTemplateIT {
         Map.of(
             "Certificates",
             certificates,
+            "HostedZone",
+            Vpc.ZONE,
+            "HostedZoneId",
+            Vpc.ZONE_ID,
             "InstanceCount",
             Integer.toString(size),
             "EtcdSource",
@@ -158,9 +166,23 @@ class EtcdTemplateIT {
                 .containsExactlyInAnyOrder(voters));
   }
 
+  /** Gives the client a certificate, which {@link #etcdctl} uses from then on. */
+  private static void issue(Host client, Host member) {
+    member.run("ec2cluster etcd certificates issue shop --to /root/tls");
+    String files = member.run("tar -cPz /root/tls | base64 -w0");
+    client.run("echo " + files + " | base64 -d | tar -xPz");
+  }
+
   private static String etcdctl(Host client, Host member, String message) {
     return client.run(
-        "etcdctl --command-timeout=30s --endpoints=%s:2379 %s"
+        """
+        scheme=http
+        if [ -e /root/tls ]; then
+          scheme=https
+          export ETCDCTL_CACERT=/root/tls/authority.pem ETCDCTL_CERT=/root/tls/shop.pem ETCDCTL_KEY=/root/tls/shop.key
+        fi
+        etcdctl --command-timeout=30s --endpoints=$scheme://%s:2379 %s
+        """
             .formatted(member.address(), message));
   }
 }

@@ -1,6 +1,7 @@
 package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.base.Splitter;
@@ -248,11 +249,23 @@ class TemplateIT {
   }
 
   @Test
+  void nameThatThePolicyWouldNotMatchIsRefused(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    create(Map.of("HostedZone", "example.org", "HostedZoneId", "Z1"));
+    String script =
+        new String(Base64.getDecoder().decode(launchTemplate().userData()), StandardCharsets.UTF_8);
+
+    assertThatThrownBy(() -> configuration(script.replace("GROUP='e", "GROUP='E"), directory))
+        .hasMessageContaining("set the parameter RecordName");
+  }
+
+  @Test
   void regionsAndSnapshotsAreSetWhereTheyAreAskedFor(@TempDir Path directory)
       throws IOException, InterruptedException {
     create(
         Map.of(
             "ActiveRegions", "eu-west-1,eu-central-1",
+            "PlainAcrossRegions", "yes",
             "TableName", stack + "-table",
             "SnapshotBucket", "backups",
             "SnapshotPrefix", "etcd/prod"));
