@@ -16,8 +16,7 @@ class EtcdTemplateIT {
   private static final String DATA = "/var/lib/etcd";
 
   /**
-   * Puts Debian's etcd into S3 in the form of a release, whatever its version, and prints the
-   * checksum.
+   * Serves Debian's etcd in the form of a release, whatever its version, and prints the checksum.
    */
   private static final String MIRROR =
       """
@@ -25,7 +24,7 @@ class EtcdTemplateIT {
       for deb in debs/etcd-*.deb; do dpkg-deb --extract $deb files; done
       cp files/usr/bin/etcd* $release; cp $release/etcdctl /usr/bin
       tar -c $release | gzip -1 >$release.tar.gz
-      aws s3 mb s3://programs >/dev/null; aws s3 cp --quiet --acl public-read $release.tar.gz s3://programs/etcd/v3.4.23/
+      ln -s . v3.4.23; systemd-run --quiet python3 -m http.server --directory /srv 8000
       sha256sum $release.tar.gz | cut -c -64
       """;
 
@@ -147,7 +146,7 @@ class EtcdTemplateIT {
             "InstanceCount",
             Integer.toString(size),
             "EtcdSource",
-            client.run("echo $AWS_ENDPOINT_URL/programs/etcd"),
+            "http://" + client.address() + ":8000",
             "EtcdVersion",
             "3.4.23",
             "EtcdChecksum",
