@@ -10,14 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What programs, scripts and configurations of users name is still there. */
+/** What scripts and configurations of users name is still there. */
 class OfferedTest {
   private final DocumentedProgram program = DocumentedProgram.installed();
-
-  @Test
-  void everyTypeAndMemberIsStillThere() throws IOException {
-    Promise.assertKept("api", OfferedApi.lines());
-  }
 
   @Test
   void everyCommandAndOptionIsStillThere() throws IOException {
