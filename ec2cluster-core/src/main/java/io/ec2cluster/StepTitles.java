@@ -26,7 +26,6 @@ public final class StepTitles {
               "make systemd check the role record before it starts the server")
           .put("say what to set", "list the settings that you have to make")
           .put("say who follows the primary", "list the replicas of the new primary")
-          .put("say that no commit waits", "report that Redis has no synchronous replicas")
           .put("see that the candidate is there", "check that a replica is ready to take over")
           .put("check that the invitation stands", "check that the handover is still agreed")
           .put("accept the invitation", "tell the primary that this replica is ready")

@@ -36,8 +36,7 @@ public interface Node {
 
   /** Hands the role to the replica with this instance id. */
   default Report handoverTo(String instanceId) {
-    return handover(
-        new HandoverOptions(Optional.of(instanceId), HandoverOptions.plain().deadline(), false));
+    return handover(HandoverOptions.plain().withSuccessor(Optional.of(instanceId)));
   }
 
   /** Makes this replica the primary, once the old one is proven to be gone. */

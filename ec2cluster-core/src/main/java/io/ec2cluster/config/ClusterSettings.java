@@ -74,7 +74,15 @@ public record ClusterSettings(
     @Setting("file with the shared configuration that counts while that store is empty")
         Optional<Path> clusterConfigInitial,
     @Setting("gives the cluster its own certificate authority, and each node a certificate")
-        Optional<CertificateSettings> certificates) {
+        Optional<CertificateSettings> certificates,
+    @Setting(
+            "what handover and restart may lose without --accept-data-loss: unreplicated (such as unlogged tables), slots")
+        List<AcceptedLoss> acceptLoss,
+    @Setting(
+            value =
+                "whether the last replica keeps its readers beyond max-lag; otherwise the primary serves them",
+            defaultValue = "false")
+        boolean staleReads) {
   private static final Pattern LABEL =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
@@ -83,248 +91,12 @@ public record ClusterSettings(
   private static final Duration FAILOVER_AFTER = Duration.ofSeconds(10);
   private static final DataSize FAILOVER_LAG = new DataSize(16_000_000);
 
-  /** Settings with the default agent settings. */
-  public ClusterSettings(
-      Optional<String> cluster,
-      Optional<String> engine,
-      CloudKind cloud,
-      Optional<Path> localDir,
-      Optional<Path> stateDir,
-      TemplateSyntax templateSyntax,
-      Duration roleDeadline,
-      Aws aws,
-      Dns dns,
-      Coordination coordination,
-      Hooks hooks,
-      List<ScheduledJob> schedule,
-      ScheduleForm scheduleAs,
-      List<String> remote,
-      List<String> remoteProgram,
-      RejoinPolicy rejoin,
-      Synchronous synchronous) {
-    this(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        AgentSettings.defaults());
-  }
-
-  /** Settings without failover. */
-  public ClusterSettings(
-      Optional<String> cluster,
-      Optional<String> engine,
-      CloudKind cloud,
-      Optional<Path> localDir,
-      Optional<Path> stateDir,
-      TemplateSyntax templateSyntax,
-      Duration roleDeadline,
-      Aws aws,
-      Dns dns,
-      Coordination coordination,
-      Hooks hooks,
-      List<ScheduledJob> schedule,
-      ScheduleForm scheduleAs,
-      List<String> remote,
-      List<String> remoteProgram,
-      RejoinPolicy rejoin,
-      Synchronous synchronous,
-      AgentSettings agent) {
-    this(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        agent,
-        FailoverPolicy.OFF,
-        FAILOVER_AFTER,
-        FAILOVER_LAG);
-  }
-
-  /** Settings without backups. */
-  public ClusterSettings(
-      Optional<String> cluster,
-      Optional<String> engine,
-      CloudKind cloud,
-      Optional<Path> localDir,
-      Optional<Path> stateDir,
-      TemplateSyntax templateSyntax,
-      Duration roleDeadline,
-      Aws aws,
-      Dns dns,
-      Coordination coordination,
-      Hooks hooks,
-      List<ScheduledJob> schedule,
-      ScheduleForm scheduleAs,
-      List<String> remote,
-      List<String> remoteProgram,
-      RejoinPolicy rejoin,
-      Synchronous synchronous,
-      AgentSettings agent,
-      FailoverPolicy failover,
-      Duration failoverAfter,
-      DataSize failoverLag) {
-    this(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        agent,
-        failover,
-        failoverAfter,
-        failoverLag,
-        BackupSettings.off());
-  }
-
-  /** Settings without a shared configuration. */
-  public ClusterSettings(
-      Optional<String> cluster,
-      Optional<String> engine,
-      CloudKind cloud,
-      Optional<Path> localDir,
-      Optional<Path> stateDir,
-      TemplateSyntax templateSyntax,
-      Duration roleDeadline,
-      Aws aws,
-      Dns dns,
-      Coordination coordination,
-      Hooks hooks,
-      List<ScheduledJob> schedule,
-      ScheduleForm scheduleAs,
-      List<String> remote,
-      List<String> remoteProgram,
-      RejoinPolicy rejoin,
-      Synchronous synchronous,
-      AgentSettings agent,
-      FailoverPolicy failover,
-      Duration failoverAfter,
-      DataSize failoverLag,
-      BackupSettings backup) {
-    this(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        agent,
-        failover,
-        failoverAfter,
-        failoverLag,
-        backup,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Settings without a certificate authority. */
-  public ClusterSettings(
-      Optional<String> cluster,
-      Optional<String> engine,
-      CloudKind cloud,
-      Optional<Path> localDir,
-      Optional<Path> stateDir,
-      TemplateSyntax templateSyntax,
-      Duration roleDeadline,
-      Aws aws,
-      Dns dns,
-      Coordination coordination,
-      Hooks hooks,
-      List<ScheduledJob> schedule,
-      ScheduleForm scheduleAs,
-      List<String> remote,
-      List<String> remoteProgram,
-      RejoinPolicy rejoin,
-      Synchronous synchronous,
-      AgentSettings agent,
-      FailoverPolicy failover,
-      Duration failoverAfter,
-      DataSize failoverLag,
-      BackupSettings backup,
-      Optional<String> clusterConfig,
-      Optional<Path> clusterConfigInitial) {
-    this(
-        cluster,
-        engine,
-        cloud,
-        localDir,
-        stateDir,
-        templateSyntax,
-        roleDeadline,
-        aws,
-        dns,
-        coordination,
-        hooks,
-        schedule,
-        scheduleAs,
-        remote,
-        remoteProgram,
-        rejoin,
-        synchronous,
-        agent,
-        failover,
-        failoverAfter,
-        failoverLag,
-        backup,
-        clusterConfig,
-        clusterConfigInitial,
-        Optional.empty());
-  }
-
   /** Refuses a cluster name that is not a DNS label, because it becomes part of DNS names. */
   public ClusterSettings {
     schedule = List.copyOf(schedule);
     remote = List.copyOf(remote);
     remoteProgram = List.copyOf(remoteProgram);
+    acceptLoss = List.copyOf(acceptLoss);
     checkSchedule(schedule, scheduleAs);
     checkProvider(coordination, cloud);
     checkRemote(remote, cloud);
@@ -606,33 +378,48 @@ public record ClusterSettings(
     AUTOMATIC
   }
 
+  /** What planned work can lose, although no confirmed write of a replicated table is among it. */
+  public enum AcceptedLoss {
+    /** What only one server has, such as the rows of unlogged tables. */
+    UNREPLICATED,
+    /** Replication slots of other programs. */
+    SLOTS
+  }
+
   /** The {@code synchronous} section. */
   public record Synchronous(
-      @Setting(value = "how many replicas every commit waits for; 0: none", defaultValue = "0")
-          int replicas,
+      @Setting(
+              "how many replicas every commit waits for; 0: none; by default 1 with failover: automatic or strict, else 0")
+          Optional<Integer> replicas,
       @Setting(value = "whether commits wait while there is no replica", defaultValue = "false")
           boolean strict) {
     /** Refuses a negative number, and strict commits that wait for no replica. */
     public Synchronous {
-      if (replicas < 0) {
+      if (replicas.orElse(0) < 0) {
         throw new InvalidSettingException(
-            "replicas", "found " + replicas + ", expected 0 or the number of replicas");
+            "replicas", "found " + replicas.get() + ", expected 0 or the number of replicas");
       }
-      if (strict && replicas == 0) {
+      if (strict && replicas.orElse(1) == 0) {
         throw new InvalidSettingException(
             "strict", "found true with replicas: 0, expected replicas: 1 or more beside it");
       }
     }
 
-    /** Commits wait for so many replicas, and for none while there is none. */
-    public Synchronous(int replicas) {
-      this(replicas, false);
+    /** Commits wait for so many replicas; unless they are strict, for none while there is none. */
+    public static Synchronous of(int replicas, boolean strict) {
+      return new Synchronous(Optional.of(replicas), strict);
     }
 
-    /** Commits wait for no replica. */
-    public static Synchronous off() {
-      return new Synchronous(0);
+    /** Commits wait for one replica if failover is automatic. */
+    public static Synchronous defaults() {
+      return new Synchronous(Optional.empty(), false);
     }
+  }
+
+  /** How many replicas each commit waits for, if the engine can let commits wait. */
+  public int synchronousReplicas() {
+    boolean byDefault = failover == FailoverPolicy.AUTOMATIC || synchronous.strict();
+    return synchronous.replicas().orElse(byDefault ? 1 : 0);
   }
 
   /** The keys of the top level of the file, which no engine may use as its id. */
@@ -666,7 +453,9 @@ public record ClusterSettings(
           "backup",
           "cluster-config",
           "cluster-config-initial",
-          "certificates");
+          "certificates",
+          "accept-loss",
+          "stale-reads");
 
   /**
    * The minimum that an embedding application needs: a cluster name, a back end and the DNS
@@ -691,7 +480,17 @@ public record ClusterSettings(
         List.of(),
         List.of("ec2cluster"),
         RejoinPolicy.BY_HAND,
-        Synchronous.off());
+        Synchronous.defaults(),
+        AgentSettings.defaults(),
+        FailoverPolicy.OFF,
+        FAILOVER_AFTER,
+        FAILOVER_LAG,
+        BackupSettings.off(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   /** Starts building the settings of a cluster in code. */
@@ -793,6 +592,8 @@ public record ClusterSettings(
         newBackup,
         clusterConfig,
         clusterConfigInitial,
-        tls);
+        tls,
+        acceptLoss,
+        staleReads);
   }
 }

@@ -131,7 +131,7 @@ public final class ClusterSettingsBuilder {
 
   /** How many replicas each commit waits for, and whether also while there is none. */
   public ClusterSettingsBuilder synchronous(int replicas, boolean strict) {
-    synchronous = new Synchronous(replicas, strict);
+    synchronous = Synchronous.of(replicas, strict);
     return this;
   }
 
@@ -207,6 +207,12 @@ public final class ClusterSettingsBuilder {
             agent.tasks()),
         failover,
         failoverAfter,
-        failoverLag);
+        failoverLag,
+        DEFAULTS.backup(),
+        DEFAULTS.clusterConfig(),
+        DEFAULTS.clusterConfigInitial(),
+        DEFAULTS.certificates(),
+        DEFAULTS.acceptLoss(),
+        DEFAULTS.staleReads());
   }
 }

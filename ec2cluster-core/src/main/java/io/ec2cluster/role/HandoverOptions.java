@@ -16,9 +16,19 @@ public record HandoverOptions(
             value =
                 "the replica waits for the offer already, with promote --await-offer: it is not called",
             defaultValue = "false")
-        boolean candidateWaits) {
+        boolean candidateWaits,
+    @Setting(
+            value =
+                "go on although something that no replica has is lost, such as unlogged tables or a replication slot",
+            defaultValue = "false")
+        boolean acceptDataLoss) {
   /** Hands over to the most advanced replica, with an offer that stands for one minute. */
   public static HandoverOptions plain() {
-    return new HandoverOptions(Optional.empty(), Duration.ofMinutes(1), false);
+    return new HandoverOptions(Optional.empty(), Duration.ofMinutes(1), false, false);
+  }
+
+  /** The same options for a handover to this replica; empty for the most advanced. */
+  public HandoverOptions withSuccessor(Optional<String> instanceId) {
+    return new HandoverOptions(instanceId, deadline, candidateWaits, acceptDataLoss);
   }
 }

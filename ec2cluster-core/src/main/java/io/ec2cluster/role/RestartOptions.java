@@ -11,4 +11,9 @@ public record RestartOptions(
     @Setting(
             value = "only servers whose settings or program wait for a restart",
             defaultValue = "false")
-        boolean pending) {}
+        boolean pending,
+    @Setting(
+            value =
+                "go on although something that the server's files lack is lost, such as Redis's CONFIG SET",
+            defaultValue = "false")
+        boolean acceptDataLoss) {}

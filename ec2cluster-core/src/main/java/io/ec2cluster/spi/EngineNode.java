@@ -231,8 +231,8 @@ public interface EngineNode {
 
   /**
    * Makes this node's engine, the primary, wait for some of these replicas at each commit. The
-   * setting {@code synchronous.replicas} says for how many; the method is called only if that is
-   * more than 0. No steps by default.
+   * settings' {@code synchronousReplicas()} says for how many; the method is called only if that is
+   * more than 0 and the engine {@link #canSynchronise}. No steps by default.
    *
    * @param instanceIds supplies the replicas that may be waited for; called when the step runs
    */
@@ -242,11 +242,38 @@ public interface EngineNode {
 
   /**
    * Whether {@link #synchronise} makes commits wait, so that a commit that was confirmed is on as
-   * many replicas. With {@code failover: automatic} the agent then keeps the list of these replicas
-   * itself. False by default.
+   * many replicas. With {@code failover: automatic} commits then wait for one replica unless the
+   * settings say otherwise, and the agent keeps the list of these replicas. False by default.
    */
   default boolean canSynchronise() {
     return false;
+  }
+
+  /**
+   * In place of {@link #synchronise} while commits are to wait for no replica. Run again and again
+   * on the primary. No steps by default.
+   *
+   * @param instanceIds supplies the members of the replica pool; called when the step runs
+   */
+  default List<Step> replicateAsynchronously(Supplier<Set<String>> instanceIds) {
+    return List.of();
+  }
+
+  /**
+   * The connected replicas that have not confirmed all that this primary has on its disk, each with
+   * the offset that it has confirmed. Synchronous commits stop waiting for a replica whose offset
+   * stands still. Empty by default, and a silent replica is then noticed only after some seconds.
+   */
+  default Map<String, Long> unconfirmedFollowers() {
+    return Map.of();
+  }
+
+  /**
+   * Why a takeover can lose a commit although it has waited for a replica, and what to do. Turning
+   * automatic failover on is then refused, unless commits wait for none. Empty by default.
+   */
+  default Optional<String> whyTakeoverLosesCommits() {
+    return Optional.empty();
   }
 
   /**

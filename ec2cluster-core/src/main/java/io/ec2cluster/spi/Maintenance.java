@@ -101,16 +101,17 @@ public interface Maintenance {
   }
 
   /**
-   * The position that a primary keeps for a reader outside the cluster, and that no replica has.
+   * The position that a primary keeps for a reader outside the cluster.
    *
    * @param name one word
-   * @param loss what a change of primary does to the reader, as a sentence that names the slot
+   * @param loss what it does to the reader if the next primary lacks the slot, as a sentence that
+   *     names the slot
    */
   record Slot(String name, String loss) {}
 
   /**
-   * The slots that would stay behind if this node handed over. A primary that has one is restarted
-   * in place. None on a replica, and by default.
+   * The slots of this primary. A handover that would leave one behind is refused, and {@code
+   * restart --all} restarts the primary in place. None on a replica, and by default.
    *
    * @throws io.ec2cluster.EnvironmentException if the server does not answer
    */
@@ -124,6 +125,14 @@ public interface Maintenance {
   }
 
   /**
+   * The names of the primary's slots that a replica says it would have after its promotion. Asks
+   * over the network. None if there is no answer, and by default.
+   */
+  default Set<String> slotCopiesOf(Member replica) {
+    return Set.of();
+  }
+
+  /**
    * Something that only one running server has, so that a handover loses it.
    *
    * @param text one line that says what is lost, and how to keep it
@@ -132,7 +141,8 @@ public interface Maintenance {
   record Loss(String text, boolean survivesRestart) {}
 
   /**
-   * What this node's server does not replicate. A handover waits for the answer. None by default.
+   * What this node's server does not replicate. A handover or restart that would lose it is
+   * refused. None by default.
    *
    * @throws io.ec2cluster.EnvironmentException if the server does not answer
    */

@@ -31,7 +31,17 @@ final class AwsSettings {
         base.remote(),
         base.remoteProgram(),
         base.rejoin(),
-        base.synchronous());
+        base.synchronous(),
+        base.agent(),
+        base.failover(),
+        base.failoverAfter(),
+        base.failoverLag(),
+        base.backup(),
+        base.clusterConfig(),
+        base.clusterConfigInitial(),
+        base.certificates(),
+        base.acceptLoss(),
+        base.staleReads());
   }
 
   static ClusterSettings.Dns dns(Optional<String> zoneId, Optional<String> zone) {

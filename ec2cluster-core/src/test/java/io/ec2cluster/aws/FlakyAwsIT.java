@@ -76,7 +76,7 @@ class FlakyAwsIT {
       run(replica, "pool leave", new PoolLeaveOptions(true));
       run(replica, "pool join", new NoSettings());
       run(replica, "pool check", new PoolCheckOptions(false));
-      run(replica, "restart", new RestartOptions(false, false));
+      run(replica, "restart", new RestartOptions(false, false, false));
       run(replica, "leave", new LeaveOptions(false, false, true, Optional.of(Duration.ZERO)));
       run(primary, "leave", new LeaveOptions(true, false, true, Optional.empty()));
 

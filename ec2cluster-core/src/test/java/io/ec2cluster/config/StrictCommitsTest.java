@@ -3,6 +3,7 @@ package io.ec2cluster.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,12 +14,21 @@ class StrictCommitsTest {
   @Test
   void strictCommitsNeedReplicasAndTheirPool() {
     assertThat(parse("replicas: 1, strict: true", POOL))
-        .isEqualTo(new ClusterSettings.Synchronous(1, true));
+        .isEqualTo(ClusterSettings.Synchronous.of(1, true));
     assertThat(parse("replicas: 1", "").strict()).isFalse();
-    assertThatThrownBy(() -> parse("strict: true", POOL))
+    assertThatThrownBy(() -> parse("replicas: 0, strict: true", POOL))
         .hasMessageContainingAll("synchronous.strict", "expected replicas: 1 or more");
     assertThatThrownBy(() -> parse("replicas: 1, strict: true", ""))
         .hasMessageContaining("without dns.replica-name");
+  }
+
+  @Test
+  void automaticFailoverMakesCommitsWaitUnlessThatIsTurnedOff() {
+    ClusterSettingsBuilder cluster = ClusterSettings.builder("maindb");
+    assertThat(cluster.build().synchronousReplicas()).isZero();
+    assertThat(cluster.failover(FailoverPolicy.OBSERVE).build().synchronousReplicas()).isZero();
+    assertThat(cluster.failover(FailoverPolicy.AUTOMATIC).build().synchronousReplicas()).isOne();
+    assertThat(cluster.synchronous(0, false).build().synchronousReplicas()).isZero();
   }
 
   private static ClusterSettings.Synchronous parse(String synchronous, String pool) {

@@ -6,8 +6,11 @@ import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
+import io.ec2cluster.config.AgentSettings;
+import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Hooks;
 import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.TemplateSyntax;
@@ -138,7 +141,17 @@ class ScriptEngineInitIT {
         List.of(),
         List.of("ec2cluster"),
         ClusterSettings.RejoinPolicy.BY_HAND,
-        ClusterSettings.Synchronous.off());
+        ClusterSettings.Synchronous.defaults(),
+        AgentSettings.defaults(),
+        ClusterSettings.FailoverPolicy.OFF,
+        Duration.ofSeconds(10),
+        new DataSize(16_000_000),
+        BackupSettings.off(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   private ScriptSettings programs(int node, String start) throws IOException {

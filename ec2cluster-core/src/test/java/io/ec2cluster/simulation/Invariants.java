@@ -30,6 +30,7 @@ final class Invariants {
   private boolean dissolves;
   private int pooled;
   private boolean published;
+  private final Set<String> primaries = new HashSet<>();
   private boolean foreignName;
 
   /**
@@ -64,6 +65,7 @@ final class Invariants {
     record.ifPresent(now -> owners.put(now.epoch(), now.owner().instanceId()));
     published = record.filter(RoleRecord::everPublished).isPresent();
     publisher = target().flatMap(world::at).map(node -> node.instanceId);
+    publisher.ifPresent(primaries::add);
     pooled = pool().size();
     pool().forEach(set -> joined.add(set.weighted().orElseThrow().setIdentifier()));
     foreignName = target().isPresent() && publisher.isEmpty();
@@ -94,7 +96,7 @@ final class Invariants {
         || batch.comment().startsWith("ec2cluster: lease release by ")) {
       givesBack(process.node);
     }
-    if (isPool(batch) && joins(batch)) {
+    if (isPool(batch) && joins(batch) && !standsIn(batch, process)) {
       SimulatedNode node = process.node.orElseThrow();
       require(
           (node.verified || process.wasMember()) && node.engine == SimulatedNode.Engine.REPLICA,
@@ -104,6 +106,19 @@ final class Invariants {
   }
 
   /** Whether a batch of the pool does more than take members out. */
+  /** Whether the last replica passes its readers to a node that has been the primary. */
+  private boolean standsIn(ChangeBatch batch, ToolRun process) {
+    String self = process.node.orElseThrow().instanceId;
+    return batch.changes().stream()
+        .filter(Change.Create.class::isInstance)
+        .map(change -> change.recordSet().weighted().orElseThrow())
+        .allMatch(
+            member ->
+                member.setIdentifier().equals(self)
+                    ? member.weight() == 0
+                    : primaries.contains(member.setIdentifier()));
+  }
+
   private static boolean joins(ChangeBatch batch) {
     return batch.changes().stream()
         .anyMatch(
@@ -215,6 +230,7 @@ final class Invariants {
       require(now.everPublished(), () -> "published, and yet never published");
       published = true;
       publisher = Optional.of(owner);
+      primaries.add(owner);
       world.find(owner).ifPresent(this::leadsOn);
     } else if (!now.everPublished()) {
       published = false;
@@ -232,8 +248,8 @@ final class Invariants {
       require(
           node.isPresent()
               && identifier.equals(node.map(one -> one.instanceId))
-              && joined.contains(identifier.get()),
-          () -> "no replica ever joined as " + member);
+              && (joined.contains(identifier.get()) || primaries.contains(identifier.get())),
+          () -> "neither a replica that has joined nor a primary: " + member);
     }
   }
 

@@ -49,6 +49,7 @@ final class NodeRun implements Runnable {
     this.order = order;
     process = new ToolRun(world, node.index, Optional.of(node));
     node.process = Optional.of(process);
+    node.takenOutOfPool |= order.operation().equals("pool leave");
     if (world.setting().life() && world.invariants().poolTarget(node).isPresent()) {
       process.beginsAsMember();
     }
@@ -103,6 +104,9 @@ final class NodeRun implements Runnable {
           node.instanceId + " meets a fault: " + result.message(), result.failure().orElseThrow());
     }
     process.ends();
+    if (order.operation().equals("pool join") && result.outcome() == Outcome.DONE) {
+      node.takenOutOfPool = false;
+    }
     node.result = kept(result.outcome());
     if (result.outcome() == Outcome.DONE && !order.isOfThePool()) {
       node.left = order.operation().equals("leave");

@@ -138,6 +138,12 @@ final class Remedy {
     if (follows) {
       return Optional.empty();
     }
+    if (node.takenOutOfPool
+        && node.verified
+        && node.engine == SimulatedNode.Engine.REPLICA
+        && node.disk.leadsTo(owner.disk)) {
+      return Optional.of(SimulatedCommand.poolJoin());
+    }
     if (node.disk.isEmpty() || node.disk.leadsTo(owner.disk)) {
       return Optional.of(init());
     }

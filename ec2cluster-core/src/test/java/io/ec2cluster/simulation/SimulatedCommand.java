@@ -57,7 +57,7 @@ record SimulatedCommand(String operation, Record options, List<SimulatedNode> fe
   }
 
   static SimulatedCommand handover(Duration deadline) {
-    return of("handover", new HandoverOptions(Optional.empty(), deadline, false));
+    return of("handover", new HandoverOptions(Optional.empty(), deadline, false, false));
   }
 
   static SimulatedCommand rejoin(boolean reclone) {

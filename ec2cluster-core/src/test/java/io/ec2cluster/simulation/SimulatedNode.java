@@ -39,6 +39,9 @@ final class SimulatedNode {
   /** It was taken out of the cluster by its own wish. */
   boolean left;
 
+  /** Whether {@code pool leave} was begun here, which only {@code pool join} takes back. */
+  boolean takenOutOfPool;
+
   /** It does what it was told, which others may have to wait for. */
   boolean ordered;
 

@@ -147,7 +147,7 @@ public final class PostgresEngine implements RoleEngine {
   public List<String> warnings(ClusterSettings cluster, Record own) {
     PostgresSettings settings = (PostgresSettings) own;
     return Stream.of(
-            Durability.warnings(settings.settings(), cluster.synchronous()),
+            Durability.warnings(settings.settings(), cluster),
             ClusterCertificate.warnings(cluster, settings),
             BuiltInPooler.warnings(cluster, settings))
         .flatMap(List::stream)

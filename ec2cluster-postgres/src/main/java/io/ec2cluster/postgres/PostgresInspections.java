@@ -151,7 +151,7 @@ final class PostgresInspections {
     }
     Map<String, String> inFiles = new HashMap<>(here.config().userValues());
     inFiles.putAll(here.settings().settings());
-    found.addAll(Durability.weakening(inFiles, context.settings().synchronous()));
+    found.addAll(Durability.weakening(inFiles, context.settings()));
     return found.isEmpty()
         ? Finding.ok("none puts commits or failover at risk")
         : Finding.warning(String.join("; ", found), "correct them, then run 'ec2cluster reload'");

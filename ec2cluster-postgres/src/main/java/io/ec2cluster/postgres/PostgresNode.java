@@ -21,12 +21,15 @@ import io.ec2cluster.postgres.internal.health.LocalChecks;
 import io.ec2cluster.postgres.internal.migration.AgentOrders;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
+import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
+import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.ServerProbe;
+import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.WriteCheck;
 import io.ec2cluster.postgres.internal.server.ClientCommand;
@@ -227,6 +230,7 @@ final class PostgresNode implements EngineNode {
     if (!inUse.keepsWorking()) {
       new HbaBlock(server.get()).require();
       BuiltInPooler.require(server.get());
+      new SynchronizedSlots(server.get()).require();
     }
     if (inUse.isFirstTrial()) {
       SettingsValidator.requireOfNewNode(server.get());
@@ -377,17 +381,29 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> detach(Supplier<Assignment> assignment) {
-    return server.get().context().settings().synchronous().replicas() == 0
+    return server.get().context().settings().synchronousReplicas() == 0
         ? List.of()
         : List.of(new DetachReplica(server.get(), assignment).release(DETACH_TIMEOUT));
   }
 
   @Override
   public List<Step> synchronise(Supplier<Set<String>> instanceIds) {
-    return List.of(
-        new SynchronousStandbys(
-                server.get(), instanceIds, server.get().context().settings().synchronous())
-            .step());
+    return List.of(new SynchronousStandbys(server.get(), instanceIds).step());
+  }
+
+  @Override
+  public List<Step> replicateAsynchronously(Supplier<Set<String>> instanceIds) {
+    return new AsynchronousStandbys(server.get(), instanceIds).steps();
+  }
+
+  @Override
+  public Map<String, Long> unconfirmedFollowers() {
+    return Interruptible.ask(() -> new ConnectedReplicas(server.get()).unconfirmed());
+  }
+
+  @Override
+  public Optional<String> whyTakeoverLosesCommits() {
+    return Durability.gapOf(server.get().layout().version());
   }
 
   @Override

@@ -338,6 +338,7 @@ public final class PostgresSettingsBuilder {
         password,
         pooler,
         poolerPort,
-        poolerSize);
+        poolerSize,
+        false);
   }
 }

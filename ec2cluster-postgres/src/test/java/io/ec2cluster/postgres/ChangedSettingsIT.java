@@ -42,7 +42,7 @@ class ChangedSettingsIT {
   private final TestCluster cluster = new TestCluster();
   private final Node first = cluster.node(11);
   private final Node second = cluster.node(12);
-  private Synchronous synchronous = Synchronous.off();
+  private Synchronous synchronous = Synchronous.defaults();
 
   @AfterEach
   void stopServers() {
@@ -256,7 +256,7 @@ class ChangedSettingsIT {
 
   @Test
   void whatVoidsSynchronousIsNamedAndSynchronousCanBeTakenBack() {
-    synchronous = new Synchronous(1, true);
+    synchronous = Synchronous.of(1, true);
     Node sound = with(first, "fsync", "on", "synchronous_standby_names", "");
     init(sound, 0);
     assertThat(status(sound)).containsOnlyOnce("notice").contains("[replica-unused]");
@@ -280,12 +280,12 @@ class ChangedSettingsIT {
 
     reload(sound, 0);
     assertThat(cluster.sql(first, "SHOW synchronous_standby_names")).contains("no-replica");
-    synchronous = new Synchronous(1);
+    synchronous = Synchronous.of(1, false);
     reload(first, 0);
     assertThat(cluster.sql(first, "SHOW synchronous_standby_names")).isEmpty();
-    synchronous = new Synchronous(1, true);
+    synchronous = Synchronous.of(1, true);
     reload(first, 0);
-    synchronous = Synchronous.off();
+    synchronous = Synchronous.defaults();
     assertThat(status(first)).contains("than its file has: synchronous");
     reload(first, 0);
     assertThat(cluster.sql(first, "SHOW synchronous_standby_names")).isEmpty();
@@ -354,7 +354,7 @@ class ChangedSettingsIT {
                 .zone("example.com")
                 .primaryName("primary.maindb.example.com")
                 .replicaName("replica.maindb.example.com")
-                .synchronous(synchronous.replicas(), synchronous.strict())
+                .synchronous(synchronous.replicas().orElse(0), synchronous.strict())
                 .build())
         .engineSettings(PostgresEngine.ID, node.settings())
         .metadata(

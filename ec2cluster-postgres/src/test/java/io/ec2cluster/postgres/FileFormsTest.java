@@ -15,7 +15,6 @@ import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,14 +139,6 @@ class FileFormsTest {
     assertThat(HbaFile.lines("r", List.of("10.0.0.0/8"), "md5", true))
         .hasSize(2)
         .allMatch(line -> line.startsWith("hostssl "));
-  }
-
-  @Test
-  void listOfSynchronizedSlotsNeverNamesTheNodesOwn() {
-    assertThat(SynchronizedSlots.without("i_1", "i_1, \"i_2\",i_3")).contains("i_2, i_3");
-    assertThat(SynchronizedSlots.without("i_1", "i_1")).contains("");
-    assertThat(SynchronizedSlots.without("i_1", "i_2")).isEmpty();
-    assertThat(SynchronizedSlots.without("i_1", "")).isEmpty();
   }
 
   @Test

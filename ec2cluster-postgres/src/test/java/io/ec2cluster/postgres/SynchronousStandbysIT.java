@@ -31,6 +31,7 @@ class SynchronousStandbysIT {
 
   @Test
   void effectiveServerSettingCountsAndCannotBeOverridden() {
+    cluster.configure(Synchronous.of(1, false));
     assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
     synchronise();
     assertThat(shown()).isEqualTo(NAMES);
@@ -63,9 +64,7 @@ class SynchronousStandbysIT {
             primary.settings(),
             Machine.current());
     RunResult result =
-        cluster.run(
-            List.of(
-                new SynchronousStandbys(server, () -> Set.of("i-12"), new Synchronous(1)).step()));
+        cluster.run(List.of(new SynchronousStandbys(server, () -> Set.of("i-12")).step()));
     assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.DONE);
     return result;
   }

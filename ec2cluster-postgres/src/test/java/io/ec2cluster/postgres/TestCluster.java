@@ -6,7 +6,10 @@ import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.AgentSettings;
+import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Hooks;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.ScheduleForm;
@@ -75,7 +78,7 @@ public final class TestCluster implements AutoCloseable {
   private final int port;
 
   private final TemplateSyntax syntax;
-  private ClusterSettings.Synchronous synchronous = ClusterSettings.Synchronous.off();
+  private ClusterSettings.Synchronous synchronous = ClusterSettings.Synchronous.defaults();
 
   public TestCluster() {
     this(TemplateSyntax.MUSTACHE);
@@ -614,7 +617,17 @@ public final class TestCluster implements AutoCloseable {
         List.of(),
         List.of("ec2cluster"),
         ClusterSettings.RejoinPolicy.BY_HAND,
-        synchronous);
+        synchronous,
+        AgentSettings.defaults(),
+        ClusterSettings.FailoverPolicy.OFF,
+        Duration.ofSeconds(10),
+        new DataSize(16_000_000),
+        BackupSettings.off(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   /** Servers of another user must be able to enter it, unlike JUnit's temporary directories. */

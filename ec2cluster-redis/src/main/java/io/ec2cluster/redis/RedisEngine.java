@@ -109,7 +109,7 @@ public final class RedisEngine implements RoleEngine {
     RedisSettings settings = (RedisSettings) own;
     return Streams.concat(
             WriteSafety.warnings(settings).stream(),
-            cluster.synchronous().replicas() > 0
+            cluster.synchronous().replicas().orElse(0) > 0
                 ? Stream.of(
                     "synchronous.replicas has no effect: Redis confirms writes before a replica has them, so a takeover can lose some. Remove it, and let clients use WAIT")
                 : Stream.<String>empty(),

@@ -239,19 +239,6 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
-  public List<Step> synchronise(Supplier<Set<String>> instanceIds) {
-    return List.of(
-        Step.named("say that no commit waits")
-            .description("Redis replicates asynchronously: synchronous.replicas has no effect")
-            .action(
-                step ->
-                    step.note(
-                        "synchronous.replicas has no effect: Redis acknowledges before its replicas"
-                            + " have a write. redis.replicas-expected lets a primary without"
-                            + " replicas refuse writes")));
-  }
-
-  @Override
   public List<String> client() {
     return new ClientCommand(server.get()).arguments();
   }

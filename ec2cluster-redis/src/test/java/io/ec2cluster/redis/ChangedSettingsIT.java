@@ -154,7 +154,7 @@ class ChangedSettingsIT {
     assertThat(maintenance(with(node, Map.of("maxmemory-policy", "allkeys-lru"))).losses())
         .isEmpty();
 
-    assertThat(cluster.run(node, "restart", new RestartOptions(false, false)).notes())
+    assertThat(cluster.run(node, "restart", new RestartOptions(false, false, false)).notes())
         .anyMatch(note -> note.contains("{maxmemory-policy: \"allkeys-lru\"}"));
 
     assertThat(maintenance(node).losses()).isEmpty();

@@ -7,8 +7,10 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Hooks;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.config.PasswordReference;
@@ -295,13 +297,17 @@ public final class RedisTestCluster implements AutoCloseable {
 
   Report offer(Node from, Node to) {
     return run(
-        from, "handover", new HandoverOptions(Optional.of(to.id()), Duration.ofSeconds(40), true));
+        from,
+        "handover",
+        new HandoverOptions(Optional.of(to.id()), Duration.ofSeconds(40), true, false));
   }
 
   /** Hands over to a candidate that does not come. */
   Report handoverToNobody(Node from, Node to) {
     return run(
-        from, "handover", new HandoverOptions(Optional.of(to.id()), Duration.ofSeconds(2), true));
+        from,
+        "handover",
+        new HandoverOptions(Optional.of(to.id()), Duration.ofSeconds(2), true, false));
   }
 
   public Report run(Node node, String operation, Record options) {
@@ -645,7 +651,17 @@ public final class RedisTestCluster implements AutoCloseable {
         List.of(),
         List.of("ec2cluster"),
         ClusterSettings.RejoinPolicy.BY_HAND,
-        ClusterSettings.Synchronous.off());
+        ClusterSettings.Synchronous.defaults(),
+        AgentSettings.defaults(),
+        ClusterSettings.FailoverPolicy.OFF,
+        Duration.ofSeconds(10),
+        new DataSize(16_000_000),
+        BackupSettings.off(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   /** Servers of another user must be able to enter it, unlike JUnit's temporary directories. */

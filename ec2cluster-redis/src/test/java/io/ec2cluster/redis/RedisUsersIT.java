@@ -100,7 +100,7 @@ class RedisUsersIT {
 
     assertThat(cluster.run(node, "reload", new NoSettings()).notes().toString())
         .doesNotContain("can still log in");
-    assertThat(cluster.run(node, "restart", new RestartOptions(false, false)).notes().toString())
+    assertThat(cluster.run(node, "restart", new RestartOptions(false, false, true)).notes().toString())
         .contains("loses these users of ACL SETUSER: reports. ");
   }
 
@@ -108,7 +108,7 @@ class RedisUsersIT {
   @Tag("full")
   void onlyARefusedListOfUsersIsPassedOver() throws IOException {
     Node node = cluster.node(11);
-    RestartOptions restart = new RestartOptions(false, false);
+    RestartOptions restart = new RestartOptions(false, false, false);
     String renamed = "rename-command ACL hidden\n";
     configure(node, renamed);
     cluster.start(node);

@@ -33,7 +33,7 @@ class ForeignSlotsIT {
       "SELECT count(*) FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE data LIKE 'table public.orders:%'";
 
   @Test
-  void aRestartKeepsThemAndAHandoverNamesThem() throws IOException {
+  void aRestartKeepsThemAndAHandoverLosesThemOnlyIfThatIsAccepted() throws IOException {
     try (PostgresNodes nodes = withStore()) {
       String next =
           Files.writeString(nodes.folder().resolve("next.yaml"), SHARED.formatted("4kB"))
@@ -54,13 +54,17 @@ class ForeignSlotsIT {
       nodes.run(second, "config", "apply", next).expect(0);
 
       assertThat(nodes.sql(first, "SHOW track_activity_query_size")).isEqualTo("4kB");
-      assertThat(nodes.run(first, "handover", "--dry-run").expect(0).output())
-          .contains("slot feed stays", "slot barman stays");
+      assertThat(nodes.run(first, "handover").expect(3).toString())
+          .contains("slot feed stays", "slot barman stays", "'accept-loss: [slots]'");
       assertThat(nodes.sql(first, UNREAD)).isEqualTo("100");
 
       nodes.awaitSuccess(second, "failover");
       nodes.sql(first, "CREATE UNLOGGED TABLE newer_than_any_report AS SELECT 7");
-      assertThat(nodes.run(second, "handover").expect(0).output())
+      assertThat(nodes.run(second, "handover").expect(3).toString())
+          .contains(": barman, feed", "empties the unlogged tables", "--accept-data-loss");
+      assertThat(nodes.sql(first, "TABLE newer_than_any_report")).isEqualTo("7");
+
+      assertThat(nodes.run(second, "handover", "--accept-data-loss").expect(0).output())
           .contains(": barman, feed", "empties the unlogged tables");
 
       assertThat(nodes.run(second, "status").output())
@@ -88,9 +92,15 @@ class ForeignSlotsIT {
       assertThat(nodes.sql(first, "SHOW track_activity_query_size")).isEqualTo("4kB");
       assertThat(nodes.sql(first, "TABLE carts")).isEqualTo("7");
       for (Node node : List.of(first, second)) {
-        assertThat(nodes.run(node, "handover", "--dry-run").expect(0).output())
+        assertThat(nodes.run(node, "handover", "--dry-run").expect(3).toString())
             .contains("empties the unlogged tables in the database 'postgres'");
       }
+
+      Files.writeString(next, SHARED.formatted("4kB") + "accept-loss: [unreplicated]\n");
+      nodes.run(second, "config", "apply", next.toString()).expect(0);
+      nodes.awaitSuccess(second, "handover");
+
+      assertThat(nodes.isPrimary(second)).isTrue();
     }
   }
 

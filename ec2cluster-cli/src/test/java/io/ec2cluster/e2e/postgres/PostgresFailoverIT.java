@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code failover: automatic} with real servers: nobody runs a command once the agents run. {@code
@@ -61,9 +62,9 @@ class PostgresFailoverIT {
   }
 
   /** The role record is read as seldom as on AWS. */
-  private void useSynchronousReplicas() throws IOException {
+  private void readTheRecordSeldom() throws IOException {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\", record-every: 30s}".formatted(agentPort);
-    use(BackEnd.local().with("", "failover: automatic\nsynchronous: {replicas: 1}\n" + agent));
+    use(BackEnd.local().with("", "failover: automatic\n" + agent));
   }
 
   private void swap() {
@@ -92,7 +93,7 @@ class PostgresFailoverIT {
 
   @Test
   void confirmedCommitsSurviveTheirPrimary() throws IOException {
-    useSynchronousReplicas();
+    readTheRecordSeldom();
     Node third = nodes.node(13);
     List<Node> others = new ArrayList<>(List.of(second, third));
     nodes.init(first).expect(0);
@@ -118,13 +119,63 @@ class PostgresFailoverIT {
     }
   }
 
+  /** The stream stays open, and the replica's agent and server go on answering. */
+  @Test
+  void commitsGoOnWithoutASilentReplicaWhichThenMayNotTakeOver() throws Exception {
+    startCluster();
+    awaitSynchronous(first, List.of(second));
+    String receiver = nodes.sql(second, "SELECT pid FROM pg_stat_wal_receiver");
+
+    signal("-STOP", receiver);
+    try {
+      nodes.sql(first, "CREATE TABLE alone AS SELECT 1");
+
+      assertThat(nodes.sql(first, "SELECT state || ' ' || sync_state FROM pg_stat_replication"))
+          .as("the primary has not given the stream up yet")
+          .isEqualTo("streaming async");
+      assertThat(nodes.run(first, "failover").expect(10).toString()).contains("nobody");
+    } finally {
+      signal("-CONT", receiver);
+    }
+    awaitSynchronous(first, List.of(second));
+  }
+
+  private static void signal(String name, String pid) throws IOException, InterruptedException {
+    assertThat(new ProcessBuilder("sh", "-c", "kill $0 $1", name, pid).start().waitFor()).isZero();
+  }
+
+  @Test
+  void postgres11IsGivenFailoverOnlyWithAsynchronousCommits(
+      @TempDir(factory = PostgresMatrixIT.SharedFolder.class) Path programs) throws IOException {
+    String bin = "bin-directory: " + PackagedPostgres.OLDEST.bin(programs).orElseThrow();
+    use(BackEnd.local().failingOver(agentPort).with(bin, ""));
+    Path file = first.folder().resolve("config.yaml");
+    String automatic = Files.readString(file);
+    String refusal = "add 'synchronous: {replicas: 0}'";
+
+    assertThat(nodes.init(first).expect(2).toString()).contains("Postgres 11", refusal);
+    assertThat(first.data().resolve("PG_VERSION")).doesNotExist();
+
+    Files.writeString(file, automatic.replace("failover: automatic", "failover: off"));
+    nodes.init(first).expect(0);
+    Files.writeString(file, automatic);
+    assertThat(nodes.run(first, "reload").expect(2).toString()).contains(refusal);
+    assertThat(nodes.run(first, "agent").expect(2).toString()).contains(refusal);
+
+    nodes.stop(first);
+    nodes.init(first).expect(0);
+
+    Files.writeString(file, automatic + "\nsynchronous: {replicas: 0}\n");
+    nodes.run(first, "reload").expect(0);
+  }
+
   /** A frozen machine closes no connection, and a hook may write. */
   @Test
   @Tag("full")
   @Timeout(300)
   void replicasConfirmNothingForAFrozenPrimaryAndCommitsOfItsUnpublishedSuccessor()
       throws Exception {
-    useSynchronousReplicas();
+    readTheRecordSeldom();
     List<Node> others = List.of(second, nodes.node(13));
     nodes.init(first).expect(0);
     startAgent(first);
@@ -167,7 +218,7 @@ class PostgresFailoverIT {
   @Test
   @Tag("full")
   void aReplicaStreamsAgainIfNobodyHasTakenOver() throws IOException {
-    useSynchronousReplicas();
+    readTheRecordSeldom();
     Node third = nodes.node(13);
     for (Node node : List.of(first, second, third)) {
       nodes.init(node).expect(0);
@@ -188,7 +239,7 @@ class PostgresFailoverIT {
   @Test
   @Tag("full")
   void agentsCarryOutHandoversAndArmFailoverAgain() throws IOException {
-    useSynchronousReplicas();
+    readTheRecordSeldom();
     startCluster();
     for (int round = 0; round < ROUNDS; round++) {
       Writers writers = new Writers(nodes, List.of(first, second));
@@ -320,6 +371,7 @@ class PostgresFailoverIT {
     TimeUnit.NANOSECONDS.sleep(over - System.nanoTime());
     assertThat(nodes.zone()).contains("\"owner=i-11\"").doesNotContain("\"token=");
     assertThat(nodes.isPrimary(first)).isTrue();
+    nodes.awaitSql(first, "SELECT current_setting('synchronous_standby_names') = ''", "t");
   }
 
   private void die(Node node) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 class UpgradeUnderWritesIT {
   private static final Path EARLIER = Path.of(System.getProperty("ec2cluster.test.earlier", ""));
-  private static final String LATEST = "15f93a47";
+  private static final String LATEST = "73d5c06a";
   private static final String LAST_WITH_FORMAT_1 = "e12adad7";
   private static final int OK = 200;
 
@@ -41,7 +41,7 @@ class UpgradeUnderWritesIT {
   private final Map<Node, ToolRun> agents = new HashMap<>();
 
   @ParameterizedTest
-  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true", "15f93a47, true"})
+  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true", "73d5c06a, true"})
   void writesGoOnAndAReplicaTakesOverOnceAllNodesAreArmed(String version, boolean armed)
       throws Exception {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\"}".formatted(agentPort);
@@ -81,12 +81,18 @@ class UpgradeUnderWritesIT {
           moveToTheTable(nodes, first, second);
         }
         assertThat(nodes.server(first.data())).as("never restarted").isPresent().isEqualTo(server);
+        nodes.awaitSql(first, "SHOW synchronous_standby_names", "ANY 1 (\"i-12\")");
+        assertThat(nodes.awaitSuccess(second, "failover").toString())
+            .contains("no confirmed commit would be lost");
 
         nodes.die(first, Optional.ofNullable(agents.get(first)).orElseThrow());
 
         writers.finish();
       }
-      writers.assertOnePrimary().print("after an upgrade under writes", second);
+      writers
+          .assertOnePrimary()
+          .assertNothingLost(second)
+          .print("after an upgrade under writes", second);
       agents.put(first, nodes.start(first, "agent"));
       new AgentHttpClient(first.address(), agentPort).await("/replica", OK);
       nodes.assertReplicates(second, List.of(first));

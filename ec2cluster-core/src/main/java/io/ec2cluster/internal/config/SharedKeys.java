@@ -26,6 +26,8 @@ public final class SharedKeys {
           SharedKey.of("failover-lag"),
           SharedKey.of("synchronous", "replicas"),
           SharedKey.of("synchronous", "strict"),
+          SharedKey.of("accept-loss"),
+          SharedKey.of("stale-reads"),
           SharedKey.of("backup", "every"),
           SharedKey.of("backup", "at"),
           SharedKey.of("backup", "keep"),

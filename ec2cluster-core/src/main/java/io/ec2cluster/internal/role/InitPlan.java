@@ -14,6 +14,7 @@ import io.ec2cluster.internal.role.admission.PrimaryAdmission.Option;
 import io.ec2cluster.internal.role.admission.StartChecks;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.BaseCopyLock;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.DataEpoch;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.ReaderPool;
@@ -108,6 +109,9 @@ final class InitPlan {
     new BootstrapGuard(context, candidate).require(view, verdict);
     if (verdict instanceof Verdict.Refuse refuse) {
       throw new RefusedException(refuse.reason());
+    }
+    if (view.record().filter(RoleRecord::everPublished).isEmpty()) {
+      new CommitPolicy(context, node).requireToFound();
     }
     Plan.Builder plan = Plan.builder();
     if (context.settings().certificates().isPresent()) {

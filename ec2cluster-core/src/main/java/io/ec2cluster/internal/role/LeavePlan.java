@@ -11,6 +11,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.EnginePresence;
+import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -271,6 +272,7 @@ final class LeavePlan {
         .action(
             step -> {
               new StoredRoleState(context).clear();
+              new ManualPoolExclusion(context).end();
               context.cloud().leave(context.cluster());
               warnOfUnits(step);
             });

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StrandedClients;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
@@ -23,6 +24,7 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +79,7 @@ final class PoolOperations {
         .step(pool.leaving(view, allowEmpty))
         .step(
             Step.named("stay out of the replica pool")
-                .description("Keep the pool check from bringing this node back")
+                .description("Keep the pool check and the next boot from bringing this node back")
                 .check(step -> absence.isByHand() ? Check.State.DONE : Check.State.NEEDED)
                 .action(step -> absence.begin()))
         .build();
@@ -95,17 +97,13 @@ final class PoolOperations {
     Plan.Builder plan = Plan.builder();
     boolean changes = false;
     if (member && unfit.isPresent()) {
-      plan.step(leavingBecause(unfit.get(), view, allowEmpty));
+      plan.step(leavingBecause(unfit.get(), record, view, allowEmpty));
       changes = true;
     } else if (unfit.isPresent()) {
       plan.step(
           FollowSteps.noteStep("out of the replica pool " + pool.name() + ": " + unfit.get()));
     } else if (!member && absence.isByHand()) {
-      plan.step(
-          FollowSteps.noteStep(
-              "out of the replica pool "
-                  + pool.name()
-                  + ", taken out by hand: 'ec2cluster pool join' brings it back"));
+      plan.step(FollowSteps.noteStep(ManualPoolExclusion.staysOutOf(pool.name())));
     } else if (!pool.isJoined(view)) {
       plan.step(pool.joining());
       changes = true;
@@ -128,8 +126,8 @@ final class PoolOperations {
   /** On the primary: updates which replicas commits wait for, after changes in the pool. */
   private void synchronise(Plan.Builder plan, RoleRecord record) {
     boolean primary = RolePhase.isPublished(record) && record.isOwnedBy(self);
-    if (primary && RoleSteps.isSynchronisedHere(context, node)) {
-      plan.steps(node.synchronise(() -> pool.ids(pool.members())));
+    if (primary) {
+      plan.steps(RoleSteps.synchronising(context, node, () -> pool.ids(pool.members())));
     }
   }
 
@@ -214,19 +212,37 @@ final class PoolOperations {
         .action(joining.action());
   }
 
-  private Step leavingBecause(String why, ReaderPool.View view, boolean allowEmpty) {
+  private Step leavingBecause(
+      String why, RoleRecord record, ReaderPool.View view, boolean allowEmpty) {
     return Step.named("leave the replica pool")
         .description("Take " + self + " out of " + pool.name() + ": " + why)
         .action(
             step -> {
               switch (pool.leave(view, allowEmpty)) {
                 case LEAVES, ABSENT -> step.note("out of the replica pool: " + why);
-                case LAST ->
-                    step.notDone(
-                        "goes on serving readers until a healthy replica is in the pool, although "
-                            + why);
+                case LAST -> stayAsLast(why, record, view, step);
               }
             });
+  }
+
+  /**
+   * Old data is better than none, so the last member keeps its readers while there is no primary.
+   */
+  private void stayAsLast(String why, RoleRecord record, ReaderPool.View view, StepContext step)
+      throws InterruptedException {
+    if (context.settings().staleReads() || !isServedByAnother(record)) {
+      step.notDone(
+          "goes on serving readers until a healthy replica is in the pool, although " + why);
+      return;
+    }
+    pool.passReadersTo(Members.of(record.owner()), view);
+    step.note("the primary serves the readers: " + why);
+  }
+
+  private boolean isServedByAnother(RoleRecord record) {
+    return RolePhase.isPublished(record)
+        && !record.isOwnedBy(self)
+        && node.standingOf(Members.of(record.owner())).isPrimary();
   }
 
   private Step returning() {

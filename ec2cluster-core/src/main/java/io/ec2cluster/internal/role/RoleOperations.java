@@ -137,14 +137,16 @@ public final class RoleOperations {
               @Override
               public Optional<Plan> elsewhere(OperationContext context, RestartOptions options) {
                 return options.all()
-                    ? Optional.of(RollingRestart.ofAll(context, engine, options.pending()).plan())
+                    ? Optional.of(RollingRestart.ofAll(context, engine, options).plan())
                     : Optional.empty();
               }
 
               @Override
               public Plan here(OperationContext context, RestartOptions options) {
                 return Interruptible.ask(
-                    () -> new NodeRestart(context, engine).restart(options.pending()));
+                    () ->
+                        new NodeRestart(context, engine)
+                            .restart(options.pending(), options.acceptDataLoss()));
               }
             }),
         byHand(

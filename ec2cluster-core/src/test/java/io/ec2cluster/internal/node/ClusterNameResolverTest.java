@@ -113,6 +113,16 @@ class ClusterNameResolverTest {
         settings.remote(),
         settings.remoteProgram(),
         settings.rejoin(),
-        settings.synchronous());
+        settings.synchronous(),
+        settings.agent(),
+        settings.failover(),
+        settings.failoverAfter(),
+        settings.failoverLag(),
+        settings.backup(),
+        settings.clusterConfig(),
+        settings.clusterConfigInitial(),
+        settings.certificates(),
+        settings.acceptLoss(),
+        settings.staleReads());
   }
 }

@@ -446,7 +446,9 @@ class HandoverTest {
   void onAReplicaWithoutAWayToThePrimaryBothCommandsAreSaid() {
     Report report =
         cluster.run(
-            2, "handover", new HandoverOptions(Optional.empty(), Duration.ofMinutes(1), false));
+            2,
+            "handover",
+            new HandoverOptions(Optional.empty(), Duration.ofMinutes(1), false, false));
 
     assertThat(report.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(report.message())
@@ -458,7 +460,8 @@ class HandoverTest {
 
   @Test
   void onTheCandidateAHandoverGoesOnWhereARunThatCalledThePrimaryDied() {
-    HandoverOptions toMe = new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false);
+    HandoverOptions toMe =
+        new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false, false);
     cluster.offer(1, "i-2", "1:100");
     cluster.engine(2).beforePromote =
         () -> {
@@ -638,7 +641,7 @@ class HandoverTest {
         cluster.run(
             1,
             "handover",
-            new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false),
+            new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false, false),
             true);
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
@@ -725,7 +728,7 @@ class HandoverTest {
   }
 
   private Report handover(Optional<String> to) {
-    return cluster.run(1, "handover", new HandoverOptions(to, Duration.ofMinutes(1), false));
+    return cluster.run(1, "handover", new HandoverOptions(to, Duration.ofMinutes(1), false, false));
   }
 
   /** A replica answers the primary that asks, a second after it began. */

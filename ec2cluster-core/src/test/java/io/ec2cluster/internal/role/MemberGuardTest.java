@@ -49,7 +49,7 @@ class MemberGuardTest {
               "promote",
               new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty())),
           Map.entry("rejoin", new RejoinOptions(true, true)),
-          Map.entry("restart", new RestartOptions(false, false)),
+          Map.entry("restart", new RestartOptions(false, false, false)),
           Map.entry("reload", new NoSettings()),
           Map.entry("pool join", new NoSettings()),
           Map.entry("pool leave", new PoolLeaveOptions(true)),
@@ -123,7 +123,9 @@ class MemberGuardTest {
 
     Report report =
         nodes.run(
-            3, "handover", new HandoverOptions(Optional.of("i-1"), Duration.ofMinutes(1), false));
+            3,
+            "handover",
+            new HandoverOptions(Optional.of("i-1"), Duration.ofMinutes(1), false, false));
 
     assertThat(report.message()).contains("Run there");
     assertThat(nodes.engine(3).acts).isEmpty();

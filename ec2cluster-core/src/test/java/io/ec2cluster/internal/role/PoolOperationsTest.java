@@ -12,6 +12,8 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
@@ -174,7 +176,7 @@ class PoolOperationsTest {
   }
 
   @Test
-  void thePoolsLastFitMemberStaysHoweverUnfitUnlessTheEmptyPoolIsAllowed()
+  void withoutAPrimaryTheLastMemberStaysHoweverUnfitUnlessTheEmptyPoolIsAllowed()
       throws InterruptedException {
     second.engine.unfit = Optional.of("20 MiB behind");
     second.engine.answers.put("i-3", Standing.silent("no answer"));
@@ -327,17 +329,45 @@ class PoolOperationsTest {
   }
 
   @Test
-  void aLaterInitEndsADepartureByHand() throws InterruptedException {
+  void theInitOfABootKeepsADepartureByHand() throws InterruptedException {
     second.run("pool leave", new PoolLeaveOptions(false));
+
     second.init();
     check(second);
-    second.engine.unfit = Optional.of("20 MiB behind");
-    check(second);
-    second.engine.unfit = Optional.empty();
+    assertThat(second.pool()).containsExactly("i-3");
 
-    check(second);
-
+    second.run("pool join", new NoSettings());
     assertThat(second.pool()).containsExactly("i-2", "i-3");
+  }
+
+  @Test
+  void thePrimaryServesTheReadersOfALastReplicaUntilThatHasCaughtUp() throws InterruptedException {
+    third.run("pool leave", new PoolLeaveOptions(false));
+    second.engine.unfit = Optional.of("20 MiB behind");
+    second.engine.answers.put("i-1", Standings.primaryAt(100));
+    first.engine.answers.put("i-2", Standings.replicaAt(50));
+
+    assertThat(check(second).notes()).contains("the primary serves the readers: 20 MiB behind");
+    int batches = zone.batches();
+    check(first);
+    check(second);
+
+    assertThat(serving()).containsExactly("i-1");
+    assertThat(second.pool()).as("it may still take over").contains("i-2");
+    assertThat(zone.batches()).isEqualTo(batches);
+
+    second.engine.unfit = Optional.empty();
+    check(second);
+    check(first);
+    assertThat(serving()).containsExactly("i-2");
+  }
+
+  /** The members to which DNS sends readers. */
+  private List<String> serving() {
+    return RoleSteps.pool(first.context()).members().stream()
+        .filter(set -> set.weighted().orElseThrow().weight() > 0)
+        .map(set -> set.key().setIdentifier())
+        .toList();
   }
 
   @Test

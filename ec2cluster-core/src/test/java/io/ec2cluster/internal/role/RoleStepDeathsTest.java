@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class RoleStepDeathsTest {
   private static final HandoverOptions TO_SECOND =
-      new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false);
+      new HandoverOptions(Optional.of("i-2"), Duration.ofMinutes(1), false, false);
 
   private final Path state;
 

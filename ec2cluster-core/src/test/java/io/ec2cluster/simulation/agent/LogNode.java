@@ -6,10 +6,12 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** An engine like Postgres: a crash loses nothing, and each promotion begins a timeline. */
 final class LogNode extends ModelNode {
@@ -63,6 +65,15 @@ final class LogNode extends ModelNode {
             "name the synchronous replicas",
             () -> server.awaited.equals(instanceIds.get()),
             step -> server.awaited = ImmutableSet.copyOf(instanceIds.get())));
+  }
+
+  @Override
+  public Map<String, Long> unconfirmedFollowers() {
+    return server
+        .followers()
+        .filter(replica -> replica.data().lacks(server.data()) > 0)
+        .collect(
+            Collectors.toMap(replica -> replica.host.id, replica -> positionOf(replica).offset()));
   }
 
   @Override

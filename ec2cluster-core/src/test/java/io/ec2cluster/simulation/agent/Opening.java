@@ -38,12 +38,12 @@ enum Opening {
           primary
               .command(
                   "handover",
-                  new HandoverOptions(Optional.of(replica.id), Duration.ofMinutes(1), false))
+                  new HandoverOptions(Optional.of(replica.id), Duration.ofMinutes(1), false, false))
               .succeeds();
       case RESTART -> restartSlowly(primary);
       case REPLICA_RESTART -> restartSlowly(replica);
       case ROLLING_RESTART ->
-          replica.command("restart", new RestartOptions(true, false)).succeeds();
+          replica.command("restart", new RestartOptions(true, false, false)).succeeds();
       case PROMOTE -> {
         cluster.servers().forEach(Server::replicate);
         yield strike(Harm.TERMINATE, primary)
@@ -54,7 +54,7 @@ enum Opening {
 
   private static boolean restartSlowly(Host host) {
     host.slowStart.begin(Duration.ofSeconds(15));
-    return host.command("restart", new RestartOptions(false, false)).succeeds();
+    return host.command("restart", new RestartOptions(false, false, false)).succeeds();
   }
 
   private static boolean strike(Harm harm, Host host) {

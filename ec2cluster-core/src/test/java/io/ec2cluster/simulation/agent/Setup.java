@@ -56,9 +56,11 @@ record Setup(Storage storage, int nodes, int format, boolean restarts) {
         failover: automatic
         failover-lag: %dMiB
         rejoin: automatic
-        synchronous: {replicas: %d, strict: %s}
+        synchronous: {%s}
         """
-            .formatted(LAG, isSynchronous() ? 1 : 0, storage == Storage.STRICT);
+            .formatted(
+                LAG,
+                storage == Storage.LOG ? "replicas: 0" : "strict: " + (storage == Storage.STRICT));
     return Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()))
         .cluster();
   }

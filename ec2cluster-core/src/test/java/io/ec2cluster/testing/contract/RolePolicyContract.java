@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
+import io.ec2cluster.config.AgentSettings;
+import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Hooks;
 import io.ec2cluster.config.ScheduleForm;
 import io.ec2cluster.config.TemplateSyntax;
@@ -203,7 +206,17 @@ public abstract class RolePolicyContract {
         List.of(),
         List.of("ec2cluster"),
         ClusterSettings.RejoinPolicy.BY_HAND,
-        ClusterSettings.Synchronous.off());
+        ClusterSettings.Synchronous.defaults(),
+        AgentSettings.defaults(),
+        ClusterSettings.FailoverPolicy.OFF,
+        Duration.ofSeconds(10),
+        new DataSize(16_000_000),
+        BackupSettings.off(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   private static void done(Report report) {
@@ -236,7 +249,8 @@ public abstract class RolePolicyContract {
         run(
             1,
             "handover",
-            new HandoverOptions(Optional.of(instances.get(1)), Duration.ofSeconds(30), true)));
+            new HandoverOptions(
+                Optional.of(instances.get(1)), Duration.ofSeconds(30), true, false)));
     done(candidate.join());
   }
 

@@ -17,8 +17,8 @@ import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.role.RoleRecord;
@@ -112,12 +112,11 @@ public final class NodeActions {
     tasks.runDue();
     OperationContext context = engine.context();
     EngineNode node = engine.engine().node(context);
-    if (samples.isPublished()
-        && RoleSteps.isSynchronisedHere(context, node)
-        && node.canSynchronise()) {
+    CommitPolicy commits = new CommitPolicy(context, node);
+    if (samples.isPublished() && commits.isKeptByOperations()) {
       boolean before = hadReplicas;
       hadReplicas = !new LastReplicas(context, node.port()).pool().isEmpty();
-      if (before && !hadReplicas && !context.settings().synchronous().strict()) {
+      if (before && !hadReplicas && commits.fallsBack()) {
         samples.counters().asynchronousFallbacks.incrementAndGet();
         log.warn(
             "the replica pool is empty: commits are confirmed without a replica until one is back");

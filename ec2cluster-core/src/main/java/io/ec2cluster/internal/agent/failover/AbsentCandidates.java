@@ -24,6 +24,7 @@ final class AbsentCandidates {
   private final ClusterSettings settings;
   private final Time time;
   private final StopNote plannedStop;
+  private final SynchronousReplicas commits;
   private final Predicate<Set<String>> restarting;
 
   private Optional<PrimaryTerm> term = Optional.empty();
@@ -36,7 +37,12 @@ final class AbsentCandidates {
    *
    * @param restarting asks whether one of these nodes has stopped its server for planned work
    */
-  AbsentCandidates(OperationContext context, Samples samples, Predicate<Set<String>> restarting) {
+  AbsentCandidates(
+      OperationContext context,
+      Samples samples,
+      SynchronousReplicas commits,
+      Predicate<Set<String>> restarting) {
+    this.commits = commits;
     this.samples = samples;
     this.settings = context.settings();
     this.time = context.time();
@@ -55,7 +61,9 @@ final class AbsentCandidates {
   /** Called while this node is promoted, with the candidates that still follow its predecessor. */
   void onInherited(Set<String> candidates, Optional<Position> theirMinimum) {
     onPresent(candidates, theirMinimum);
-    excuse();
+    if (!commits.fallsBack()) {
+      excuse();
+    }
   }
 
   /** Whether this node has stopped its own server for planned work, or is about to. */
@@ -89,23 +97,24 @@ final class AbsentCandidates {
     return own - theirs <= settings.failoverLag().bytes();
   }
 
+  /**
+   * Synchronous commits wait for the candidates that stay named. Unless they are strict, they wait
+   * only briefly, and not for a replica that restarts.
+   */
   private boolean isExcused() {
     if (isStopPlanned()
-        || (!excused.isAhead(time.nanos()) && mayWaitForReplica() && restarting.test(last))) {
+        || (!excused.isAhead(time.nanos()) && !commits.fallsBack() && restarting.test(last))) {
       excuse();
     }
-    return excused.isAhead(time.nanos());
-  }
-
-  /**
-   * Whether a restarting replica may stay named. Synchronous commits would wait for that replica,
-   * which only {@code strict} asks for.
-   */
-  private boolean mayWaitForReplica() {
-    return settings.synchronous().replicas() == 0 || settings.synchronous().strict();
+    return excused.isAhead(time.nanos()) || (commits.fallsBack() && commits.expectsFollowers());
   }
 
   private void excuse() {
-    excused = Deadline.at(time.nanos()).plus(settings.failoverAfter());
+    excused =
+        Deadline.at(time.nanos())
+            .plus(
+                commits.fallsBack()
+                    ? SynchronousReplicas.FOLLOW_TIMEOUT
+                    : settings.failoverAfter());
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.failover;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.ec2cluster.Outcome;
@@ -10,6 +11,7 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.MachineShutdown;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
+import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
@@ -30,6 +32,7 @@ import io.ec2cluster.internal.failover.WriteLease;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StopNote;
@@ -61,6 +64,7 @@ public final class FailoverLoop {
   private static final String WRITES = "write lease";
   private static final Duration IDLE = Duration.ofSeconds(1);
   private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
+  private static final Duration WHILE_COMMITS_WAIT = Duration.ofMillis(500);
 
   private final ManagedEngine engine;
   private final Samples samples;
@@ -120,6 +124,7 @@ public final class FailoverLoop {
       MachineClock clock,
       AgentLog log) {
     OperationContext context = engine.context();
+    new CommitPolicy(context, engine.node()).requireToTurnOn();
     this.clock = clock;
     this.engine = engine;
     this.samples = samples;
@@ -147,7 +152,7 @@ public final class FailoverLoop {
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = new StopNote(context);
-    this.others = new PeerAgents(engine, samples, members, promotion, guard, seen, log);
+    this.others = new PeerAgents(engine, samples, members, promotion, awaited, guard, seen, log);
     this.saved = new PrimaryStateFile(writeLease.stateFile());
     Optional<PrimaryStateFile.Content> inherited =
         writes.lasts(clock.nanos()) ? saved.read() : Optional.empty();
@@ -234,7 +239,14 @@ public final class FailoverLoop {
     if (node.role().isEmpty()) {
       seen.last().ifPresent(readings::checkForNewPrimary);
     }
-    next = pause;
+    next = isAwaitingReplicas() ? Comparators.min(pause, WHILE_COMMITS_WAIT) : pause;
+  }
+
+  /** Whether commits wait for candidates that are not connected, and are soon to go on alone. */
+  private boolean isAwaitingReplicas() {
+    return awaited.fallsBack()
+        && samples.lastState() == ServerState.PRIMARY
+        && samples.term().filter(PrimaryTerm::areCandidatesAbsent).isPresent();
   }
 
   /** Ends a promotion whose claim was given back by a failed attempt, or taken by another node. */
@@ -350,9 +362,15 @@ public final class FailoverLoop {
   }
 
   private void onTakeover(RoleRecord taken) {
-    seen.last()
-        .filter(grant -> RolePhase.isArmedBy(taken, grant.token()))
-        .ifPresent(others::inherit);
+    Optional<Heartbeat> grant =
+        seen.last().filter(last -> RolePhase.isArmedBy(taken, last.token()));
+    grant.ifPresent(others::inherit);
+    awaited.onTakeover(
+        grant.isPresent()
+            && taken
+                .previous()
+                .filter(old -> grant.get().candidates().equals(Set.of(old.owner().instanceId())))
+                .isPresent());
     samples.leaseWanted().raise();
     if (RolePhase.isBeingTaken(taken, samples.self())) {
       return;
@@ -432,7 +450,7 @@ public final class FailoverLoop {
     Optional<Report> report = promotion.attempt();
     report
         .filter(last -> last.outcome() == Outcome.DONE)
-        .ifPresentOrElse(done -> onPromoted(), samples::wantReading);
+        .ifPresentOrElse(done -> onPromotionDone(), samples::wantReading);
     return report;
   }
 
@@ -568,6 +586,15 @@ public final class FailoverLoop {
     notes.recordSuccess();
     sampler.sample();
     samples.wantReading();
+  }
+
+  /** Commits may be waiting for the next heartbeat, which lets them go on alone. */
+  private void onPromotionDone() {
+    awaited.markPromoted();
+    if (awaited.fallsBack()) {
+      samples.leaseWanted().raise();
+    }
+    onPromoted();
   }
 
   /** Called when the agent exits. The server goes on, unless the machine is being shut down. */

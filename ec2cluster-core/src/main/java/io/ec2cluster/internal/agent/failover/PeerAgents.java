@@ -5,7 +5,6 @@ import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
-import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
@@ -53,6 +52,7 @@ final class PeerAgents implements Peers {
 
   private final MemberSampler members;
   private final TakeoverPromotion promotion;
+  private final SynchronousReplicas commits;
   private final WatchdogSupervisor guard;
   private final RecentHeartbeats heartbeats;
   private final Time time;
@@ -92,6 +92,7 @@ final class PeerAgents implements Peers {
       Samples samples,
       MemberSampler members,
       TakeoverPromotion promotion,
+      SynchronousReplicas commits,
       WatchdogSupervisor guard,
       RecentHeartbeats heartbeats,
       AgentLog log) {
@@ -100,11 +101,12 @@ final class PeerAgents implements Peers {
 
     this.members = members;
     this.promotion = promotion;
+    this.commits = commits;
     this.guard = guard;
     this.heartbeats = heartbeats;
     this.time = engine.context().time();
     this.log = log;
-    this.absent = new AbsentCandidates(engine.context(), samples, this::isAnyRestarting);
+    this.absent = new AbsentCandidates(engine.context(), samples, commits, this::isAnyRestarting);
     this.comparison = new CandidateComparison(engine, samples.self(), threads, log);
   }
 
@@ -214,8 +216,7 @@ final class PeerAgents implements Peers {
       return instanceIds;
     }
     forgetAnswersBeforeRestore();
-    ClusterSettings settings = engine.context().settings();
-    long after = settings.failoverAfter().toNanos();
+    long after = engine.context().settings().failoverAfter().toNanos();
     CompletableFuture.allOf(
             addresses.values().stream()
                 .filter(member -> instanceIds.contains(member.instanceId()))
@@ -228,8 +229,7 @@ final class PeerAgents implements Peers {
     attended.values().removeIf(moment -> time.nanos() - moment > after);
     // A frozen machine closes no connection, and commits would wait for it until it is found unfit.
     members.setDoubtful(
-        settings.synchronous().replicas() > 0
-            && !instanceIds.stream().allMatch(id -> hasAnswered(id, after / 2)));
+        commits.replicas() > 0 && !instanceIds.stream().allMatch(id -> hasAnswered(id, after / 2)));
     return Sets.intersection(instanceIds, attended.keySet()).immutableCopy();
   }
 

@@ -15,6 +15,7 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.failover.Deadline;
 import io.ec2cluster.internal.failover.SynchronousCommits;
 import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
@@ -37,8 +38,11 @@ final class SynchronousReplicas implements SynchronousCommits {
   /** How long new synchronous replicas may take to catch up. Candidates are not far behind. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long the commits of a new primary wait for the other candidates to follow it. */
-  private static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(10);
+  /** How long strict commits of a new primary keep waiting for the other candidates. */
+  private static final Duration STRICT_FOLLOW_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long other commits wait for replicas to connect, before they go on alone. */
+  static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -49,10 +53,14 @@ final class SynchronousReplicas implements SynchronousCommits {
   private final Time time;
   private final AgentLog log;
   private final int replicas;
+  private final boolean fallsBack;
   private volatile Optional<PendingChange> pending = Optional.empty();
 
   /** Until when the replicas may take to follow this node after its last promotion. */
   private volatile Deadline followTimeout = Deadline.NONE;
+
+  /** Whether the only replica is the old primary of a handover, which has yet to start. */
+  private volatile boolean replicaIsStopped;
 
   /** The term in which commits wait for nobody now. */
   private Optional<PrimaryTerm> aloneIn = Optional.empty();
@@ -77,13 +85,37 @@ final class SynchronousReplicas implements SynchronousCommits {
     this.promotion = promotion;
     this.time = engine.context().time();
     this.log = log;
-    int wanted = engine.context().settings().synchronous().replicas();
-    this.replicas = wanted > 0 && engine.node().canSynchronise() ? wanted : 0;
+    CommitPolicy policy = new CommitPolicy(engine.context(), engine.node());
+    this.replicas = policy.replicas();
+    this.fallsBack = policy.fallsBack();
+  }
+
+  /** Called when this node has taken the role. */
+  void onTakeover(boolean onlyReplicaIsStopped) {
+    replicaIsStopped = onlyReplicaIsStopped;
   }
 
   /** Called when this node's server has become the primary. */
   void markPromoted() {
-    followTimeout = Deadline.at(time.nanos()).plus(FOLLOW_TIMEOUT);
+    followTimeout = Deadline.at(time.nanos()).plus(followTime());
+  }
+
+  /** Clients would wait for a stopped replica much longer than for the handover itself. */
+  private Duration followTime() {
+    if (!fallsBack) {
+      return STRICT_FOLLOW_TIMEOUT;
+    }
+    return replicaIsStopped ? Duration.ZERO : FOLLOW_TIMEOUT;
+  }
+
+  /** Whether commits go on without replicas while there is none. */
+  boolean fallsBack() {
+    return fallsBack;
+  }
+
+  /** Whether the replicas still have time to turn to this new primary. */
+  boolean expectsFollowers() {
+    return promotion.isPending() || followTimeout.isAhead(time.nanos());
   }
 
   /**
@@ -91,9 +123,8 @@ final class SynchronousReplicas implements SynchronousCommits {
    * strict} is set. A hook that writes would otherwise wait for ever.
    */
   void checkPromotion() {
-    if (replicas > 0
+    if (fallsBack
         && promotion.isPending()
-        && !engine.context().settings().synchronous().strict()
         && samples.term().flatMap(PrimaryTerm::caughtUp).equals(Optional.of(Set.of()))) {
       promotion.goAloneAfter(FOLLOW_TIMEOUT);
     }
@@ -105,7 +136,7 @@ final class SynchronousReplicas implements SynchronousCommits {
     if (promotion.isAlone()) {
       return Optional.of(Set.of());
     }
-    if (promotion.isPending() || followTimeout.isAhead(time.nanos())) {
+    if (expectsFollowers()) {
       return Optional.empty();
     }
     Optional<Set<String>> alive = members.alive().map(Map::keySet);
@@ -114,9 +145,10 @@ final class SynchronousReplicas implements SynchronousCommits {
         .flatMap(term -> term.caughtUp().isEmpty() ? alive : connected(term, alive));
   }
 
-  private static Optional<Set<String>> connected(PrimaryTerm term, Optional<Set<String>> alive) {
+  private Optional<Set<String>> connected(PrimaryTerm term, Optional<Set<String>> alive) {
     return term.replicas()
         .map(ReplicaSample::caughtUp)
+        .or(() -> fallsBack && replicaIsStopped ? Optional.of(Set.of()) : Optional.empty())
         .flatMap(
             caughtUp ->
                 caughtUp.isEmpty()
@@ -182,7 +214,7 @@ final class SynchronousReplicas implements SynchronousCommits {
     if (report.outcome() == Outcome.DONE) {
       log.clearWarning(TOPIC);
       report.notes().forEach(note -> log.warn(TOPIC + ": " + note));
-      count(instanceIds.isEmpty() && !engine.context().settings().synchronous().strict());
+      count(instanceIds.isEmpty() && fallsBack);
       return true;
     }
     warn(report.message());

@@ -24,6 +24,7 @@ public final class PrimaryTerm {
   private volatile boolean unreported;
   private volatile Optional<Long> unanswered = Optional.empty();
   private final DiskStallDetector disk = new DiskStallDetector();
+  private final SilentReplicas silent = new SilentReplicas();
   private volatile boolean leaving;
   private boolean alone;
   private Optional<List<String>> noted = Optional.empty();
@@ -109,6 +110,10 @@ public final class PrimaryTerm {
     return disk;
   }
 
+  SilentReplicas silent() {
+    return silent;
+  }
+
   /** Whether the machine is being shut down, so that a candidate shall take over. */
   public boolean isLeaving() {
     return leaving;
@@ -135,9 +140,11 @@ public final class PrimaryTerm {
   /**
    * Stores a sample. One without replicas counts only the second time in a row, because a dying
    * server has no followers either.
+   *
+   * @param listsSilent whether the server has listed a replica that was left out as silent
    */
-  void updateReplicas(ReplicaSample now) {
-    if (!now.caughtUp().isEmpty() || (alone && !leaving)) {
+  void updateReplicas(ReplicaSample now, boolean listsSilent) {
+    if (!now.caughtUp().isEmpty() || ((alone || listsSilent) && !leaving)) {
       replicas = Optional.of(now);
     }
     alone = now.caughtUp().isEmpty();

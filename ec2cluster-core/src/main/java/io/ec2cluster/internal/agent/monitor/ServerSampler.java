@@ -16,6 +16,7 @@ import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StopNote;
@@ -28,6 +29,7 @@ import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +37,8 @@ import java.util.function.Supplier;
 
 /**
  * Probes this node's server. During a {@link PrimaryTerm} it asks each second how far the server
- * is, and who follows; while nothing is written, once for each heartbeat. One thread calls {@link
- * #round}; any thread may call {@link #sample}.
+ * is, and who follows; while nothing is written and commits wait for no replica, once for each
+ * heartbeat. One thread calls {@link #round}; any thread may call {@link #sample}.
  */
 public final class ServerSampler {
   private static final Duration IN_TERM = Duration.ofSeconds(1);
@@ -88,11 +90,13 @@ public final class ServerSampler {
     wanted =
         samples
             .probeWanted()
-            .await(samples.term().isPresent() ? Comparators.min(pauseInTerm(), every) : every);
+            .await(samples.term().map(term -> Comparators.min(pauseIn(term), every)).orElse(every));
   }
 
-  private Duration pauseInTerm() {
-    return quiet ? Comparators.max(IN_TERM, Heartbeat.interval(settings.failoverAfter())) : IN_TERM;
+  private Duration pauseIn(PrimaryTerm term) {
+    Duration usual =
+        quiet ? Comparators.max(IN_TERM, Heartbeat.interval(settings.failoverAfter())) : IN_TERM;
+    return Comparators.min(usual, term.silent().untilNext(time.nanos()).orElse(usual));
   }
 
   /** Takes one sample. */
@@ -206,18 +210,25 @@ public final class ServerSampler {
     Set<String> before = term.caughtUp().orElse(Set.of());
     try {
       List<Follower> followers = own.isPrimary() ? node.followers() : List.of();
+      boolean synchronous = new CommitPolicy(engine.context(), node).replicas() > 0;
+      Set<String> silent = synchronous ? silent(node, term, followers) : Set.of();
+      List<Follower> heard =
+          followers.stream().filter(one -> !silent.contains(one.instanceId())).toList();
       ReplicaSample now =
           own.isPrimary()
-              ? term.replicas().orElse(ReplicaSample.NONE).next(own.position(), followers, most)
+              ? term.replicas().orElse(ReplicaSample.NONE).next(own.position(), heard, most)
               : ReplicaSample.NONE;
-      quiet = now.minimumPosition().isPresent() && term.replicas().equals(Optional.of(now));
-      term.updateReplicas(now);
+      quiet =
+          !synchronous
+              && now.minimumPosition().isPresent()
+              && term.replicas().equals(Optional.of(now));
+      term.updateReplicas(now, !silent.isEmpty());
       term.updateFollowers(Optional.of(followers));
       Set<String> caughtUp = term.caughtUp().orElse(Set.of());
       if (!caughtUp.equals(before)) {
         samples.memberSampler().raise();
       }
-      if (!before.containsAll(caughtUp)) {
+      if (!before.containsAll(caughtUp) || (synchronous && !caughtUp.equals(before))) {
         samples.leaseWanted().raise();
       }
       term.disk().onSample(own.position(), node::awaitsDisk, time.nanos());
@@ -234,6 +245,13 @@ public final class ServerSampler {
           "the primary could not be asked which replicas are connected, so the last answer stands: "
               + notAsked.getMessage());
     }
+  }
+
+  /** A replica that has applied everything has confirmed it too, which spares the question. */
+  private Set<String> silent(EngineNode node, PrimaryTerm term, List<Follower> followers) {
+    boolean lagging =
+        followers.stream().anyMatch(one -> one.connected() && one.lagBytes().orElse(1) > 0);
+    return term.silent().update(lagging ? node.unconfirmedFollowers() : Map.of(), time.nanos());
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.pool;
 
-import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.role.steps.PrimaryStandIn;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.ReplicaPool;
@@ -48,22 +48,8 @@ final class Eviction {
         != Departure.Kind.LAST) {
       return ids.stream().map(id -> id + " is out of the replica pool").toList();
     }
-    standIn(leaving);
+    new PrimaryStandIn(context).serve(self, new LocalCandidate(context).target(), members, leaving);
     return ids.stream().map(id -> "the primary serves the readers of " + id).toList();
-  }
-
-  /**
-   * Puts the primary into the pool, and gives the last replicas a weight of 0. They stay members,
-   * because synchronous commits wait for members, and a crashed primary asks them for newer data.
-   * Route 53 does not answer with a weight of 0 beside a higher one. The pool checks undo both
-   * changes once a replica is fit.
-   */
-  private void standIn(List<RecordSet> last) throws InterruptedException {
-    pool.join(self, new LocalCandidate(context).target());
-    ChangeBatch.Builder batch =
-        ChangeBatch.commented("ec2cluster: " + self + " serves the readers");
-    last.forEach(set -> batch.replace(set, set.weighted(id(set), 0)));
-    context.cloud().zone().apply(batch.build());
   }
 
   private static String id(RecordSet set) {

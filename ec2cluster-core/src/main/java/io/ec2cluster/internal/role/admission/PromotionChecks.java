@@ -5,6 +5,7 @@ import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
@@ -104,7 +105,7 @@ public final class PromotionChecks {
   /** The silent members could be the only ones with the last commit. */
   static Optional<String> silentMembers(AdmissionFacts facts) {
     CandidateTable table = facts.members();
-    int replicas = facts.context().settings().synchronous().replicas();
+    int replicas = new CommitPolicy(facts.context(), facts.node()).replicas();
     List<String> unknown =
         Stream.concat(table.silent().stream(), table.undecided().stream()).toList();
     return replicas == 0 || unknown.size() < replicas

@@ -5,12 +5,14 @@ import io.ec2cluster.config.DataSize;
 import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.role.steps.MemberProbe;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.SlotCopies;
 import io.ec2cluster.internal.shared.Sizes;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Who could take over from a primary that dies now, and why the other members of the replica pool
@@ -82,15 +85,37 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
             pool,
             record.dataIdentity());
     DataSize bound = context.settings().failoverLag();
-    List<Row> rows =
+    List<Row> byData =
         pool.pool().stream()
             .filter(member -> !record.isOwnedBy(member.instanceId()))
             .sorted(Comparator.comparing(Member::instanceId))
             .map(member -> row(member, table, primary, bound))
             .toList();
+    List<Row> rows = node.maintenance().map(engine -> bySlots(byData, engine)).orElse(byData);
     List<String> fit = rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::node).toList();
     return new FailoverCandidates(
         rows, table.mostAdvanced().filter(fit::contains).or(() -> fit.stream().findFirst()));
+  }
+
+  /** A replica that lacks a slot stays out while another candidate has all of them. */
+  private static List<Row> bySlots(List<Row> rows, Maintenance engine) {
+    Map<Member, Set<String>> lacked =
+        new SlotCopies(engine)
+            .lackedAmong(
+                rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::member).toList());
+    return rows.stream()
+        .map(
+            row ->
+                lacked.containsKey(row.member())
+                    ? new Row(
+                        row.member(),
+                        Optional.of(
+                            "lacks these replication slots: "
+                                + String.join(", ", new TreeSet<>(lacked.get(row.member())))),
+                        row.lag(),
+                        row.alive())
+                    : row)
+        .toList();
   }
 
   /** How far the primary is; what it does not report limits nobody. */

@@ -12,6 +12,8 @@ import io.ec2cluster.internal.clusterconfig.ConfigVersion;
 import io.ec2cluster.internal.clusterconfig.CopyState;
 import io.ec2cluster.internal.clusterconfig.NodeCopy;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.SlotCopies;
 import io.ec2cluster.internal.shared.Proc;
 import io.ec2cluster.internal.shared.QueryString;
 import io.ec2cluster.internal.shared.Sha256;
@@ -122,7 +124,13 @@ public record MemberFacts(
     }
     List<String> slots =
         node.maintenance().stream()
-            .flatMap(engine -> Interruptible.ask(engine::slots).stream())
+            .flatMap(
+                engine ->
+                    new SlotCopies(engine)
+                            .leftBehind(
+                                Interruptible.ask(engine::slots),
+                                () -> PoolMembers.read(context, node).others())
+                            .stream())
             .map(Maintenance.Slot::name)
             .toList();
     return new MemberFacts(

@@ -9,10 +9,11 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.hook.HookPhase;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.ManualPoolExclusion;
+import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.PoolLeaveTime;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
@@ -93,6 +94,7 @@ public final class NodeRestart {
 
   /** Tries the configuration, and changes nothing. */
   void check() throws InterruptedException {
+    new CommitPolicy(context, node).requireToTurnOn();
     if (node.maintenance().isPresent()) {
       node.maintenance().get().check(assignment);
     }
@@ -136,9 +138,7 @@ public final class NodeRestart {
 
   /** With automatic failover the agent does this, as soon as it has read the configuration. */
   private List<Step> synchronising() {
-    return assignment.role() == Role.PRIMARY && node.canSynchronise()
-        ? RoleSteps.synchronising(context, node)
-        : List.of();
+    return assignment.role() == Role.PRIMARY ? RoleSteps.synchronising(context, node) : List.of();
   }
 
   private void publish(StepContext step) throws InterruptedException {
@@ -152,10 +152,16 @@ public final class NodeRestart {
   /**
    * The plan of {@code restart}; with {@code pending} only a reload, unless something needs more.
    */
-  public Plan restart(boolean pending) throws InterruptedException {
+  public Plan restart(boolean pending, boolean acceptsLoss) throws InterruptedException {
     check();
-    LossWarnings.ofRestart(local);
+    PlannedLosses losses = new PlannedLosses(context, acceptsLoss);
     Plan.Builder restart = Plan.builder();
+    if (pending) {
+      restart.step(
+          Step.named("check what a restart loses").action(step -> losses.checkRestart(node)));
+    } else {
+      losses.checkRestart(node);
+    }
     if (assignment.role() == Role.PRIMARY) {
       addPrimaryRestart(restart);
     } else {
@@ -185,7 +191,11 @@ public final class NodeRestart {
   }
 
   private void addReplicaRestart(Plan.Builder plan) {
-    warning(context, PoolMembers.read(context, node).others().size(), self.self().instanceId())
+    warning(
+            context,
+            new CommitPolicy(context, node).replicas() > 0,
+            PoolMembers.read(context, node).others().size(),
+            self.self().instanceId())
         .ifPresent(context.progress()::note);
     Optional<ReaderPool> configured = ReaderPool.find(context, node);
     Optional<ReaderPool> pool =
@@ -208,8 +218,9 @@ public final class NodeRestart {
    * What the restart of a replica costs where commits wait for replicas, given how many others
    * there are.
    */
-  static Optional<String> warning(OperationContext context, int others, String replica) {
-    if (others >= context.settings().synchronous().replicas()) {
+  static Optional<String> warning(
+      OperationContext context, boolean commitsWait, int others, String replica) {
+    if (!commitsWait || others >= context.settings().synchronousReplicas()) {
       return Optional.empty();
     }
     if (context.settings().synchronous().strict()) {

@@ -3,8 +3,13 @@ package io.ec2cluster.internal.role.maintenance;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings.AcceptedLoss;
 import io.ec2cluster.internal.role.steps.Membership;
+import io.ec2cluster.internal.role.steps.PlannedLosses;
+import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.SlotCopies;
 import io.ec2cluster.internal.shared.Warnings;
+import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -17,28 +22,51 @@ import java.util.stream.Stream;
 record PrimarySlots(OperationContext context, RoleEngine engine, Member primary) {
   private static final String IN_PLACE = ". So the primary restarts in place";
 
-  /** Their names from the server itself; empty if this machine cannot ask it. */
-  private Optional<List<String>> ask() {
+  /**
+   * Their names from the servers themselves; empty if this machine cannot ask them.
+   *
+   * @param to the successor; empty for the best one
+   */
+  private Optional<List<String>> ask(Optional<String> to) {
     try {
-      return Membership.instanceId(context)
-          .flatMap(any -> engine.node(context).maintenance())
-          .map(server -> server.slotsOf(primary).stream().map(Maintenance.Slot::name).toList());
+      Optional<EngineNode> node = Membership.instanceId(context).map(any -> engine.node(context));
+      return node.flatMap(EngineNode::maintenance)
+          .map(
+              server ->
+                  new SlotCopies(server)
+                          .leftBehind(
+                              server.slotsOf(primary), () -> successors(node.orElseThrow(), to))
+                          .stream()
+                          .map(Maintenance.Slot::name)
+                          .toList());
     } catch (EnvironmentException | UsageException | RefusedException unknown) {
       return Optional.empty();
     }
   }
 
+  private List<Member> successors(EngineNode node, Optional<String> to) {
+    return PoolMembers.read(context, node).pool().stream()
+        .filter(member -> !member.instanceId().equals(primary.instanceId()))
+        .filter(member -> to.map(member.instanceId()::equals).orElse(true))
+        .toList();
+  }
+
   /** Whether there are slots, or neither the server nor its agent's report rules that out. */
   boolean mayExist(Optional<MemberFacts> report) {
-    return ask()
+    return ask(Optional.empty())
         .or(() -> report.flatMap(MemberFacts::slots))
         .map(names -> !names.isEmpty())
         .orElseGet(this::engineHasSlots);
   }
 
-  /** Lines that name them, and what else a handover loses according to the agent's report. */
-  List<String> warningsOfHandover(Optional<MemberFacts> report) {
-    return Stream.concat(notice(report).stream(), losses(report)).map(Warnings::of).toList();
+  /** Them, and what else a handover loses according to the agent's report. */
+  List<PlannedLosses.Loss> lossesOfHandover(Optional<MemberFacts> report, Optional<String> to) {
+    return Stream.concat(
+            notice(report, to)
+                .map(text -> new PlannedLosses.Loss(AcceptedLoss.SLOTS, text))
+                .stream(),
+            losses(report).map(text -> new PlannedLosses.Loss(AcceptedLoss.UNREPLICATED, text)))
+        .toList();
   }
 
   /** The same for a rolling restart, which keeps the slots. */
@@ -46,13 +74,13 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
     Optional<MemberFacts> report = lastReport();
     String ending = report.filter(MemberFacts::primaryFirst).isPresent() ? IN_PLACE : "";
     return Stream.concat(
-            notice(report).map(line -> line + IN_PLACE).stream(),
+            notice(report, Optional.empty()).map(line -> line + IN_PLACE).stream(),
             losses(report).map(loss -> Warnings.of(loss + ending)))
         .toList();
   }
 
   /** It can be minutes old. */
-  Optional<MemberFacts> lastReport() {
+  private Optional<MemberFacts> lastReport() {
     String id = primary.instanceId();
     return Optional.ofNullable(MemberFacts.read(context, List.of(id)).get(id));
   }
@@ -61,9 +89,9 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
     return report.stream().flatMap(facts -> facts.losses().stream());
   }
 
-  private Optional<String> notice(Optional<MemberFacts> report) {
+  private Optional<String> notice(Optional<MemberFacts> report, Optional<String> to) {
     String id = primary.instanceId();
-    Optional<List<String>> names = ask();
+    Optional<List<String>> names = ask(to);
     if (names.isEmpty()) {
       names = report.flatMap(MemberFacts::slots);
       if (report.isPresent() && names.isEmpty() && engineHasSlots()) {

@@ -10,8 +10,8 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.LossWarnings;
 import io.ec2cluster.internal.role.steps.Membership;
+import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
@@ -86,30 +86,34 @@ public final class RequestedWork {
     if (!remote) {
       return Optional.of(asking(context, engine, found, options, to));
     }
-    noteLosses(context, engine, found, new Requests(context, context.cloud().records()));
+    checkLosses(
+        context,
+        engine,
+        found,
+        new Requests(context, context.cloud().records()),
+        options.withSuccessor(to));
     return Optional.of(
-        RemoteHandoverPlan.toAgent(
-            context, engine.id(), found, new HandoverOptions(to, options.deadline(), false)));
+        RemoteHandoverPlan.toAgent(context, engine.id(), found, options.withSuccessor(to)));
   }
 
-  /**
-   * A failed question does not stop the handover, which is the remedy for a server that does not
-   * answer.
-   */
-  private static void noteLosses(
-      OperationContext context, RoleEngine engine, RoleRecord record, Requests requests) {
+  /** A failed question does not stop the handover, because the primary checks again. */
+  private static void checkLosses(
+      OperationContext context,
+      RoleEngine engine,
+      RoleRecord record,
+      Requests requests,
+      HandoverOptions options) {
     Member primary = Members.of(record.owner());
-    PrimarySlots slots = new PrimarySlots(context, engine, primary);
-    Optional<MemberFacts> report;
+    Optional<MemberFacts> report = Optional.empty();
     try {
       report =
           Optional.of(
               Interruptible.ask(() -> requests.report(engine.id(), primary, record.epoch())));
     } catch (DeadlineException | EnvironmentException | RefusedException | UsageException unasked) {
-      context.progress().note(LossWarnings.unasked(primary, unasked));
-      report = slots.lastReport();
+      context.progress().note(PlannedLosses.unasked(primary, unasked));
     }
-    slots.warningsOfHandover(report).forEach(context.progress()::note);
+    new PlannedLosses(context, options.acceptDataLoss())
+        .check(new PrimarySlots(context, engine, primary).lossesOfHandover(report, options.to()));
   }
 
   private static Plan asking(
@@ -123,9 +127,9 @@ public final class RequestedWork {
           "--deadline: a request to the primary's agent has none; leave it out, or run this on "
               + record.owner());
     }
-    Requests requests = new Requests(context, context.cloud().records());
+    Requests requests = new Requests(context, context.cloud().records(), options.acceptDataLoss());
     if (to.filter(record::isOwnedBy).isEmpty()) {
-      noteLosses(context, engine, record, requests);
+      checkLosses(context, engine, record, requests, options.withSuccessor(to));
     }
     context.conclude(
         () ->
@@ -190,11 +194,15 @@ public final class RequestedWork {
         restart.check();
         yield restart.reloading().build();
       }
-      case RESTART -> new NodeRestart(context, engine).restart(false);
-      case RESTART_PENDING -> new NodeRestart(context, engine).restart(true);
+      case RESTART -> new NodeRestart(context, engine).restart(false, request.acceptsLoss());
+      case RESTART_PENDING -> new NodeRestart(context, engine).restart(true, request.acceptsLoss());
       case HANDOVER ->
           handover.apply(
-              new HandoverOptions(request.successor(), HandoverOptions.plain().deadline(), false));
+              new HandoverOptions(
+                  request.successor(),
+                  HandoverOptions.plain().deadline(),
+                  false,
+                  request.acceptsLoss()));
     };
   }
 

@@ -37,11 +37,18 @@ public final class Requests {
   private final OperationContext context;
   private final RecordStore store;
   private final RecordKey key;
+  private final boolean acceptsLoss;
 
   /** That of the last request which this object has given. */
   private String ownId = "";
 
   public Requests(OperationContext context, RecordTable table) {
+    this(context, table, false);
+  }
+
+  /** For a command that was given {@code --accept-data-loss}, or not. */
+  Requests(OperationContext context, RecordTable table, boolean acceptsLoss) {
+    this.acceptsLoss = acceptsLoss;
     this.context = context;
     this.store = new RecordStore(table, context.time(), context.random());
     this.key = TableHeartbeatStore.key(context, "request");
@@ -169,6 +176,7 @@ public final class Requests {
             member,
             epoch,
             successor,
+            acceptsLoss,
             step.time().now().plus(WorkRequest.LIFE),
             false,
             Optional.empty(),

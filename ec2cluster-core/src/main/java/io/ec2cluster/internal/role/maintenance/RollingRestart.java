@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.dns.RecordSet;
@@ -14,6 +15,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.QueryString;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Check;
@@ -76,7 +78,7 @@ public final class RollingRestart {
 
   /** That of {@code restart --all}. */
   public static RollingRestart ofAll(
-      OperationContext context, RoleEngine engine, boolean pendingOnly) {
+      OperationContext context, RoleEngine engine, RestartOptions options) {
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC) {
       throw new UsageException(
           "--all needs agents with 'failover: automatic'. Without them run 'ec2cluster restart' on each replica, then 'ec2cluster handover' on the primary");
@@ -84,7 +86,7 @@ public final class RollingRestart {
     return new RollingRestart(
         context,
         engine,
-        pendingOnly,
+        options,
         any -> true,
         Optional.of(TableHeartbeatStore.key(context, "roll")));
   }
@@ -97,7 +99,12 @@ public final class RollingRestart {
   public static RollingRestart forSettings(
       OperationContext context, RoleEngine engine, Set<String> names, List<String> skipped) {
     RollingRestart roll =
-        new RollingRestart(context, engine, true, names::contains, Optional.empty());
+        new RollingRestart(
+            context,
+            engine,
+            new RestartOptions(true, true, false),
+            names::contains,
+            Optional.empty());
     for (String id : skipped) {
       if (!roll.replicas.removeIf(replica -> replica.instanceId().equals(id))) {
         throw new UsageException(
@@ -113,13 +120,13 @@ public final class RollingRestart {
   private RollingRestart(
       OperationContext context,
       RoleEngine engine,
-      boolean pendingOnly,
+      RestartOptions options,
       Predicate<String> counts,
       Optional<RecordKey> progress) {
     this.context = context;
     this.engine = engine.id();
-    this.pendingOnly = pendingOnly;
-    this.requests = new Requests(context, context.cloud().records());
+    this.pendingOnly = options.pending();
+    this.requests = new Requests(context, context.cloud().records(), options.acceptDataLoss());
     this.counts = counts;
     this.progress = progress;
     RoleView view = RoleSteps.roleStore(context).view();
@@ -170,10 +177,23 @@ public final class RollingRestart {
             replicas.stream()
                 .flatMap(
                     replica ->
-                        NodeRestart.warning(context, replicas.size() - 1, replica.instanceId())
+                        NodeRestart.warning(
+                            context, commitsWait(), replicas.size() - 1, replica.instanceId())
                             .stream()),
             slots.noticesOfRestart().stream())
         .toList();
+  }
+
+  /** A machine that is no node has no engine to ask, so the heartbeat lease tells. */
+  private boolean commitsWait() {
+    ClusterSettings settings = context.settings();
+    return settings.synchronous().strict()
+        || (settings.failover() == FailoverPolicy.AUTOMATIC
+            && TableHeartbeatStore.of(context)
+                .read()
+                .join()
+                .filter(last -> last.quorum() > 0)
+                .isPresent());
   }
 
   /** The plan of {@code restart --all}. */

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param member the instance id of the node that is to carry it out
  * @param epoch that of the role record; the request is refused in any other
  * @param successor the instance that a handover is to go to; empty for the most advanced
+ * @param acceptsLoss whether the command was given {@code --accept-data-loss}
  * @param expires until when it may be taken; the agent extends this while it works
  * @param outcome present once it is answered
  * @param message the answer's text
@@ -29,6 +30,7 @@ public record WorkRequest(
     String member,
     long epoch,
     Optional<String> successor,
+    boolean acceptsLoss,
     Instant expires,
     boolean taken,
     Optional<Outcome> outcome,
@@ -65,12 +67,22 @@ public record WorkRequest(
   /** The same request with a new life, taken or not. */
   public WorkRequest renewed(boolean isTaken, Instant now) {
     return new WorkRequest(
-        id, kind, member, epoch, successor, now.plus(LIFE), isTaken, Optional.empty(), "");
+        id,
+        kind,
+        member,
+        epoch,
+        successor,
+        acceptsLoss,
+        now.plus(LIFE),
+        isTaken,
+        Optional.empty(),
+        "");
   }
 
   /** The same request for something else. */
   public WorkRequest as(Kind other) {
-    return new WorkRequest(id, other, member, epoch, successor, expires, taken, outcome, message);
+    return new WorkRequest(
+        id, other, member, epoch, successor, acceptsLoss, expires, taken, outcome, message);
   }
 
   /** The answer to a change that is done has text only if a step of it was not: the notes. */
@@ -90,6 +102,7 @@ public record WorkRequest(
         member,
         epoch,
         successor,
+        acceptsLoss,
         expires,
         taken,
         Optional.of(result),
@@ -109,6 +122,8 @@ public record WorkRequest(
             Long.toString(epoch),
             "successor",
             successor.orElse(""),
+            "accepts-loss",
+            Boolean.toString(acceptsLoss),
             "expires",
             Long.toString(expires.toEpochMilli()),
             "taken",
@@ -132,6 +147,7 @@ public record WorkRequest(
                     fields.getOrDefault("member", ""),
                     QueryString.number(fields, "epoch"),
                     Optional.ofNullable(fields.get("successor")).filter(id -> !id.isEmpty()),
+                    Boolean.parseBoolean(fields.get("accepts-loss")),
                     Instant.ofEpochMilli(QueryString.number(fields, "expires")),
                     Boolean.parseBoolean(fields.get("taken")),
                     Enums.getIfPresent(Outcome.class, fields.getOrDefault("outcome", ""))

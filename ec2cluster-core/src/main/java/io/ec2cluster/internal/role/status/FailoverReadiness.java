@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.status;
 
-import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
@@ -70,13 +69,8 @@ final class FailoverReadiness {
     if (!RolePhase.isArmed(record)) {
       return Optional.of(UNARMED);
     }
-    ClusterSettings.Synchronous commits = context.settings().synchronous();
-    String alone =
-        commits.replicas() > 0 && !commits.strict()
-            ? "without synchronous.strict, the primary confirms commits alone while no replica is connected; "
-            : "";
     return heartbeat.candidates().isEmpty()
-        ? Optional.of(alone + "'ec2cluster failover' says why")
+        ? Optional.of("'ec2cluster failover' says why")
         : Optional.empty();
   }
 }

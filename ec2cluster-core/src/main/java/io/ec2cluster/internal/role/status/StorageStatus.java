@@ -65,7 +65,7 @@ final class StorageStatus {
         .map(
             storage ->
                 "the role record is in Route 53, so an outage of Route 53 would block a failover"
-                    + (settings.synchronous().replicas() > 0 ? FROZEN_PRIMARY : "")
+                    + (settings.synchronousReplicas() > 0 ? FROZEN_PRIMARY : "")
                     + ". To move it to DynamoDB, see 'ec2cluster lease move --to table --dry-run'");
   }
 

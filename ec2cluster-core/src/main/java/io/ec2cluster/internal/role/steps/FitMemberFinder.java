@@ -69,12 +69,16 @@ record FitMemberFinder(
         .filter(member -> mayRun(member.instanceId()))
         .map(member -> standings.computeIfAbsent(member, memberProbe::of))
         .filter(FitMemberFinder::isFit)
-        // The primary takes the weight of a last replica that it has found dead.
-        .filter(
-            standing ->
-                standing.answer() == Standing.Answer.YES
-                    || set.weighted().orElseThrow().weight() > 0)
+        // The primary stands in for a member without weight.
+        .filter(any -> set.weighted().orElseThrow().weight() > 0 || !hasWeight())
         .isPresent();
+  }
+
+  /** With {@code dns.weight: 0} all members share the readers. */
+  private boolean hasWeight() {
+    return members.stream()
+        .flatMap(set -> set.weighted().stream())
+        .anyMatch(one -> one.weight() > 0);
   }
 
   private boolean mayRun(String id) {

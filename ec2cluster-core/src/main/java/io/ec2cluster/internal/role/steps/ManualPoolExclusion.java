@@ -1,12 +1,13 @@
 package io.ec2cluster.internal.role.steps;
 
+import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.spi.OperationContext;
 
 /**
- * Remembers that this node was taken out of the replica pool by hand, so that the periodic check
- * does not put it back.
+ * Remembers that this node was taken out of the replica pool by hand, so that neither the periodic
+ * check nor a boot puts it back.
  */
 public final class ManualPoolExclusion {
   private final OperationContext context;
@@ -15,6 +16,12 @@ public final class ManualPoolExclusion {
   public ManualPoolExclusion(OperationContext context) {
     this.context = context;
     this.file = NodeFile.OUT_OF_POOL.of(context);
+  }
+
+  /** The note of an operation that leaves the node out. */
+  public static String staysOutOf(DnsName pool) {
+    return "out of the replica pool %s, taken out by hand: 'ec2cluster pool join' brings it back"
+        .formatted(pool);
   }
 
   public boolean isByHand() {

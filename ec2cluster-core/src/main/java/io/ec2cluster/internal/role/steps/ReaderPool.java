@@ -13,6 +13,7 @@ import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -188,6 +189,13 @@ public final class ReaderPool {
         ("no other healthy replica would be left in the replica pool %s: %s stays in it. Give "
                 + "--allow-empty to take it out anyway")
             .formatted(name, self));
+  }
+
+  /** Lets the primary serve the readers of this node, which stays a member. */
+  public void passReadersTo(Member primary, View view) throws InterruptedException {
+    new PrimaryStandIn(context)
+        .serve(
+            primary.instanceId(), primary.host(), view.members(), view.of(self).stream().toList());
   }
 
   /** Puts this node back into the pool. */

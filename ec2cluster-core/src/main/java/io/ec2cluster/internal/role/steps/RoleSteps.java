@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -306,6 +307,10 @@ public final class RoleSteps {
 
   private void join(ReplicaPool pool, Duration deadline, StepContext step)
       throws InterruptedException {
+    if (new ManualPoolExclusion(context).isByHand()) {
+      step.note(ManualPoolExclusion.staysOutOf(context.names().replica().orElseThrow()));
+      return;
+    }
     step.await(
         "this replica to be ready for readers", deadline, "role-deadline", this::isReadyForReaders);
     Optional<String> behind = NodeCopy.whyBehind(context);
@@ -369,24 +374,26 @@ public final class RoleSteps {
    * by a node that is being promoted.
    */
   public static List<Step> synchronising(OperationContext context, EngineNode node) {
-    if (!isSynchronisedHere(context, node) || context.names().replica().isEmpty()) {
-      return List.of();
-    }
-    return node.synchronise(
+    return synchronising(
+        context,
+        node,
         () ->
             PoolMembers.read(context, node).others().stream()
                 .map(Member::instanceId)
                 .collect(ImmutableSet.toImmutableSet()));
   }
 
-  /**
-   * Whether operations keep the list of the replicas that commits wait for. With automatic failover
-   * the agent does it, because its heartbeats have to name them first.
-   */
-  public static boolean isSynchronisedHere(OperationContext context, EngineNode node) {
-    boolean byAgent =
-        context.settings().failover() == FailoverPolicy.AUTOMATIC && node.canSynchronise();
-    return context.settings().synchronous().replicas() > 0 && !byAgent;
+  /** The same with the ids of the pool's other members. */
+  public static List<Step> synchronising(
+      OperationContext context, EngineNode node, Supplier<Set<String>> pool) {
+    CommitPolicy commits = new CommitPolicy(context, node);
+    if (context.names().replica().isEmpty()) {
+      return List.of();
+    }
+    if (commits.replicas() == 0) {
+      return node.replicateAsynchronously(pool);
+    }
+    return commits.isKeptByOperations() ? node.synchronise(pool) : List.of();
   }
 
   /** Starts and verifies a replica, and adds it to the pool. */

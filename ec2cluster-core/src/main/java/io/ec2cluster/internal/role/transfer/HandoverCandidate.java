@@ -9,6 +9,7 @@ import io.ec2cluster.internal.role.candidates.CandidateTable;
 import io.ec2cluster.internal.role.candidates.FailoverCandidates;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
+import io.ec2cluster.internal.role.steps.SlotCopies;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.HandoverOptions;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Chooses the node that a primary hands its role over to, and calls it. */
@@ -77,7 +79,13 @@ final class HandoverCandidate {
     String named =
         options
             .to()
-            .or(() -> table.bestForHandover().map(best -> withAgent(best, roster, record, table)))
+            .or(
+                () ->
+                    table
+                        .bestForHandover()
+                        .map(
+                            best ->
+                                withAgent(withSlots(best, roster, table), roster, record, table)))
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -97,6 +105,31 @@ final class HandoverCandidate {
             .map(first.silent()::contains)
             .orElseGet(() -> first.bestForHandover().isEmpty() && !first.silent().isEmpty());
     return refusesForSilence ? table(roster, dataIdentity) : first;
+  }
+
+  /** Returns the best member, unless it lacks a replication slot that another one has. */
+  private String withSlots(String best, PoolMembers roster, CandidateTable table) {
+    List<Member> able =
+        roster.others().stream()
+            .filter(member -> mayTakeOver(table.row(member.instanceId())))
+            .filter(member -> table.problem(member.instanceId()).isEmpty())
+            .toList();
+    Set<Member> lacking =
+        node.maintenance()
+            .map(server -> new SlotCopies(server).lackedAmong(able).keySet())
+            .orElse(Set.of());
+    return roster.find(best).filter(lacking::contains).isEmpty()
+        ? best
+        : able.stream()
+            .filter(member -> !lacking.contains(member))
+            .findFirst()
+            .orElseThrow()
+            .instanceId();
+  }
+
+  /** A candidate may be slightly behind, because the primary waits until it has all data. */
+  private static boolean mayTakeOver(CandidateRow candidate) {
+    return candidate.isEligible() || candidate.is(CandidateRow.Rank.BEHIND);
   }
 
   /**
@@ -184,8 +217,7 @@ final class HandoverCandidate {
                     new RefusedException(
                         named + " is not in the replica pool: expected one of\n" + table.text()));
     CandidateRow candidate = table.row(named);
-    // A candidate may be slightly behind, because the primary waits until it has all data.
-    if (!candidate.isEligible() && !candidate.is(CandidateRow.Rank.BEHIND)) {
+    if (!mayTakeOver(candidate)) {
       throw new RefusedException(
           named + " cannot take over: " + candidate.why() + "\n" + table.text());
     }

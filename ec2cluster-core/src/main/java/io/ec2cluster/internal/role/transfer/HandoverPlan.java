@@ -3,9 +3,7 @@ package io.ec2cluster.internal.role.transfer;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.failover.WriteFence;
@@ -13,12 +11,11 @@ import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.hook.PhaseHooks;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalEngine;
-import io.ec2cluster.internal.role.steps.LossWarnings;
+import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.Durations;
-import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.Handover;
@@ -31,8 +28,8 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
-import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -199,6 +196,9 @@ public final class HandoverPlan {
     }
     HandoverCandidate other = new HandoverCandidate(local, candidate, options, pool);
     Member preferred = other.chosen(record);
+    if (RolePhase.isPublished(record)) {
+      checkLosses(preferred);
+    }
     Optional<CandidateCall> remote = other.call(preferred);
     remote.ifPresent(call -> plan.finalizer("end the call", call::end));
     HandoverInvitation invitation =
@@ -206,6 +206,9 @@ public final class HandoverPlan {
     if (RolePhase.isPublished(record)) {
       other.connecting(preferred).ifPresent(plan::step);
       plan.step(invitation.step(view).withUndo(step -> withdrawInvitation(record)));
+      if (remote.isEmpty() && options.to().isEmpty()) {
+        plan.step(checkingWhoAccepted(invitation, preferred));
+      }
     } else if (remote.isPresent() && remote.get() instanceof RemoteCall call) {
       // An earlier run has already stopped the engine and offered the role.
       plan.step(call.step("call the candidate"));
@@ -213,8 +216,6 @@ public final class HandoverPlan {
     plan.step(wayBack.open());
     if (RolePhase.isPublished(record)) {
       if (node.probe().running() != Probe.Running.NO) {
-        node.maintenance().ifPresent(this::nameSlots);
-        LossWarnings.ofHandover(local);
         plan.steps(node.prepareHandover());
         addPreparation(plan, record, invitation);
       }
@@ -235,22 +236,17 @@ public final class HandoverPlan {
     }
   }
 
-  /**
-   * Tells the user which replication slots stay behind. A failed query does not stop the handover,
-   * which is the remedy for a server that does not answer.
-   */
-  private void nameSlots(Maintenance engine) {
-    try {
-      Interruptible.ask(engine::slots)
-          .forEach(slot -> context.progress().note(Warnings.of(slot.loss())));
-    } catch (EnvironmentException unanswered) {
-      context
-          .progress()
-          .note(
-              Warnings.of(
-                  "whether a replication slot stays behind is not known: "
-                      + unanswered.getMessage()));
-    }
+  private void checkLosses(Member successor) {
+    new PlannedLosses(context, leaves || options.acceptDataLoss()).checkHandover(node, successor);
+  }
+
+  /** Any replica may accept an invitation that calls none. */
+  private Step checkingWhoAccepted(HandoverInvitation invitation, Member preferred) {
+    return Step.named("check the candidate")
+        .description("Refuse if the replica that has accepted lacks something")
+        .check(
+            step -> invitation.chosen().equals(preferred) ? Check.State.DONE : Check.State.NEEDED)
+        .action(step -> checkLosses(invitation.chosen()));
   }
 
   private void addPreparation(Plan.Builder plan, RoleRecord record, HandoverInvitation invitation) {

@@ -9,7 +9,7 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.LossWarnings;
+import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.internal.shared.member.Members;
@@ -83,7 +83,7 @@ public final class RemoteHandoverPlan {
     String to = options.to().orElse(self);
     requireWay(context, command, record, to);
     if (node.maintenance().isPresent()) {
-      noteLosses(context, command, record, Optional.of(to));
+      checkLosses(context, command, record, options.withSuccessor(Optional.of(to)));
     }
     if (!to.equals(self)) {
       plan.step(calling(context, command, record, options));
@@ -91,9 +91,9 @@ public final class RemoteHandoverPlan {
     }
     OtherNode primary = OtherNode.of(context, Members.of(record.owner()));
     Duration timeout = timeout(context, options);
-    RemoteCall call =
-        new RemoteCall(
-            primary, command, List.of("handover", "--to", self, "--candidate-waits"), timeout);
+    List<String> words = handover(options.withSuccessor(Optional.of(self)));
+    words.add("--candidate-waits");
+    RemoteCall call = new RemoteCall(primary, command, words, timeout);
     plan.step(call.step("let the primary hand over")).finalizer("end the call", call::end);
     plan.add(promotion.get().plan());
   }
@@ -118,7 +118,7 @@ public final class RemoteHandoverPlan {
           "this machine is no member, and no 'remote' in the configuration says how to run a command on the primary: run %s on %s"
               .formatted(command.shown("handover"), record.owner()));
     }
-    noteLosses(context, command, record, options.to());
+    checkLosses(context, command, record, options);
     return Plan.builder().step(calling(context, command, record, options)).build();
   }
 
@@ -150,7 +150,7 @@ public final class RemoteHandoverPlan {
   private static Step calling(
       OperationContext context, NodeCommand command, RoleRecord record, HandoverOptions options) {
     OtherNode primary = OtherNode.of(context, Members.of(record.owner()));
-    List<String> words = command.arguments(handover(options.to()));
+    List<String> words = command.arguments(handover(options));
     context.conclude(
         () ->
             options
@@ -165,23 +165,31 @@ public final class RemoteHandoverPlan {
         .action(step -> primary.require(primary.run(words, timeout(context, options)), words));
   }
 
-  private static List<String> handover(Optional<String> to) {
-    return to.map(id -> List.of("handover", "--to", id)).orElse(List.of("handover"));
+  private static List<String> handover(HandoverOptions options) {
+    List<String> words = new ArrayList<>(List.of("handover"));
+    options.to().ifPresent(id -> words.addAll(List.of("--to", id)));
+    if (options.acceptDataLoss()) {
+      words.add("--accept-data-loss");
+    }
+    return words;
   }
 
-  /** Passes on the warnings of a dry run on the primary. Its failure stops nothing. */
-  private static void noteLosses(
-      OperationContext context, NodeCommand command, RoleRecord record, Optional<String> to) {
+  /**
+   * Passes on the warnings or the refusal of a dry run on the primary. Any other failure stops
+   * nothing, because the primary checks again.
+   */
+  private static void checkLosses(
+      OperationContext context, NodeCommand command, RoleRecord record, HandoverOptions options) {
     Member owner = Members.of(record.owner());
     OtherNode primary = OtherNode.of(context, owner);
-    List<String> words = new ArrayList<>(command.arguments(handover(to)));
+    List<String> words = new ArrayList<>(command.arguments(handover(options)));
     words.addAll(List.of("--dry-run", "--output", "json"));
     try {
       CommandResult result = Interruptible.ask(() -> primary.run(words, DRY_RUN_TIMEOUT));
       primary.require(result, words);
       Warnings.among(notes(JsonTree.parse(result.output()))).forEach(context.progress()::note);
-    } catch (DeadlineException | EnvironmentException | RefusedException | UsageException unasked) {
-      context.progress().note(LossWarnings.unasked(owner, unasked));
+    } catch (DeadlineException | EnvironmentException | UsageException unasked) {
+      context.progress().note(PlannedLosses.unasked(owner, unasked));
     }
   }
 

@@ -89,7 +89,8 @@ class AbsentCandidatesTest {
 
   private AbsentCandidates afterDisconnecting() {
     AbsentCandidates absent =
-        new AbsentCandidates(node.engine.context(), node.samples, any -> restarting);
+        new AbsentCandidates(
+            node.engine.context(), node.samples, node.commits(), any -> restarting);
     absent.onPresent(LAST, Optional.of(Standings.at(100)));
     return absent;
   }

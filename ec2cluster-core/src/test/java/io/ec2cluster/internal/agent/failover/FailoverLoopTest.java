@@ -185,7 +185,7 @@ class FailoverLoopTest {
     node.sampler.round();
     node.sampler.round();
 
-    runFor(9);
+    runFor(2);
     assertThat(loop.requests()).doesNotContain(Request.SYNCHRONISATION);
 
     runFor(1);

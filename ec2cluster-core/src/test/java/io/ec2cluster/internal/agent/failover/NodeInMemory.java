@@ -221,6 +221,11 @@ final class NodeInMemory {
         new Samples.LeaseSample(state, Optional.empty(), Optional.empty()), time.nanos());
   }
 
+  /** The synchronous replicas, by the present value of {@link #replicas}. */
+  SynchronousReplicas commits() {
+    return new SynchronousReplicas(engine, samples, members, promotion, log);
+  }
+
   /** One round of each sampler. */
   void sample() {
     samples.recordReading(Optional.of(record()), time.nanos());

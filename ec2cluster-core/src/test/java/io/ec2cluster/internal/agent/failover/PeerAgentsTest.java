@@ -36,6 +36,7 @@ class PeerAgentsTest {
             node.samples,
             node.members,
             node.promotion,
+            node.commits(),
             new WatchdogSupervisor(node.engine, node.writeLease, node.log),
             new RecentHeartbeats(
                 TableHeartbeatStore.of(node.engine.context()), node.samples, node.time),

@@ -189,11 +189,21 @@ class SynchronousReplicasTest {
     node.promotion.cancel();
     node.pass(1);
     replicas.markPromoted();
-    node.pass(9);
+    node.pass(2);
     assertThat(replicas.connected()).isEmpty();
 
     node.pass(1);
     assertThat(replicas.connected()).isPresent();
+  }
+
+  @Test
+  void commitsDoNotWaitForTheOldPrimaryOfAPairToStart() {
+    node.beginTerm();
+    replicas.onTakeover(true);
+
+    replicas.markPromoted();
+
+    assertThat(replicas.connected()).contains(Set.of());
   }
 
   private void goAlone() {

@@ -59,7 +59,7 @@ class ReplicaSampleTest {
   void aSlippingReplicaRemainsACandidateWhileItIsFit() {
     PrimaryTerm term = new PrimaryTerm(new Member("i-1", "10.0.0.1", 5432), 0);
 
-    term.updateReplicas(new ReplicaSample(Set.of("i-2"), Set.of("i-3", "i-4"), at(1100)));
+    term.updateReplicas(new ReplicaSample(Set.of("i-2"), Set.of("i-3", "i-4"), at(1100)), false);
 
     assertThat(term.candidatesAmong(Set.of("i-2", "i-3", "i-5"))).containsOnly("i-2", "i-3");
     assertThat(term.caughtUp()).contains(Set.of("i-2"));

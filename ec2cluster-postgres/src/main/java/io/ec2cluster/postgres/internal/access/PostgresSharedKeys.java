@@ -112,6 +112,7 @@ public final class PostgresSharedKeys {
                   SharedKey.of("password"),
                   SharedKey.of("pooler"),
                   SharedKey.of("pooler-size"),
+                  SharedKey.of("failover-slots"),
                   SharedKey.of("hba").withObjection(PostgresSharedKeys::ofHba),
                   SharedKey.of("users", "*", "password"),
                   SharedKey.of("users", "*", "admin"),

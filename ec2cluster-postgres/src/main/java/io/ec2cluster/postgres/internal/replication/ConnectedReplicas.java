@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
@@ -15,6 +16,7 @@ import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,6 +53,20 @@ public final class ConnectedReplicas {
           .formatted(IS_REPLICA);
 
   private static final String PREPARED = LocalSql.prepared("replicas", QUESTION);
+
+  /**
+   * A sender sends only what is on the primary's disk, so a stall of that disk lists no replica
+   * (source, {@code XLogSendPhysical}).
+   */
+  private static final String UNCONFIRMED =
+      LocalSql.prepared(
+          "unconfirmed",
+          """
+          SELECT application_name, max(flush_lsn - '0/0') FROM pg_stat_replication
+          WHERE NOT pg_is_in_recovery() AND flush_lsn IS NOT NULL AND %s
+          GROUP BY 1 HAVING max(flush_lsn - pg_current_wal_flush_lsn()) < 0;
+          """
+              .formatted(IS_REPLICA));
 
   /**
    * All these sessions belong to the replication user. So it sees their names, but not their states
@@ -90,6 +106,12 @@ public final class ConnectedReplicas {
       }
       return List.of();
     }
+  }
+
+  /** The replicas that lack some of this primary's log on their disks, with what they have. */
+  public Map<String, Long> unconfirmed() throws InterruptedException {
+    return server.sql().probeOrFail(UNCONFIRMED).stream()
+        .collect(ImmutableMap.toImmutableMap(row -> row.get(0), row -> Long.valueOf(row.get(1))));
   }
 
   /** The instances that are connected to a primary; empty if it does not answer. */

@@ -53,7 +53,7 @@ public final class DetachReplica {
       } catch (DeadlineException late) {
         throw new DeadlineException(
             ("commits on the primary %s wait for this replica, without which they would hang "
-                    + "(%s = '%s'): run 'ec2cluster pool check' there, then this again")
+                    + "(%s = '%s'): see that its agent runs, or run 'ec2cluster pool check' there; then run this again")
                 .formatted(primary.instanceId(), SynchronousStandbys.SETTING, list(connection)),
             late);
       }

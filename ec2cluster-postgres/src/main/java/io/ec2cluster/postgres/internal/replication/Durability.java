@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -60,36 +58,42 @@ public final class Durability {
       "with Postgres %d, a frozen primary that wakes up during a takeover can confirm commits that are then lost, because its replicas reconnect to it: move to Postgres 13 or newer";
 
   private final Server server;
-  private final ClusterSettings.Synchronous synchronous;
+  private final ClusterSettings cluster;
 
   public Durability(Server server) {
     this.server = server;
-    this.synchronous = server.context().settings().synchronous();
+    this.cluster = server.context().settings();
+  }
+
+  /** Why a takeover can lose a commit that has waited for a replica; empty if it cannot. */
+  public static Optional<String> gapOf(int version) {
+    return version < StandbyConfig.RELOADS_CONNINFO
+        ? Optional.of(KEEPS_STREAMING.formatted(version))
+        : Optional.empty();
   }
 
   /** The warnings for {@code postgres.settings}. */
-  public static List<String> warnings(
-      Map<String, String> settings, ClusterSettings.Synchronous synchronous) {
-    List<String> found = new ArrayList<>(weakening(settings, synchronous));
-    if (synchronous.replicas() > 0 && settings.containsKey(SynchronousStandbys.SETTING)) {
+  public static List<String> warnings(Map<String, String> settings, ClusterSettings cluster) {
+    List<String> found = new ArrayList<>(weakening(settings, cluster));
+    if (cluster.synchronousReplicas() > 0 && settings.containsKey(SynchronousStandbys.SETTING)) {
       found.add(
           SynchronousStandbys.SETTING
               + " is ignored, because synchronous.replicas sets it: remove it");
+    }
+    if (settings.containsKey(SynchronizedSlots.SETTING)) {
+      found.add(SynchronizedSlots.SETTING + " is ignored, because ec2cluster keeps it: remove it");
     }
     return found.stream().map(text -> "postgres.settings: " + text).toList();
   }
 
   /** What is wrong with the values that a server's files or the server itself have. */
-  public static List<String> weakening(
-      Map<String, String> values, ClusterSettings.Synchronous synchronous) {
-    return Stream.concat(commit(values, synchronous).stream(), crashSafety(values).stream())
-        .toList();
+  public static List<String> weakening(Map<String, String> values, ClusterSettings cluster) {
+    return Stream.concat(commit(values, cluster).stream(), crashSafety(values).stream()).toList();
   }
 
-  private static Optional<String> commit(
-      Map<String, String> values, ClusterSettings.Synchronous synchronous) {
+  private static Optional<String> commit(Map<String, String> values, ClusterSettings cluster) {
     return Optional.ofNullable(values.get(COMMIT))
-        .filter(value -> synchronous.replicas() > 0 && !waits(value))
+        .filter(value -> cluster.synchronousReplicas() > 0 && !waits(value))
         .map(value -> doesNotWait(value) + ": set it to on");
   }
 
@@ -108,7 +112,7 @@ public final class Durability {
   }
 
   /** Any unambiguous prefix will do (documentation, "Parameter Names and Values"). */
-  private static boolean isOff(String value) {
+  static boolean isOff(String value) {
     String word = Ascii.toLowerCase(value);
     return !word.isEmpty()
         && !word.equals("o")
@@ -138,10 +142,10 @@ public final class Durability {
         }
       }
       boolean loses = primary;
-      commit(values, synchronous).ifPresent(text -> found.add(new Maintenance.Caveat(text, loses)));
+      commit(values, cluster).ifPresent(text -> found.add(new Maintenance.Caveat(text, loses)));
       crashSafety(values).forEach(text -> found.add(new Maintenance.Caveat(text, false)));
       String standbys = values.getOrDefault(SynchronousStandbys.SETTING, "");
-      if (!primary && synchronous.replicas() == 0 && !standbys.isEmpty()) {
+      if (!primary && cluster.synchronousReplicas() == 0 && !standbys.isEmpty()) {
         found.add(
             new Maintenance.Caveat(
                 "%s is '%s', so after a takeover commits would hang until those replicas connect: remove it, and use the setting 'synchronous'"
@@ -154,11 +158,11 @@ public final class Durability {
                 "archive_mode is on without an archive_command, so WAL piles up until the disk is full: set backup.to, or turn archive_mode off and restart",
                 false));
       }
-      if (primary && synchronous.replicas() > 0) {
+      if (primary && cluster.synchronousReplicas() > 0) {
         found.addAll(ofPrimary(address, standbys, version));
       }
     } catch (SQLException | EnvironmentException | UsageException unasked) {
-      if (synchronous.replicas() > 0) {
+      if (cluster.synchronousReplicas() > 0) {
         found.add(
             new Maintenance.Caveat(
                 "whether its settings let commits wait is not known: " + unasked.getMessage(),
@@ -189,15 +193,15 @@ public final class Durability {
         }
       }
       int replicas = Integer.parseInt(connection.tryRow(REPLICAS).get(0));
-      boolean alone = !synchronous.strict() && replicas == 0;
+      boolean alone = !cluster.synchronous().strict() && replicas == 0;
       if (standbys.isEmpty() ? !alone : !isOurs(standbys)) {
         found.add(
             losing(
                 "%s is '%s', so commits do not wait as synchronous.replicas says: if that lasts, run 'ec2cluster reload' there"
                     .formatted(SynchronousStandbys.SETTING, standbys)));
       }
-      if (replicas > 1 && version < StandbyConfig.RELOADS_CONNINFO) {
-        found.add(new Maintenance.Caveat(KEEPS_STREAMING.formatted(version), false));
+      if (replicas > 1) {
+        gapOf(version).ifPresent(gap -> found.add(new Maintenance.Caveat(gap, false)));
       }
     }
     return found;
@@ -209,13 +213,8 @@ public final class Durability {
 
   /** Whether {@link SynchronousStandbys#value} could have made this list. */
   private boolean isOurs(String standbys) {
-    List<String> parts = Splitter.on('"').splitToList(standbys);
-    Set<String> names =
-        IntStream.range(0, parts.size())
-            .filter(index -> index % 2 == 1)
-            .mapToObj(parts::get)
-            .collect(ImmutableSet.toImmutableSet());
+    Set<String> names = SynchronousStandbys.namedBy(standbys);
     return !names.contains("*")
-        && SynchronousStandbys.value(names, synchronous.replicas()).equals(standbys);
+        && SynchronousStandbys.value(names, cluster.synchronousReplicas()).equals(standbys);
   }
 }

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
@@ -37,11 +38,18 @@ public final class ForeignSlots {
         AND %s;
       """;
 
-  private static final String OF_PRIMARY =
-      QUESTION.formatted(
-          """
-          NOT pg_is_in_recovery() AND (later ->> 'failover' = 'true'
-            AND current_setting('sync_replication_slots', true) = 'on') IS NOT TRUE""");
+  private static final String OF_PRIMARY = QUESTION.formatted("NOT pg_is_in_recovery()");
+
+  /**
+   * A copy is temporary until the slot's reader has passed the point at which the replica began to
+   * keep it, and a promotion drops it then (documentation, "Logical Replication Failover").
+   */
+  private static final String COPIES =
+      """
+      SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots
+      WHERE synced AND NOT temporary AND invalidation_reason IS NULL
+        AND current_setting('sync_replication_slots')::bool
+      """;
 
   private static final String UNREAD_ON_REPLICA =
       QUESTION.formatted(
@@ -64,7 +72,7 @@ public final class ForeignSlots {
     this.server = server;
   }
 
-  /** Those that this node would leave behind in a handover. */
+  /** Those of this node, if it is the primary. */
   public List<Maintenance.Slot> here() throws InterruptedException {
     return server.sql().probeOrFail(OF_PRIMARY).stream()
         .flatMap(this::foreign)
@@ -75,6 +83,19 @@ public final class ForeignSlots {
   /** The same of a member. */
   public List<Maintenance.Slot> of(Member primary) {
     return foreign(ask(primary, OF_PRIMARY)).map(ForeignSlots::slot).toList();
+  }
+
+  /** The names of the slots that a replica has ready for its promotion; none if it is silent. */
+  public Set<String> copiesOn(Member replica) {
+    if (!new SynchronizedSlots(server).areKept()) {
+      return Set.of();
+    }
+    try {
+      return ImmutableSet.copyOf(
+          Splitter.on(' ').omitEmptyStrings().split(ask(replica, COPIES).get(0)));
+    } catch (EnvironmentException unanswered) {
+      return Set.of();
+    }
   }
 
   /**

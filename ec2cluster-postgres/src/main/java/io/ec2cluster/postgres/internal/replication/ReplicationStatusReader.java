@@ -131,7 +131,7 @@ public final class ReplicationStatusReader {
   /** Why a standby may have more log than its walsender reports. */
   private Optional<String> uncertainty(Optional<CandidateStatus> candidateStatus) {
     if (candidateStatus.isEmpty()) {
-      return server.context().settings().synchronous().replicas() > 0
+      return server.context().settings().synchronousReplicas() > 0
           ? Optional.of("does not let the replication user into the database postgres")
           : Optional.empty();
     }

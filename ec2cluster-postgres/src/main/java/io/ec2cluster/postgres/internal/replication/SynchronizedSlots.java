@@ -1,29 +1,76 @@
 package io.ec2cluster.postgres.internal.replication;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
-import java.util.List;
-import java.util.Optional;
+import com.google.common.collect.Sets;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.server.Server;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The slots of standbys that logical subscribers wait for, from version 17 on (documentation,
- * {@code synchronized_standby_slots}). Every node has the same list. On the primary that list would
- * name the primary's own slot, which does not exist there, and subscribers would wait for ever.
+ * The replicas that readers of failover slots wait for, from version 17 on (documentation, {@code
+ * synchronized_standby_slots}). A reader gets a commit only once all of them have it, so it has
+ * nothing that the next primary lacks.
  */
-public final class SynchronizedSlots {
+public record SynchronizedSlots(Server server) {
   public static final String SETTING = "synchronized_standby_slots";
+  public static final String SYNC = "sync_replication_slots";
 
-  private SynchronizedSlots() {}
+  /** What failover slots need on every member ("Replication Slot Synchronization"). */
+  public static final Map<String, String> NEEDED =
+      Map.of("wal_level", "logical", "hot_standby_feedback", "on", SYNC, "on");
 
-  /** A list without a node's own slot; empty if the list does not name it. */
-  public static Optional<String> without(String slot, String list) {
-    List<String> names =
-        Splitter.on(',')
-            .trimResults(CharMatcher.whitespace().or(CharMatcher.is('"')))
-            .omitEmptyStrings()
-            .splitToList(list);
-    return names.contains(slot)
-        ? Optional.of(String.join(", ", names.stream().filter(name -> !name.equals(slot)).toList()))
-        : Optional.empty();
+  /** Whether a major version has failover slots. */
+  public static boolean existIn(int version) {
+    return version >= StandbyConfig.KEEPS_LOGICAL_SLOTS;
+  }
+
+  /** Refuses {@code postgres.failover-slots} where it would have no effect. */
+  public void require() {
+    PostgresSettings settings = server.settings();
+    if (!settings.failoverSlots()) {
+      return;
+    }
+    if (!existIn(server.layout().version())) {
+      throw new UsageException(
+          "postgres.failover-slots: found true with Postgres %d, expected version 17 or newer: remove it. Nothing was changed"
+              .formatted(server.layout().version()));
+    }
+    Set<String> doubled =
+        new TreeSet<>(Sets.intersection(NEEDED.keySet(), settings.settings().keySet()));
+    doubled.removeIf(name -> Objects.equals(NEEDED.get(name), settings.settings().get(name)));
+    if (!doubled.isEmpty()) {
+      throw new UsageException(
+          "postgres.settings: found %s, which postgres.failover-slots sets: remove that. Nothing was changed"
+              .formatted(String.join(", ", doubled)));
+    }
+  }
+
+  /** Whether the list is ours, by the server's files. */
+  public boolean areKept() {
+    return areKeptWith(server.config().ownedValues());
+  }
+
+  /**
+   * Whether the list is ours with these generated settings. Other clusters get none: the first
+   * releases of 17 fail parallel queries while the list names a slot that does not exist.
+   */
+  public boolean areKeptWith(Map<String, String> generated) {
+    return existIn(server.layout().version())
+        && Stream.of(generated, server.config().userValues())
+            .anyMatch(
+                values ->
+                    !Durability.isOff(values.getOrDefault(SYNC, "off"))
+                        || !values.getOrDefault(SETTING, "").isEmpty());
+  }
+
+  /** The value of the setting. */
+  public static String value(Set<String> instanceIds) {
+    return instanceIds.stream().map(SlotName::of).sorted().collect(Collectors.joining(", "));
   }
 }

@@ -1,24 +1,30 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.config.ClusterSettings.Synchronous;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The replicas that commits on the running primary wait for, in our settings file. A member's
  * application_name is its instance id. Commits wait for the configured number of replicas, for all
- * if there are fewer, and for nobody if there are none, unless they are strict.
+ * if there are fewer, and for nobody if there are none, unless they are strict. The same step
+ * writes the {@link SynchronizedSlots}.
  */
 public final class SynchronousStandbys {
   public static final String SETTING = "synchronous_standby_names";
@@ -39,12 +45,11 @@ public final class SynchronousStandbys {
    *
    * @param instanceIds the replicas that may be waited for
    */
-  public SynchronousStandbys(
-      Server server, Supplier<Set<String>> instanceIds, Synchronous synchronous) {
+  public SynchronousStandbys(Server server, Supplier<Set<String>> instanceIds) {
     this.server = server;
     this.instanceIds = instanceIds;
-    this.wanted = synchronous.replicas();
-    this.strict = synchronous.strict();
+    this.wanted = server.context().settings().synchronousReplicas();
+    this.strict = server.context().settings().synchronous().strict();
   }
 
   public Step step() {
@@ -73,15 +78,34 @@ public final class SynchronousStandbys {
                     .collect(Collectors.joining(", ", " (", ")"));
   }
 
+  /** The instance ids in a value that {@link #value} has made. */
+  public static Set<String> namedBy(String value) {
+    List<String> parts = Splitter.on('"').splitToList(value);
+    return IntStream.range(0, parts.size())
+        .filter(index -> index % 2 == 1)
+        .mapToObj(parts::get)
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
   private String valueFor(Set<String> members) {
     return members.isEmpty() && strict ? NO_REPLICA_YET : value(members, wanted);
   }
 
   /** The value in the running server counts, not only our file. */
   private boolean isWritten() throws InterruptedException {
-    String wantedNow = valueFor(instanceIds.get());
-    return server.config().ownedValues().getOrDefault(SETTING, "").equals(wantedNow)
-        && inForce().equals(Optional.of(wantedNow));
+    Set<String> members = instanceIds.get();
+    Map<String, String> written = server.config().ownedValues();
+    return settingsFor(members).entrySet().stream()
+            .allMatch(one -> written.getOrDefault(one.getKey(), "").equals(one.getValue()))
+        && inForce().equals(Optional.of(valueFor(members)));
+  }
+
+  /** While strict commits wait for a replica that is gone, so do the readers of slots. */
+  private Map<String, String> settingsFor(Set<String> members) {
+    return new SynchronizedSlots(server).areKept() && !(members.isEmpty() && strict)
+        ? ImmutableMap.of(
+            SETTING, valueFor(members), SynchronizedSlots.SETTING, SynchronizedSlots.value(members))
+        : Map.of(SETTING, valueFor(members));
   }
 
   private Optional<String> inForce() throws InterruptedException {
@@ -94,7 +118,7 @@ public final class SynchronousStandbys {
   private void write(StepContext step) throws InterruptedException {
     Set<String> members = instanceIds.get();
     String names = valueFor(members);
-    server.config().set(SETTING, names, Role.PRIMARY, server.settings().manage());
+    server.config().set(settingsFor(members), Role.PRIMARY, server.settings().manage());
     if (server.processes().postmaster().isEmpty()) {
       // A promotion goes on after a crash, and starts the server next.
       return;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.config.ClusterSettings.Synchronous;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
@@ -160,14 +160,14 @@ public final class WriteCheck {
               "if clients are to write there, turn it off with ALTER DATABASE"));
     }
     // With 'synchronous' the list is ours. Unless it is strict, a missing replica soon leaves it.
-    Synchronous synchronous = server.context().settings().synchronous();
-    if (row.get(4).equals("t") && synchronous.strict()) {
+    ClusterSettings cluster = server.context().settings();
+    if (row.get(4).equals("t") && cluster.synchronous().strict()) {
       found.add(
           Finding.problem(
               "commits on the primary %s hang, because synchronous.strict is on and no synchronous replica is connected"
                   .formatted(id),
               "if that lasts, bring a replica back or add one, or turn synchronous.strict off"));
-    } else if (row.get(4).equals("t") && synchronous.replicas() == 0) {
+    } else if (row.get(4).equals("t") && cluster.synchronousReplicas() == 0) {
       found.add(
           Finding.problem(
               "commits on the primary %s hang, because no replica of its synchronous_standby_names is connected"

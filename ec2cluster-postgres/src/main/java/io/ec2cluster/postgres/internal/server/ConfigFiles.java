@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.format.ConfTree.Found;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.role.Role;
 import java.nio.file.Files;
@@ -46,7 +47,8 @@ public final class ConfigFiles {
           "primary_slot_name",
           "restore_command",
           "recovery_target_timeline",
-          SynchronousStandbys.SETTING);
+          SynchronousStandbys.SETTING,
+          SynchronizedSlots.SETTING);
 
   /**
    * Settings that would end the recovery of a standby and make it a primary that nobody chose. A
@@ -131,8 +133,13 @@ public final class ConfigFiles {
 
   /** Changes one value in our file, as {@link #write} does. */
   public void set(String name, String value, Role role, boolean mayInclude) {
+    set(Map.of(name, value), role, mayInclude);
+  }
+
+  /** Changes some values in our file at once. */
+  public void set(Map<String, String> changed, Role role, boolean mayInclude) {
     Map<String, String> values = new LinkedHashMap<>(ownedValues());
-    values.put(name, value);
+    values.putAll(changed);
     write(values, role, mayInclude);
   }
 

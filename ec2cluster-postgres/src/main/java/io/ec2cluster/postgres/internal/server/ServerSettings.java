@@ -6,6 +6,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.shared.IpAddresses;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The server settings that a member of the cluster needs, in either role. */
 public final class ServerSettings {
@@ -67,6 +69,9 @@ public final class ServerSettings {
       values.put("wal_keep_size", own.getOrDefault("wal_keep_size", "1GB"));
     } else {
       values.put("wal_keep_segments", own.getOrDefault("wal_keep_segments", "64"));
+    }
+    if (settings.failoverSlots() && SynchronizedSlots.existIn(layout.version())) {
+      values.putAll(new TreeMap<>(SynchronizedSlots.NEEDED));
     }
     values.putAll(settings.settings());
     return values;

@@ -44,7 +44,8 @@ public final class SettingsInUse {
           "recovery_end_command",
           "recovery_min_apply_delay",
           "promote_trigger_file",
-          "synchronous_standby_names");
+          "synchronous_standby_names",
+          "synchronized_standby_slots");
 
   /** Where the settings come from. */
   public enum Source {

@@ -175,7 +175,7 @@ public final class FollowPrimary {
       return true;
     }
     position.ifPresent(upstream::requireAncestorOrLater);
-    if (server.context().settings().synchronous().replicas() > 0) {
+    if (server.context().settings().synchronousReplicas() > 0) {
       conflicts.resolve();
     }
     return false;

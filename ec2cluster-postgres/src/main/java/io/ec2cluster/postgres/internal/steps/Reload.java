@@ -16,12 +16,13 @@ import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
+import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationNeeds;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
-import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
+import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.UnloggedTables;
 import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
@@ -131,6 +132,7 @@ public final class Reload implements Maintenance {
   @Override
   public void checkValues() throws InterruptedException {
     BuiltInPooler.require(server);
+    new SynchronizedSlots(server).require();
     new Certificates(server).requireUsable();
     SettingsValidator.require(server);
     new Extensions(server).requireInstalled();
@@ -287,7 +289,6 @@ public final class Reload implements Maintenance {
 
   @Override
   public Set<String> unapplied() throws InterruptedException {
-    Map<String, String> written = server.config().ownedValues();
     Set<String> names = new TreeSet<>();
     if (server.settings().manage()) {
       names.addAll(new SettingsTrial(server, server.data().preparedRole()).unwritten());
@@ -298,9 +299,7 @@ public final class Reload implements Maintenance {
     if (server.data().preparedRole() == Role.PRIMARY && server.inUse().hasUntriedUsers()) {
       names.add("users");
     }
-    if (server.context().settings().synchronous().replicas() == 0
-        && !server.settings().settings().containsKey(SynchronousStandbys.SETTING)
-        && !written.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
+    if (AsynchronousStandbys.hasOutdatedList(server)) {
       names.add("synchronous");
     }
     return names;
@@ -329,6 +328,11 @@ public final class Reload implements Maintenance {
   @Override
   public List<Slot> slotsOf(Member primary) {
     return new ForeignSlots(server).of(primary);
+  }
+
+  @Override
+  public Set<String> slotCopiesOf(Member replica) {
+    return new ForeignSlots(server).copiesOn(replica);
   }
 
   @Override

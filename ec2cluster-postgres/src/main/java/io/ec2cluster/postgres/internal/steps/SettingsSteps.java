@@ -7,7 +7,6 @@ import io.ec2cluster.postgres.internal.backup.UnarchivedWal;
 import io.ec2cluster.postgres.internal.data.RecoveryFiles;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.RecoverySettings;
-import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
@@ -156,7 +155,11 @@ final class SettingsSteps {
       recovery.ifPresent(r -> values.putAll(r.settings()));
     }
     if (role == Role.PRIMARY) {
-      writtenStandbys().ifPresent(names -> values.put(SynchronousStandbys.SETTING, names));
+      Optional<String> standbys = writtenStandbys();
+      standbys.ifPresent(names -> values.put(SynchronousStandbys.SETTING, names));
+      if (new SynchronizedSlots(server).areKeptWith(values)) {
+        values.put(SynchronizedSlots.SETTING, awaitedSlots(standbys));
+      }
     }
     if (isStrict() && values.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
       // On a standby too, so that it holds from the first commit after a promotion.
@@ -177,12 +180,7 @@ final class SettingsSteps {
     if (role == Role.REPLICA && !server.data().isEmpty()) {
       StandbyLimits.raise(values, own, server.data().control().limits());
     }
-    SynchronizedSlots.without(
-            SlotName.of(server.instanceId()),
-            values.getOrDefault(
-                SynchronizedSlots.SETTING, own.getOrDefault(SynchronizedSlots.SETTING, "")))
-        .ifPresent(slots -> values.put(SynchronizedSlots.SETTING, slots));
-    if (server.context().settings().synchronous().replicas() > 0) {
+    if (server.context().settings().synchronousReplicas() > 0) {
       // A takeover relies on our list.
       values.remove(SynchronousStandbys.SETTING);
     }
@@ -192,9 +190,17 @@ final class SettingsSteps {
   /** The list of synchronous standbys changes with the members and is written separately. */
   private Optional<String> writtenStandbys() {
     String names = server.config().ownedValues().get(SynchronousStandbys.SETTING);
-    return names != null && server.context().settings().synchronous().replicas() > 0
+    return names != null && server.context().settings().synchronousReplicas() > 0
         ? Optional.of(!isStrict() && names.equals(SynchronousStandbys.NO_REPLICA_YET) ? "" : names)
         : Optional.empty();
+  }
+
+  /** The slots of those standbys. Without any, the list stays as it was written separately. */
+  private String awaitedSlots(Optional<String> standbys) {
+    return standbys
+        .filter(names -> !names.equals(SynchronousStandbys.NO_REPLICA_YET))
+        .map(names -> SynchronizedSlots.value(SynchronousStandbys.namedBy(names)))
+        .orElse(server.config().ownedValues().getOrDefault(SynchronizedSlots.SETTING, ""));
   }
 
   private boolean isStrict() {

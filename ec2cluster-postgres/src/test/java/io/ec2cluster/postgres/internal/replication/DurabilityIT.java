@@ -28,7 +28,7 @@ class DurabilityIT {
   void anOldVersionIsNamedOnceASecondReplicaCouldConfirmForAFrozenPrimary() throws IOException {
     Path bin = cluster.elevenBinaries();
     Node primary = cluster.node(11, settings -> settings.binDirectory(bin));
-    cluster.configure(new Synchronous(1));
+    cluster.configure(Synchronous.of(1, false));
     cluster.init(primary).orThrow();
     cluster.init(cluster.node(12, settings -> settings.binDirectory(bin))).orThrow();
     assertThat(caveats(primary)).noneMatch(text -> text.contains("frozen"));
@@ -37,7 +37,7 @@ class DurabilityIT {
     assertThat(caveats(primary))
         .anySatisfy(text -> assertThat(text).contains("Postgres 11", "frozen", "13 or newer"));
 
-    cluster.configure(Synchronous.off());
+    cluster.configure(Synchronous.defaults());
     assertThat(caveats(primary)).noneMatch(text -> text.contains("frozen"));
   }
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DurabilityTest {
-  private static final ClusterSettings.Synchronous ONE = new ClusterSettings.Synchronous(1);
-  private static final ClusterSettings.Synchronous OFF = ClusterSettings.Synchronous.off();
+  private static final ClusterSettings OFF = ClusterSettings.builder("maindb").build();
+  private static final ClusterSettings ONE = OFF.with(ClusterSettings.FailoverPolicy.AUTOMATIC);
 
   @ParameterizedTest
   @ValueSource(strings = {"local", "LOCAL", "off", "false", "no", "0", "remote_write"})

@@ -105,12 +105,12 @@ class WriteCheckIT {
   void strictCommitsThatWaitForAMissingReplicaAreAProblem() {
     try {
       setStandbys("ANY 1 (\"i-13\")");
-      cluster.configure(new Synchronous(1, true));
+      cluster.configure(Synchronous.of(1, true));
       assertFound(Verdict.PROBLEM, "hang, because synchronous.strict is on");
       setStandbys("ANY 1 (\"i-12\")");
       assertThat(findings(primary)).isEmpty();
     } finally {
-      cluster.configure(Synchronous.off());
+      cluster.configure(Synchronous.defaults());
       setStandbys("");
     }
   }

@@ -191,14 +191,11 @@ class FollowPrimaryIT {
 
   @Test
   void commitsWaitForTheReplicasThatAreNamedUntilNoneIs() {
-    cluster.configure(new Synchronous(1));
+    cluster.configure(Synchronous.of(1, false));
     Server server = cluster.server(first);
 
     assertDone(
-        cluster.run(
-            List.of(
-                new SynchronousStandbys(server, () -> Set.of("i-12", "i-13"), new Synchronous(1))
-                    .step())));
+        cluster.run(List.of(new SynchronousStandbys(server, () -> Set.of("i-12", "i-13")).step())));
     cluster.awaitSql(
         first, "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum';", "2");
     assertThat(cluster.engine(first).followers()).allMatch(follower -> follower.synchronous());
@@ -208,17 +205,13 @@ class FollowPrimaryIT {
 
     assertDone(cluster.run(List.of(detachment(Duration.ofMinutes(1)))));
 
-    assertDone(
-        cluster.run(
-            List.of(
-                new SynchronousStandbys(server, () -> Set.of("i-12"), new Synchronous(1)).step())));
+    assertDone(cluster.run(List.of(new SynchronousStandbys(server, () -> Set.of("i-12")).step())));
     cluster.awaitSql(first, "SHOW synchronous_standby_names;", "ANY 1 (\"i-12\")");
     RunResult needed = cluster.run(List.of(detachment(Duration.ofMillis(100))));
     assertThat(needed.outcome()).isEqualTo(Outcome.NOT_REACHED);
     assertThat(needed.message()).contains("ANY 1 (\"i-12\")", "pool check' there");
 
-    RunResult none =
-        cluster.run(List.of(new SynchronousStandbys(server, Set::of, new Synchronous(1)).step()));
+    RunResult none = cluster.run(List.of(new SynchronousStandbys(server, Set::of).step()));
 
     assertDone(none);
     assertThat(none.notes()).anyMatch(note -> note.contains("wait for nobody"));

@@ -120,7 +120,7 @@ class EmptyPrimaryGuardIT {
     cluster.start(primary, second);
     cluster.kill(second);
 
-    expect(cluster.run(primary, "restart", new RestartOptions(false, false)), 0);
+    expect(cluster.run(primary, "restart", new RestartOptions(false, false, false)), 0);
 
     assertThat(cluster.ask(primary, "SET", "a", "1")).isEqualTo("OK");
   }
