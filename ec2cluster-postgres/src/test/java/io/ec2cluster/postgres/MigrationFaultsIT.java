@@ -753,7 +753,7 @@ class MigrationFaultsIT {
   }
 
   @Test
-  void rowsInAnUnmarkedTableOfAnExtensionAreNamedUnlessThisClusterHasThem() {
+  void rowsInAnUnmarkedTableOfAnExtensionAreAnObstacleUnlessThisClusterHasThem() {
     String table =
         "CREATE TABLE rules AS SELECT 1 AS n; GRANT SELECT ON rules TO app; ALTER EXTENSION citext ADD TABLE rules";
     String words = "rows that are not moved: public.rules";
@@ -762,11 +762,10 @@ class MigrationFaultsIT {
 
     // As the extension's script would.
     servers.changeCopy(table);
-    assertThat(servers.status().warnings()).isEmpty();
+    assertThat(servers.status().obstacles()).isEmpty();
     servers.sql(source, SHOP, "UPDATE rules SET n = 2");
 
-    assertThat(servers.status().warnings()).singleElement().asString().contains(words);
-    assertThat(servers.switchOver(0).notes()).anyMatch(note -> note.contains(words));
+    assertThat(servers.switchOver(3).message()).contains(words, "--accept extension-rows:shop");
   }
 
   @ParameterizedTest
@@ -774,7 +773,10 @@ class MigrationFaultsIT {
   void declaredUserWithAnotherPasswordThanOnTheSourceIsAnObstacle(String encryption) {
     PostgresSettings.User app =
         new PostgresSettings.User(
-            Optional.empty(), Optional.of(servers.newCluster.store("app", "generated")), false);
+            Optional.empty(),
+            Optional.of(servers.newCluster.store("app", "generated")),
+            false,
+            false);
     Node declaring =
         servers.newCluster.again(
             target, settings -> servers.targetSettings(settings).users(Map.of("app", app)));

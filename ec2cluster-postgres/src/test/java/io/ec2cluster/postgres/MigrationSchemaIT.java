@@ -422,6 +422,46 @@ class MigrationSchemaIT {
   }
 
   @Test
+  void checksThatWouldRunAQueryAsTheSuperuserAreRefused() {
+    servers.asApp(
+        source,
+        """
+        CREATE TABLE asking (id int PRIMARY KEY CHECK (query_to_xml('SELECT', true, true, '') IS NOT NULL));
+        CREATE TABLE harmless (at timestamptz PRIMARY KEY CHECK (at < clock_timestamp()));
+        CREATE DOMAIN reading AS int CHECK (table_to_xml('orders', true, true, '') IS NOT NULL)
+        """);
+
+    assertThat(servers.start(3, "--offline").message())
+        .contains("in the check asking_check", "in the check reading_check")
+        .doesNotContain("harmless");
+    assertThat(servers.start(3).message())
+        .contains("in the check reading_check")
+        .doesNotContain("asking_check");
+    servers.assertNothingIsLeft();
+  }
+
+  @Test
+  void functionBehindOneOfASuperuserDoesNotRunAsTheSuperuser() {
+    servers.asApp(
+        source,
+        """
+        CREATE FUNCTION hidden() RETURNS boolean LANGUAGE sql
+          AS 'SELECT NOT rolsuper FROM pg_roles WHERE rolname = current_user'
+        """);
+    servers.sql(
+        source,
+        SHOP,
+        "CREATE FUNCTION outer_one() RETURNS boolean LANGUAGE plpgsql AS 'BEGIN RETURN public.hidden(); END'");
+    servers.asApp(
+        source,
+        "CREATE TABLE guarded (id int PRIMARY KEY CHECK (outer_one())); INSERT INTO guarded VALUES (1)");
+
+    servers.start(0, "--offline");
+
+    switchAndCompareDumps();
+  }
+
+  @Test
   void checksDoNotRunAsTheSuperuserOnTheWayForthAndBack() {
     servers.useSuperuser();
     servers.asApp(

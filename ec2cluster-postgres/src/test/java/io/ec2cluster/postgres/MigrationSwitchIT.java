@@ -144,6 +144,7 @@ class MigrationSwitchIT {
 
     servers.start(0, flag);
     TestSecrets.assertNoneIn(servers.sql(target, SHOP, "SELECT subconninfo FROM pg_subscription"));
+    TestSecrets.assertNoneIn(servers.sql(target, "postgres", "TABLE ec2cluster_migration.record"));
     servers.switchOver(0);
 
     assertThat(

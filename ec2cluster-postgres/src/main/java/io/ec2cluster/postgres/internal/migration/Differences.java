@@ -72,6 +72,9 @@ final class Differences {
         found.addAll(defaults.of(database));
         checkExtensions(database);
         checkCollation(database);
+        new Warnings(sides)
+            .findUnmovedRows(database)
+            .ifPresent(rows -> found.add(new Difference("extension-rows:" + database, true, rows)));
       }
     }
   }

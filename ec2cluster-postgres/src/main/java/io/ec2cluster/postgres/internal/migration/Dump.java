@@ -6,7 +6,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.Keepalives;
-import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
@@ -61,18 +60,7 @@ final class Dump implements AutoCloseable {
     RemoteSite site = sides.source();
     Endpoint source = site.endpoint();
     Path passwords = folder.resolve("pgpass");
-    server
-        .files()
-        .write(
-            passwords,
-            new PassFile(
-                    false,
-                    source
-                        .password()
-                        .map(secret -> new PassFile.Login(source.user(), secret))
-                        .stream()
-                        .toList())
-                .text());
+    server.files().write(passwords, source.passFile().text());
     List<String> arguments =
         ImmutableList.<String>builder()
             .addAll(options)

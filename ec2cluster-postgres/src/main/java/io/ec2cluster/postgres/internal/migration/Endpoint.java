@@ -13,6 +13,7 @@ import io.ec2cluster.config.Secret;
 import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.Conninfo;
+import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -129,6 +130,12 @@ record Endpoint(
   /** The same login on another server. */
   Endpoint at(Primary primary) {
     return new Endpoint(primary.host(), primary.port(), user, password, tls);
+  }
+
+  /** The login as libpq's password file. */
+  PassFile passFile() {
+    return new PassFile(
+        false, password.map(secret -> new PassFile.Login(user, secret)).stream().toList());
   }
 
   Endpoint withoutPassword() {

@@ -59,7 +59,7 @@ final class KeptPasswords {
     obstacles.add(
         "clients would be locked out, because these users have another password in this cluster",
         different,
-        "Store the source's password where postgres.users reads it, and with a password-file also set it here with \\password in psql. Or change it on the source and in the clients");
+        "Store the source's password where postgres.users reads it, and with a password-file run 'ec2cluster reload'. Or change it on the source and in the clients");
     warnings.add(
         "these users keep their password in this cluster, which could not be compared with the source's",
         unknown,

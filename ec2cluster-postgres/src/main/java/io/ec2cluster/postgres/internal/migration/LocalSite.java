@@ -5,10 +5,8 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.Conninfo;
-import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,28 +45,19 @@ final class LocalSite implements Site {
   /** Keeps the password in a file, because pg_read_all_data can read a subscription's text. */
   @Override
   public Conninfo conninfo(Endpoint login, String database) {
-    server
-        .files()
-        .write(
-            passFile(),
-            new PassFile(
-                    false,
-                    login
-                        .password()
-                        .map(secret -> new PassFile.Login(login.user(), secret))
-                        .stream()
-                        .toList())
-                .text());
-    return login.withoutPassword().conninfo(database).with("passfile", passFile().toString());
+    sourcePassword().writeFile(login);
+    return login
+        .withoutPassword()
+        .conninfo(database)
+        .with("passfile", sourcePassword().file().toString());
   }
 
   void deletePassFile() {
-    OwnedFiles.deleteTree(passFile());
+    OwnedFiles.deleteTree(sourcePassword().file());
   }
 
-  private Path passFile() {
-    Path data = server.data().path();
-    return data.resolveSibling(data.getFileName() + ".ec2cluster-source-pgpass");
+  SourcePassword sourcePassword() {
+    return new SourcePassword(server);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -24,9 +25,9 @@ final class MigrationTable {
       INSERT INTO %2$s VALUES (%3$d, jsonb_object(%4$s, %5$s))
       """;
 
-  private final Site target;
+  private final LocalSite target;
 
-  MigrationTable(Site target) {
+  MigrationTable(LocalSite target) {
     this.target = target;
   }
 
@@ -34,14 +35,12 @@ final class MigrationTable {
     if (!hasSchema() || !target.holds("to_regclass('" + TABLE + "') IS NOT NULL")) {
       return Optional.empty();
     }
-    return Optional.of(
-        new Migration(
-            target
-                .rows(
-                    Site.MAINTENANCE,
-                    "SELECT key, value FROM " + TABLE + ", jsonb_each_text(fields)")
-                .stream()
-                .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)))));
+    Map<String, String> stored =
+        target
+            .rows(Site.MAINTENANCE, "SELECT key, value FROM " + TABLE + ", jsonb_each_text(fields)")
+            .stream()
+            .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
+    return Optional.of(new Migration(target.sourcePassword().unseal(stored)));
   }
 
   /**
@@ -49,14 +48,15 @@ final class MigrationTable {
    */
   Migration write(Migration changed) throws InterruptedException {
     Migration next = changed.revised();
+    Map<String, String> fields = target.sourcePassword().seal(next);
     target.executeUnrecorded(
         Site.MAINTENANCE,
         WRITE.formatted(
             Migration.PREFIX,
             TABLE,
             next.revision(),
-            SqlQuoting.array(next.fields().keySet()),
-            SqlQuoting.array(next.fields().values()),
+            SqlQuoting.array(fields.keySet()),
+            SqlQuoting.array(fields.values()),
             changed.revision() > 0 || hasSchema() ? "IF NOT EXISTS" : ""));
     return next;
   }

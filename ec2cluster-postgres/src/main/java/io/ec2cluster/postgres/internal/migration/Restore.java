@@ -56,6 +56,14 @@ final class Restore implements AutoCloseable {
   /** Must precede all but {@link #copyWithRows}. */
   void readSchema() throws InterruptedException {
     read(List.of("--schema-only"));
+    requireConfinable(false);
+  }
+
+  /** The schema may have changed since the command has checked it. */
+  private void requireConfinable(boolean withRows) throws InterruptedException {
+    Problems problems = new Problems();
+    OwnersCode.of(sides, database).check(withRows, problems);
+    problems.refuseIfAny("the database cannot be copied");
   }
 
   private void read(List<String> options) throws InterruptedException {
@@ -74,6 +82,7 @@ final class Restore implements AutoCloseable {
     UnreplicatedRows.unreadable(sides.source(), database)
         .forEach(name -> options.add("--exclude-table-data=" + name));
     read(options);
+    requireConfinable(true);
     Predicate<DumpEntry> refresh = entry -> entry.is("MATERIALIZED VIEW DATA");
     restore(entries.stream().filter(refresh.negate()).toList(), jobs);
     grantOnForeignObjects();

@@ -87,6 +87,8 @@ final class StartPlan {
     rules.checkRights();
     rules.checkSchemaFits();
     rules.checkOthers();
+    OwnersCode code = OwnersCode.of(sides, database);
+    code.check(options.offline(), problems);
     rules.checkOtherMigrations(sides.migration().name());
     if (isReversible()) {
       rules.checkWayBack(sides.server().serverSettings().ownHost());
@@ -94,7 +96,7 @@ final class StartPlan {
     Optional<Migration.Copy> copy = sides.migration().findCopy(database);
     if (copy.flatMap(sides.migration()::baseline).isEmpty() || needsNewCopy(copy.orElseThrow())) {
       toCopy.add(database);
-      OwnersCode.of(sides, database).findWarning().ifPresent(warnings::add);
+      code.findWarning().ifPresent(warnings::add);
       checkReplaceable(database);
     }
     if (!options.offline()) {

@@ -4,6 +4,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds what the next switch may leave behind, and only the user can judge. */
 final class Warnings {
@@ -30,7 +31,8 @@ final class Warnings {
       found.inquire(() -> new KeptPasswords(sides).check(new Problems(), found));
     }
     for (Migration.Copy copy : sides.migration().copies()) {
-      if (sides.migration().baseline(copy).isPresent()) {
+      // Before the switch these rows are one of the Differences.
+      if (sides.migration().isSwitched() && sides.migration().baseline(copy).isPresent()) {
         found.inquire(() -> checkExtensions(copy.database()));
       }
     }
@@ -40,12 +42,15 @@ final class Warnings {
   /** For a new copy. It includes the differences, so that the user can mend them early. */
   List<String> of(String database) throws InterruptedException {
     Differences.find(sides, List.of(database), found).forEach(one -> found.add(one.text()));
-    found.inquire(() -> checkExtensions(database));
     return found.all();
   }
 
-  /** The follower has what the extension's script has put there. */
   private void checkExtensions(String database) throws InterruptedException {
+    findUnmovedRows(database).ifPresent(found::add);
+  }
+
+  /** The follower has what the extension's script has put there. */
+  Optional<String> findUnmovedRows(String database) throws InterruptedException {
     List<String> differing = new ArrayList<>();
     for (List<String> row : sides.writer().rows(database, Table.WITH + UNMARKED)) {
       if (!row.get(1).equals("t")) {
@@ -54,10 +59,11 @@ final class Warnings {
         differing.add(row.get(0));
       }
     }
-    found.add(
-        Problems.in(database) + "tables of extensions have rows that are not moved",
-        differing,
-        "If they are yours, add them again after the switch");
+    return differing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%stables of extensions have rows that are not moved: %s. If they are yours, add them again after the switch"
+                .formatted(Problems.in(database), Problems.listed(differing)));
   }
 
   private boolean hasOtherRows(String database, String table) throws InterruptedException {
