@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.connection.ReplicationAuth;
+import io.ec2cluster.postgres.internal.data.CopyCheck;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ControlFile;
@@ -86,6 +87,10 @@ final class PostgresNode implements EngineNode {
   private final Supplier<Server> server;
   private final Supplier<ReplicationStatusReader> standings;
   private final Supplier<ServerProbe> probes;
+
+  /** Whether this operation makes a replica of a node without data. */
+  private volatile boolean copies;
+
   private volatile OptionalLong lostCommits = OptionalLong.empty();
 
   PostgresNode(OperationContext context, PostgresSettings settings, Machine machine) {
@@ -235,6 +240,7 @@ final class PostgresNode implements EngineNode {
     if (inUse.isFirstTrial()) {
       SettingsValidator.requireOfNewNode(server.get());
     }
+    copies = role == Role.REPLICA && data().kind() == NodeData.Kind.EMPTY;
     return role == Role.PRIMARY
         ? Interruptible.ask(() -> preparePrimary(assignment))
         : new ReplicaPreparation(server.get(), assignment).steps();
@@ -260,6 +266,9 @@ final class PostgresNode implements EngineNode {
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
     List<Step> proof = new VerifySteps(server.get(), assignment).steps(role);
     List<Step> steps = new ArrayList<>(new SettingsTrial(server.get(), role).deciding(proof));
+    if (copies) {
+      steps.add(0, CopyCheck.ofCollations(server.get(), assignment));
+    }
     if (role == Role.PRIMARY && createsUsers()) {
       // Not part of a promotion: clients wait for that, and a new database can take a checkpoint.
       steps.addAll(new UsersAndDatabases(server.get()).steps());

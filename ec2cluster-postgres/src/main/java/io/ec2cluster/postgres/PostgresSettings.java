@@ -93,7 +93,8 @@ public record PostgresSettings(
         DataSize maxLag,
     @Setting(value = "whether a founding primary may make an empty cluster", defaultValue = "true")
         boolean initdb,
-    @Setting("arguments of initdb; by default --encoding=UTF8 --locale=C.UTF-8 --data-checksums")
+    @Setting(
+            "arguments of initdb; by default --encoding=UTF8 --locale=C.UTF-8. Checksums are on unless it has --no-data-checksums")
         List<String> initdbArgs,
     @Setting(
             "argument vector that fills an empty data directory from a backup, instead of initdb"
@@ -310,13 +311,13 @@ public record PostgresSettings(
   }
 
   /**
-   * An application's user. It may log in, and has no other rights unless it is an administrator.
+   * An application's user. It may log in, and has only the further rights that are declared.
    *
-   * @param passwordFile read when the user is created
+   * @param passwordFile read when the user is created, and by a reload if it has changed
    * @param password the user always gets this one; with neither it has no password
    */
   public record User(
-      @Setting("file with the password that the user is created with; by default it has none")
+      @Setting("file with its password, which a reload follows; by default it has none")
           Optional<Path> passwordFile,
       @Setting(
               "instead of password-file: where the user's password is kept; a change there is followed")
@@ -324,15 +325,23 @@ public record PostgresSettings(
       @Setting(
               value = "whether it is an administrator, who is no superuser",
               defaultValue = "false")
-          boolean admin) {
+          boolean admin,
+      @Setting(
+              value = "whether it may use replication slots; it can then copy all data",
+              defaultValue = "false")
+          boolean replication) {
     /** Validates. */
     public User {
       requireOneSource(passwordFile, password);
+      require(
+          "replication",
+          !(admin && replication),
+          "found it together with admin, who could pass the right on: declare two users");
     }
 
     /** A plain user without a password by reference. */
     public User(Optional<Path> passwordFile) {
-      this(passwordFile, Optional.empty(), false);
+      this(passwordFile, Optional.empty(), false, false);
     }
   }
 

@@ -78,7 +78,7 @@ class AlternatingUsersIT {
         settings ->
             settings
                 .password(MEMBERS)
-                .users(Map.of("app", new User(Optional.empty(), Optional.of(APP), false)))
+                .users(Map.of("app", new User(Optional.empty(), Optional.of(APP), false, false)))
                 .hba(List.of("host all " + users + " 127.0.0.0/8 scram-sha-256")));
   }
 

@@ -93,15 +93,6 @@ class RightsAndExtensionsIT {
     reload(node(11, false, settings -> settings), 0);
     assertThat(as(node, "boss", "TABLE t").errors()).contains("permission denied");
     assertThat(as(node, "boss", "CREATE DATABASE more").errors()).contains("permission denied");
-
-    cluster.sql(node, "ALTER ROLE app NOLOGIN; CREATE USER by_hand; CREATE USER boss_clone");
-    Node without = node(11, false, settings -> settings.users(Map.of()));
-    assertThat(reload(without, 0).notes())
-        .filteredOn(note -> note.contains("can still log in"))
-        .satisfiesExactly(
-            note -> assertThat(note).contains("warning: ", "ALTER ROLE \"boss\" NOLOGIN"),
-            note -> assertThat(note).contains("'boss_clone'"));
-    assertThat(reload(without, 0).notes()).noneMatch(note -> note.contains("can still log in"));
   }
 
   @Test
@@ -218,8 +209,9 @@ class RightsAndExtensionsIT {
                 withPrograms(settings)
                     .users(
                         Map.of(
-                            "app", new User(Optional.empty(), Optional.of(password), false),
-                            "boss", new User(Optional.empty(), Optional.of(password), admin)))
+                            "app", new User(Optional.empty(), Optional.of(password), false, false),
+                            "boss",
+                                new User(Optional.empty(), Optional.of(password), admin, false)))
                     .databases(Map.of("app", new Database(Optional.empty(), List.of("pg_trgm"))))
                     .hba(
                         List.of(

@@ -297,7 +297,14 @@ class ClusterConfigIT {
     nodes.sql(third, "ALTER SYSTEM SET work_mem = '3MB'");
     Path ssm = Files.createDirectories(nodes.folder().resolve("cloud/ssm"));
     Files.writeString(ssm.resolve("known"), TestSecrets.MARK);
-    String users = "  users: {dba: P, heir: P, plain: P}".replace("P", "{password: 'ssm:/known'}");
+    String users =
+        "  users: {dba: {P, replication: true}, heir: {P}, plain: {P, replication: true}}"
+            .replace("P", "password: 'ssm:/known'");
+    nodes.sql(first, "SET password_encryption = md5; ALTER ROLE dba PASSWORD 'reusable'");
+    assertThat(onLaptop("config", "apply", file(SMALL, users)).toString())
+        .contains("could read the MD5 passwords of dba");
+    nodes.sql(first, "ALTER ROLE dba PASSWORD NULL");
+    nodes.assertReplicates(first, List.of(second, third));
 
     assertThat(
             onLaptop("config", "apply", file(SMALL + ", work_mem: 9MB", users))
@@ -310,6 +317,7 @@ class ClusterConfigIT {
                 first,
                 "SELECT rolname FROM pg_authid WHERE rolname IN ('dba', 'heir', 'plain') AND rolpassword > ''"))
         .isEqualTo("plain");
+    assertThat(nodes.run(first, "status").toString()).contains("'dba' keeps its password");
     assertThat(onLaptop("status").toString())
         .containsOnlyOnce("does not use the configured")
         .contains("i-13 does not use the configured work_mem");

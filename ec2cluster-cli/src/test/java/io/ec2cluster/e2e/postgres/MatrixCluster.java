@@ -12,6 +12,7 @@ import io.ec2cluster.testing.standin.CuttableLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,14 @@ final class MatrixCluster implements AutoCloseable {
     for (int number = FIRST; number < FIRST + 3; number++) {
       all.add(nodes.node(number, "i-" + number, AwsFixture.metadata()));
       addLinks(number);
+    }
+    if (cell.operation() == Operation.PROMOTE_AND_RECLONE) {
+      // Checksums would allow pg_rewind too.
+      for (Node node : all) {
+        Path file = node.folder().resolve("config.yaml");
+        Files.writeString(
+            file, Files.readString(file).replace("--no-sync", "--no-sync, --no-data-checksums"));
+      }
     }
     stage.ifPresent(aws -> all.forEach(node -> aws.ec2().run(node.id())));
   }

@@ -463,8 +463,9 @@ class PostgresMaintenanceIT {
     edit(all, "  users: {gone: {}}\n", "");
     nodes.die(third, agent(third));
     assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
-        .contains("on i-11: warning: the user 'gone' stays")
-        .doesNotContain("on i-13");
+        .doesNotContain("on i-13: postgres.settings");
+    assertThat(nodes.sql(first, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'gone'"))
+        .isEqualTo("f");
   }
 
   @Test

@@ -112,7 +112,6 @@ class PostgresRecoveryIT {
 
   @Test
   void damagedPagesAreReported() throws IOException {
-    configure(first, "--no-sync", "--no-sync, --data-checksums");
     backed.found(first);
     nodes.sql(first, "CREATE TABLE big AS SELECT n, md5(n::text) FROM generate_series(1, 5000) n");
     nodes.sql(first, "VACUUM FREEZE big");

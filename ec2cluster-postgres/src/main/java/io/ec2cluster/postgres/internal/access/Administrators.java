@@ -57,6 +57,15 @@ final class Administrators {
       ) AS change (place, statement) ORDER BY place;
       """;
 
+  /** Those who are about to lose the rights, with their own members, such as an alternate. */
+  private static final String FORMER =
+      """
+      WITH former AS (SELECT member FROM pg_auth_members WHERE roleid = to_regrole('%s')
+        AND pg_get_userbyid(member) <> ALL (ARRAY[%s]::name[]))
+      SELECT rolname FROM pg_roles r WHERE NOT rolsuper
+        AND EXISTS (SELECT FROM former WHERE pg_has_role(r.oid, member, 'MEMBER'));
+      """;
+
   /** Otherwise it could not give a database to a user that it has created. */
   private static final String WITH_USERS =
       "CREATEROLE; ALTER ROLE %1$I SET createrole_self_grant = ''set, inherit''";
@@ -77,7 +86,7 @@ final class Administrators {
     String question =
         CHANGES.formatted(
             GROUP,
-            literals(Maps.filterValues(users, PostgresSettings.User::admin).keySet().stream()),
+            literals(admins()),
             literals(Stream.concat(users.keySet().stream(), owners)),
             createsUsers ? WITH_USERS : "NOCREATEROLE",
             createsUsers,
@@ -109,7 +118,18 @@ final class Administrators {
       step.notDone("the administrators need: " + String.join(" ", changes));
       return;
     }
+    List<String> former =
+        server.sql().rows(FORMER.formatted(GROUP, literals(admins()))).stream()
+            .map(row -> row.get(0))
+            .toList();
     server.sql().administer("BEGIN;\n" + String.join("\n", changes) + "\nCOMMIT;");
     step.note("changed the administrators' rights: " + String.join(" ", changes));
+    new UserSessions(server).endEverywhere(former, step);
+  }
+
+  private Stream<String> admins() {
+    return Maps.filterValues(server.settings().users(), PostgresSettings.User::admin)
+        .keySet()
+        .stream();
   }
 }

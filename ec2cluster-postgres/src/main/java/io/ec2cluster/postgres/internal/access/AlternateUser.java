@@ -71,6 +71,10 @@ final class AlternateUser {
             role.exists()
                 ? "ALTER ROLE %s PASSWORD %s;".formatted(quoted, verifier)
                 : CREATE.formatted(quoted, verifier, SqlQuoting.identifier(user)));
+    if (!role.exists()) {
+      // It needs the REPLICATION of its user, which no member inherits.
+      new DeclaredUsers(server).step().action().run(step);
+    }
     step.note("the user '%s' has the new password, and '%s' keeps its own".formatted(name, user));
   }
 
@@ -89,7 +93,7 @@ final class AlternateUser {
             QUESTION.formatted(
                 SqlQuoting.literal(user),
                 SqlQuoting.literal(name),
-                MachineAccess.condition(server.layout().version())))
+                MachineAccess.undeclared(server)))
         .stream()
         .map(row -> new Role(row.get(0), row.get(1).equals("t"), row.get(2).equals("t")))
         .findFirst()

@@ -33,7 +33,8 @@ public final class PostgresChangeEffects {
     PostgresSettings.User now = after.users().get(name);
     String role = SqlQuoting.identifier(name);
     if (now == null) {
-      warnings.add(RemovedUsers.stays(name, before.admin()));
+      warnings.add(
+          "the user '%s' is locked out, and its sessions end. Its data stays".formatted(name));
     } else if (before.password().isPresent() && now.password().isEmpty()) {
       warnings.add(
           "the password of the user '%s' stays valid. To remove it, run ALTER ROLE %s PASSWORD NULL on the primary"

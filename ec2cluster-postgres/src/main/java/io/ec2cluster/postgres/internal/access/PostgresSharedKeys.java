@@ -116,6 +116,7 @@ public final class PostgresSharedKeys {
                   SharedKey.of("hba").withObjection(PostgresSharedKeys::ofHba),
                   SharedKey.of("users", "*", "password"),
                   SharedKey.of("users", "*", "admin"),
+                  SharedKey.of("users", "*", "replication"),
                   SharedKey.of("databases", "*", "owner"),
                   SharedKey.of("databases", "*", "extensions")
                       .withObjection(PostgresSharedKeys::ofExtension),

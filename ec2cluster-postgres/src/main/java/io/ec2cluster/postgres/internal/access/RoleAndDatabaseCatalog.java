@@ -48,7 +48,7 @@ final class RoleAndDatabaseCatalog {
     Stream<String> owners =
         settings.databases().values().stream().flatMap(database -> database.owner().stream());
     return QUESTION.formatted(
-        MachineAccess.condition(server.layout().version()),
+        MachineAccess.undeclared(server),
         literals(Stream.concat(settings.users().keySet().stream(), owners)),
         literals(settings.databases().keySet().stream()));
   }

@@ -9,10 +9,7 @@ import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.Optional;
 
-/**
- * An application's user. A password file does not change one that exists: otherwise a reboot, or an
- * old file on the next primary, would undo a change and lock the application out.
- */
+/** An application's user. {@link PasswordFiles} decides when a file changes one that exists. */
 record UserEntry(String name, PostgresSettings.User user, Passwords passwords) implements Entry {
   @Override
   public String title() {
@@ -49,10 +46,9 @@ record UserEntry(String name, PostgresSettings.User user, Passwords passwords) i
           .filter(secret -> !catalog.hasPassword(name, secret))
           .map(
               secret ->
-                  ("%s exists and does not have the password in %s; correct the file, or set it"
-                          + " with \\password %s in psql on the primary")
-                      .formatted(
-                          title(), user.passwordFile().orElseThrow(), SqlQuoting.identifier(name)));
+                  ("%s exists and does not have the password in %s; correct the file, or run"
+                          + " 'ec2cluster reload' on the primary")
+                      .formatted(title(), user.passwordFile().orElseThrow()));
     } catch (UsageException unusable) {
       return Optional.of(title() + " exists, but " + unusable.getMessage());
     }

@@ -4,6 +4,8 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.doctor.HealthCheck;
+import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.host.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
@@ -118,24 +120,60 @@ public final class UserPasswords {
       if (!owner.equals(name) || catalog.hasPassword(name, password.get())) {
         continue;
       }
-      // Whoever may change the cluster's configuration must not get a shell.
-      if (server.context().settings().clusterConfig().isPresent()
-          && catalog.reachesTheMachine(name)) {
-        step.notDone(
-            "the user '%s' keeps its password, because it can run programs or use files on the nodes: set it with \\password in psql, or take those rights away and use admin: true"
-                .formatted(name));
+      if (isBarred(name, catalog)) {
+        step.notDone(barred(name));
       } else {
-        server
-            .sql()
-            .administer(
-                "ALTER ROLE %s PASSWORD %s;"
-                    .formatted(
-                        SqlQuoting.identifier(name),
-                        SqlQuoting.literal(PasswordVerifier.of(password.get()))));
+        set(server, name, password.get());
         step.note("the user '%s' has the new password of %s".formatted(name, user.getValue()));
       }
     }
     server.passwords().outage().ifPresent(step::notDone);
+  }
+
+  static void set(Server server, String name, Secret password) throws InterruptedException {
+    server
+        .sql()
+        .administer(
+            "ALTER ROLE %s PASSWORD %s;"
+                .formatted(
+                    SqlQuoting.identifier(name),
+                    SqlQuoting.literal(PasswordVerifier.of(password))));
+  }
+
+  /** Whoever may change the cluster's configuration must not get a shell. */
+  private boolean isBarred(String name, RoleAndDatabaseCatalog catalog) {
+    return server.context().settings().clusterConfig().isPresent()
+        && catalog.reachesTheMachine(name);
+  }
+
+  private static String barred(String name) {
+    return "the user '%s' keeps its password, because it can run programs or use files on the nodes: set it with \\password in psql, or take those rights away. 'admin: true' and 'replication: true' give rights with which a user follows its secret"
+        .formatted(name);
+  }
+
+  /** On the primary: the users who are kept from following their secrets, as last read. */
+  public List<HealthFinding> findings() throws InterruptedException {
+    if (references.isEmpty() || server.context().settings().clusterConfig().isEmpty()) {
+      return List.of();
+    }
+    return RoleAndDatabaseCatalog.find(server).stream()
+        .flatMap(
+            catalog -> references.keySet().stream().filter(name -> isLeftBehind(name, catalog)))
+        .map(name -> HealthCheck.SECRET_UNUSABLE.saying(barred(name)))
+        .toList();
+  }
+
+  private boolean isLeftBehind(String name, RoleAndDatabaseCatalog catalog) {
+    try {
+      return isBarred(name, catalog)
+          && Optional.ofNullable(references.get(name))
+              .flatMap(reference -> server.passwords().keptOf(name, setting(name), reference))
+              .filter(password -> !catalog.hasPassword(name, password))
+              .isPresent();
+    } catch (UsageException | EnvironmentException unreadable) {
+      // Core's own check names a secret that cannot be used.
+      return false;
+    }
   }
 
   /** One password that cannot be read must not hold up the others. */

@@ -16,9 +16,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Creates the users and databases that the primary lacks. Only a password by reference, an
- * administrator's rights and extensions change one that exists. They are data, so every replica and
- * every later primary has them.
+ * Creates the users and databases that the primary lacks, and brings the users' passwords and
+ * rights in line with the configuration. They are data, so every replica and every later primary
+ * has them.
  */
 public final class UsersAndDatabases {
   private final Server server;
@@ -64,11 +64,21 @@ public final class UsersAndDatabases {
 
   /** A node that comes back in an emergency may have outdated settings, and takes nothing away. */
   public List<Step> steps() {
-    List<Step> steps = new ArrayList<>(creation());
+    boolean reload = server.inUse().source() == SettingsInUse.Source.RELOADED;
+    List<Step> steps = new ArrayList<>();
+    if (reload && server.settings().manage()) {
+      // These come first, so that nothing that fails later leaves a way in.
+      steps.add(new DeclaredUsers(server).step());
+      steps.addAll(new PasswordFiles(server).steps());
+    }
+    steps.addAll(creation());
     if (!server.inUse().keepsWorking()) {
+      boolean hasUsers = !server.settings().users().isEmpty();
+      if (hasUsers && server.settings().manage()) {
+        steps.add(new DeclaredUsers(server).step());
+      }
       steps.addAll(new UserPasswords(server).steps());
-      if (server.inUse().source() == SettingsInUse.Source.RELOADED
-          || !server.settings().users().isEmpty()) {
+      if (reload || hasUsers) {
         steps.add(new Administrators(server).step());
       }
       steps.addAll(new Extensions(server).steps());

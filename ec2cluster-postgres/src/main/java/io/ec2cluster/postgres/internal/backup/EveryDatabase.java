@@ -4,8 +4,8 @@ import io.ec2cluster.postgres.internal.server.Server;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
-/** Scripts for psql that visit all databases of a restored server. */
-final class EveryDatabase {
+/** Scripts for psql that visit all databases of a server. */
+public final class EveryDatabase {
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /**
@@ -20,7 +20,7 @@ final class EveryDatabase {
 
   private EveryDatabase() {}
 
-  static String script(Server server, String ofOne) throws InterruptedException {
+  public static String script(Server server, String ofOne) throws InterruptedException {
     return server.sql(TIMEOUT).rows(DATABASES).stream()
         .map(row -> "\\connect -reuse-previous=on postgresql:///" + row.get(0) + "\n" + ofOne)
         .collect(Collectors.joining());

@@ -4,16 +4,22 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.Sizes;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.server.IndexCollations;
 import io.ec2cluster.postgres.internal.server.Platform;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.PrimaryLocation;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Refuses a copy of the primary that would not fit, or whose indexes this node would read wrongly.
@@ -45,10 +51,41 @@ public record CopyCheck(Server server, PrimaryLocation primary) {
     Platform there = Platform.parse(ask(Platform.question(server.layout().version())).orElse(""));
     Optional<String> difference = there.on(server).differenceFrom(there);
     if (difference.isPresent()) {
-      throw new RefusedException(
-          "on this node %s, so queries on a copy of %s could miss rows. Give this node the primary's image, or change the platform with 'ec2cluster migrate'"
-              .formatted(difference.get(), primary.instanceId()));
+      throw refusal(difference.get());
     }
+  }
+
+  /**
+   * For a copy that has just been made and started, because only its server can tell. A copy that
+   * fails is deleted, so that the node neither serves readers nor takes over.
+   */
+  public static Step ofCollations(Server server, Supplier<Assignment> assignment) {
+    return Step.named("compare the collations")
+        .description("Refuse the copy if this node would search its indexes in another order")
+        .action(
+            step -> new CopyCheck(server, assignment.get().primary()).requireSameCollations(step));
+  }
+
+  private void requireSameCollations(StepContext step) throws InterruptedException {
+    Platform there = Platform.parse(ask(IndexCollations.LIBRARIES).orElse(""));
+    Platform here =
+        Platform.parse(
+            server.sql().rows(IndexCollations.LIBRARIES + ";").stream()
+                .flatMap(List::stream)
+                .findFirst()
+                .orElse(""));
+    Optional<String> difference = new IndexCollations(server).difference(here, there);
+    if (difference.isPresent()) {
+      server.control().stop(step);
+      new StagedDataDirectory(server).discard();
+      throw refusal(difference.get());
+    }
+  }
+
+  private RefusedException refusal(String difference) {
+    return new RefusedException(
+        "on this node %s, so queries on a copy of %s could miss rows. Give this node the primary's image, or change the platform with 'ec2cluster migrate'"
+            .formatted(difference, primary.instanceId()));
   }
 
   private Optional<String> ask(String question) {

@@ -93,9 +93,8 @@ public final class StagedDataDirectory {
     Path data = server.data().path();
     Path from = present();
     if (discard) {
-      OwnedFiles.rename(from, server.files().sibling(data, DISCARDED));
       step.progress("deleting the old data");
-      removeDiscarded();
+      discard();
       step.note("the old data of " + data + " was deleted");
       return;
     }
@@ -105,6 +104,12 @@ public final class StagedDataDirectory {
         "Make room, or give the old data up with 'ec2cluster rejoin --reclone --discard'");
     Path aside = moveAside(from, DataDirectory.OLD, step);
     step.note("the old data is kept in " + aside + ": delete it when it is not needed any more");
+  }
+
+  /** Deletes the data of the stopped server. */
+  void discard() throws InterruptedException {
+    OwnedFiles.rename(present(), server.files().sibling(server.data().path(), DISCARDED));
+    removeDiscarded();
   }
 
   /**

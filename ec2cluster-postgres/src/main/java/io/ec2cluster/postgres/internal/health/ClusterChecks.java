@@ -4,11 +4,13 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.WriteCheck;
+import io.ec2cluster.postgres.internal.server.IndexCollations;
 import io.ec2cluster.postgres.internal.server.Platform;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
@@ -33,7 +35,12 @@ public final class ClusterChecks {
   public List<HealthFinding> of(Member primary, List<Member> replicas) throws InterruptedException {
     WriteCheck.Result result =
         new WriteCheck(server)
-            .of(primary, List.of(PrimaryLimits.question(version), Platform.question(version)));
+            .of(
+                primary,
+                List.of(
+                    PrimaryLimits.question(version),
+                    Platform.question(version),
+                    IndexCollations.LIBRARIES));
     List<HealthFinding> found =
         new ArrayList<>(
             HealthFinding.of(
@@ -43,19 +50,25 @@ public final class ClusterChecks {
     }
     found.addAll(PrimaryLimits.findings(primary.instanceId(), result.values().get(0)));
     Platform platform = Platform.parse(result.values().get(1));
-    Parallel.flatMap(replicas, replica -> ofReplica(replica, platform))
+    Platform libraries = Platform.parse(result.values().get(2));
+    Parallel.flatMap(replicas, replica -> ofReplica(replica, platform, libraries))
         .sorted(Comparator.comparing(HealthFinding::message))
         .forEach(found::add);
     return found;
   }
 
-  private List<HealthFinding> ofReplica(Member replica, Platform primary) {
+  private List<HealthFinding> ofReplica(Member replica, Platform primary, Platform libraries) {
     String id = replica.instanceId();
     try (ServerConnection connection =
         ServerConnection.tryOpen(server.address(replica.host(), replica.port()), TIMEOUT)) {
+      Platform own = Platform.parse(connection.tryRow(IndexCollations.LIBRARIES).get(0));
       return Stream.concat(
               Platform.parse(connection.tryRow(Platform.question(version)).get(0))
                   .differenceFrom(primary)
+                  .or(
+                      () ->
+                          Interruptible.ask(
+                              () -> new IndexCollations(server).difference(own, libraries)))
                   .map(
                       difference ->
                           HealthCheck.PLATFORM_DIFFERS.found(

@@ -2,6 +2,8 @@ package io.ec2cluster.postgres.internal.health;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Certificates;
@@ -33,6 +35,7 @@ public final class LocalChecks {
       ArchiveQueue.check(data, started, server.context().time().now())
           .filter(any -> archive.isOn() || archive.ownArchive().isPresent())
           .ifPresent(found::add);
+      found.addAll(Interruptible.ask(new UserPasswords(server)::findings));
       if (archive.isOn() && !new Tablespaces(server).local().isEmpty()) {
         found.add(
             HealthCheck.RESTORE_LIMITED.saying(

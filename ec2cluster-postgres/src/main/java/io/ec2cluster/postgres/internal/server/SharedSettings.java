@@ -36,7 +36,8 @@ public final class SharedSettings {
   static String rightsAndExtensions(PostgresSettings settings) {
     return text(
             Maps.filterValues(
-                settings.users(), user -> user.admin() || user.password().isPresent()),
+                settings.users(),
+                user -> user.admin() || user.replication() || user.password().isPresent()),
             SharedSettings::text)
         + text(
             Maps.filterValues(settings.databases(), database -> !database.extensions().isEmpty()),
@@ -48,7 +49,8 @@ public final class SharedSettings {
     return user.password()
             .map(Object::toString)
             .orElse(user.passwordFile().isPresent() ? "file" : "")
-        + (user.admin() ? " admin" : "");
+        + (user.admin() ? " admin" : "")
+        + (user.replication() ? " replication" : "");
   }
 
   private static <T> String text(Map<String, T> entries, Function<T, String> text) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.access.DeclaredUsers;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -16,14 +17,9 @@ import java.util.function.Supplier;
 public final class PasswordRefresh {
   private PasswordRefresh() {}
 
-  /** Without references it has no steps, and does not look for the server. */
+  /** It has no steps while the server is down, or not ours yet. */
   public static Plan plan(PostgresSettings settings, Supplier<Server> node)
       throws InterruptedException {
-    boolean ofUsers =
-        settings.users().values().stream().anyMatch(user -> user.password().isPresent());
-    if (settings.password().isEmpty() && !ofUsers) {
-      return Plan.empty();
-    }
     Server server = node.get();
     if (settings.manage() && server.config().ownedValues().isEmpty()) {
       // Init has not set this server up. A new role in the package's empty cluster would make
@@ -36,6 +32,7 @@ public final class PasswordRefresh {
       steps.addAll(new UserPasswords(server).steps());
     }
     if (state.isPresent()) {
+      steps.add(new DeclaredUsers(server).endingSessions());
       steps.addAll(new PasswordRotation(server).steps());
     }
     return Plan.builder().steps(steps).build();

@@ -21,7 +21,12 @@ import java.util.function.Supplier;
 /** Prepares a node to start as primary. */
 public final class PrimaryPreparation {
   private static final List<String> INITDB_DEFAULTS =
-      List.of("--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums");
+      List.of("--encoding=UTF8", "--locale=C.UTF-8");
+
+  /** Earlier versions of initdb lack this option, and have no checksums anyway (release notes). */
+  private static final String NO_CHECKSUMS = "--no-data-checksums";
+
+  private static final int CHECKSUMS_BY_DEFAULT = 18;
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -89,6 +94,11 @@ public final class PrimaryPreparation {
             List.of("-D", directory.toString(), "--auth-local=peer", "--auth-host=scram-sha-256"));
     List<String> given = server.settings().initdbArgs();
     arguments.addAll(given.isEmpty() ? INITDB_DEFAULTS : given);
+    if (!given.contains(NO_CHECKSUMS)) {
+      arguments.add("--data-checksums");
+    } else if (server.layout().version() < CHECKSUMS_BY_DEFAULT) {
+      arguments.removeIf(NO_CHECKSUMS::equals);
+    }
     Command initdb = server.programs().command("initdb", arguments).within(server.startTimeout());
     server.programs().require(initdb, "initdb (its arguments: postgres.initdb-args)");
   }

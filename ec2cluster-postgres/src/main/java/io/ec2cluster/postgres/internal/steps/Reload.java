@@ -8,8 +8,11 @@ import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.PasswordRotations;
 import io.ec2cluster.internal.shared.tls.NodeCertificate;
+import io.ec2cluster.postgres.internal.access.DeclaredUsers;
 import io.ec2cluster.postgres.internal.access.Extensions;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
+import io.ec2cluster.postgres.internal.access.MachineAccess;
+import io.ec2cluster.postgres.internal.access.PasswordFiles;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
@@ -118,6 +121,9 @@ public final class Reload implements Maintenance {
     server.auth().currentPassword();
     server.auth().require();
     new UserPasswords(server).require();
+    if (assignment.role() == Role.PRIMARY) {
+      new PasswordFiles(server).requireKnown();
+    }
     new HbaBlock(server).require();
     if (new PgBackRest(server).isOn()) {
       new PgBackRest(server).require();
@@ -137,6 +143,7 @@ public final class Reload implements Maintenance {
     SettingsValidator.require(server);
     new Extensions(server).requireInstalled();
     new UsersAndDatabases(server).requireOwners();
+    MachineAccess.requireHarmlessCopy(server);
   }
 
   /** A replica must not give up a connection that works for one that the primary refuses. */
@@ -206,6 +213,7 @@ public final class Reload implements Maintenance {
                                 ? " with ALTER SYSTEM RESET " + name
                                 : "")));
     run(PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps()), step);
+    run(List.of(new DeclaredUsers(server).endingSessions()), step);
     if (assignment.role() == Role.PRIMARY) {
       run(new UsersAndDatabases(server).steps(), step);
       if (new PgBackRest(server).isOn()) {

@@ -3,8 +3,9 @@ package io.ec2cluster.postgres.internal.steps;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.postgres.internal.access.DeclaredUsers;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
-import io.ec2cluster.postgres.internal.access.RemovedUsers;
+import io.ec2cluster.postgres.internal.access.PasswordFiles;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -80,10 +81,23 @@ public final class SettingsTrial {
    */
   void accept(StepContext step) throws InterruptedException {
     if (server.settings().manage() && unwritten().isEmpty()) {
-      // 'restart --all' shows a member's notes only if a step was not done. One member is enough.
-      boolean passedOn = role == Role.PRIMARY && inUse.source() == SettingsInUse.Source.RELOADED;
-      RemovedUsers.warnings(server).forEach(passedOn ? step::notDone : step::note);
+      if (role == Role.PRIMARY) {
+        markFormerUsers(step);
+      }
+      new PasswordFiles(server).remember(step);
       inUse.accept(new Reload(server).state().pending());
+    }
+  }
+
+  private void markFormerUsers(StepContext step) throws InterruptedException {
+    DeclaredUsers users = new DeclaredUsers(server);
+    users.markFormer();
+    List<String> former =
+        inUse.source() == SettingsInUse.Source.RELOADED ? List.of() : users.undeclared();
+    if (!former.isEmpty()) {
+      step.notDone(
+          "users that have left postgres.users can log in until you run 'ec2cluster reload': "
+              + String.join(", ", former));
     }
   }
 

@@ -74,7 +74,7 @@ class PostgresSharedKeysTest {
       quoteCharacter = '`',
       textBlock =
           """
-          users: {Old: {}} | users: {} | ALTER ROLE "Old" NOLOGIN
+          users: {Old: {}} | users: {} | the user 'Old' is locked out
           users: {a: {password: 'ssm:/a'}} | users: {a: {}} | the user 'a' stays valid
           databases: {a: {}} | databases: {} | the database 'a' stays
           databases: {a: {owner: b}} | databases: {a: {owner: c}} | ALTER DATABASE "a" OWNER TO "c"

@@ -7,9 +7,11 @@ import io.ec2cluster.Report;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.server.Platform;
+import io.ec2cluster.spi.Member;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +48,47 @@ class CopyCheckIT {
     assertThat(refused.message()).contains("there is no room for a copy of the primary i-11");
     assertThat(refused.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(cluster.sql(primary, "SELECT count(*) FROM pg_replication_slots;")).isEqualTo("0");
+  }
+
+  @Test
+  void anotherIcuIsRefusedOnlyOnceAnIndexOfAnyDatabaseUsesIt() throws InterruptedException {
+    try (TestCluster own = new TestCluster()) {
+      Node first = own.node(11);
+      Node early = own.node(12);
+      Node late = own.node(13);
+      assertThat(own.init(first).outcome()).isEqualTo(Outcome.DONE);
+      own.sql(
+          first,
+          """
+          ALTER FUNCTION pg_collation_actual_version RENAME TO real_version;
+          CREATE FUNCTION pg_catalog.pg_collation_actual_version(oid) RETURNS text LANGUAGE sql AS $$
+            SELECT real_version($1) || CASE WHEN pg_is_in_recovery() THEN '.other' ELSE '' END $$;
+          """);
+      own.sql(first, "CREATE DATABASE shop;");
+      assertThat(own.init(early).outcome()).isEqualTo(Outcome.DONE);
+      own.server(first)
+          .sql()
+          .administerIn("shop", "CREATE TABLE public.t (name text COLLATE \"en-x-icu\" UNIQUE);");
+
+      Report refused = own.init(late);
+
+      assertThat(refused.outcome()).isEqualTo(Outcome.REFUSED);
+      assertThat(refused.message()).containsPattern("version of ICU is [\\d.]+other,");
+      assertThat(late.data()).doesNotExist();
+      assertThat(own.sql(first, "SELECT count(*) FROM pg_replication_slots;")).isEqualTo("1");
+      assertThat(own.engine(first).clusterFindings(member(own, first), List.of(member(own, early))))
+          .anyMatch(found -> found.message().contains("on i-12 the collation version of ICU"));
+    }
+  }
+
+  private static Member member(TestCluster cluster, Node node) {
+    return new Member(node.id(), node.address(), cluster.port());
+  }
+
+  @Test
+  void ownArgumentsOfInitdbKeepTheChecksums() {
+    assertThat(primary.settings().initdbArgs()).isNotEmpty();
+    assertThat(cluster.sql(primary, "SHOW data_checksums;")).isEqualTo("on");
   }
 
   @Test

@@ -43,6 +43,16 @@ class RejoinIT {
     cluster.close();
   }
 
+  private void makeRewindImpossible() {
+    former =
+        cluster.again(
+            former,
+            settings ->
+                settings
+                    .initdbArgs(List.of("--locale=C.UTF-8", "--no-sync", "--no-data-checksums"))
+                    .settings(Map.of("fsync", "off", "wal_log_hints", "off")));
+  }
+
   @Test
   void formerPrimaryWhoseLogWasReceivedFollowsInPlace() throws IOException {
     found();
@@ -140,7 +150,7 @@ class RejoinIT {
 
   @Test
   void withoutHintsItIsRefusedUntilAFreshCopyIsAllowed() throws IOException {
-    former = cluster.again(former, s -> s.settings(Map.of("fsync", "off", "wal_log_hints", "off")));
+    makeRewindImpossible();
     found();
     diverge("fast");
 
@@ -272,7 +282,7 @@ class RejoinIT {
   /** The folder of the primary's tablespace is full here too: both are on this machine. */
   @Test
   void copyForWhichATablespaceLeavesNoRoomIsRefusedBeforeAnythingIsDeleted() {
-    former = cluster.again(former, s -> s.settings(Map.of("fsync", "off", "wal_log_hints", "off")));
+    makeRewindImpossible();
     found();
     diverge("fast");
     Path place = cluster.ownedFolder("tablespace");
@@ -288,7 +298,7 @@ class RejoinIT {
   /** The link is made by hand, because the primary on this machine must not use that folder. */
   @Test
   void aCopyThatDiscardsDeletesTheOldTablespaces() {
-    former = cluster.again(former, s -> s.settings(Map.of("fsync", "off", "wal_log_hints", "off")));
+    makeRewindImpossible();
     found();
     diverge("fast");
     Path place = cluster.ownedFolder("tablespace");
