@@ -174,7 +174,7 @@ END
 }
 
 configure_redis() {
-  echo '  settings: {appendonly: "yes", maxmemory: 60%}' >>"$etc/initial.yaml"
+  echo '  settings: {maxmemory: 60%}' >>"$etc/initial.yaml"
   [ "$replicas_expected" = 0 ] || echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
 }
 

@@ -24,7 +24,6 @@ write_files:
     redis:
       password-file: /etc/ec2cluster/redis.password
       replicas-expected: 2
-      settings: {appendonly: "yes"}
       users: {app: {password-file: /etc/ec2cluster/app.password}}
 runcmd:
 - |

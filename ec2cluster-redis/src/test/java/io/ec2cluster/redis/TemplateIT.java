@@ -43,6 +43,5 @@ class TemplateIT extends GroupTemplateContract {
     assertThat(settings.users()).containsKeys("app", "admin");
     assertThat(settings.settings()).containsKey("maxmemory");
     assertThat(settings.replicasExpected()).contains(2);
-    assertThat(settings.settings()).containsEntry("appendonly", "yes");
   }
 }

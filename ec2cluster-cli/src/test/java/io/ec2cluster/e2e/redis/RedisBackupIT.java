@@ -11,6 +11,7 @@ import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.MotoAccount;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.BufferedReader;
@@ -184,15 +185,9 @@ class RedisBackupIT {
   @ExtendWith(MotoExtension.class)
   void newNodesComeBackFromS3WhenAllAreGone(MotoServer moto) throws Exception {
     String bucket = "bucket-" + UUID.randomUUID();
-    HttpRequest create =
-        HttpRequest.newBuilder(URI.create(moto.endpoint() + "/" + bucket))
-            .PUT(HttpRequest.BodyPublishers.noBody())
-            .build();
-    assertThat(
-            HttpClient.newHttpClient()
-                .send(create, HttpResponse.BodyHandlers.discarding())
-                .statusCode())
-        .isEqualTo(OK);
+    MotoAccount account = new MotoAccount(moto, "us-east-1");
+    account.createBucket(bucket);
+    account.setVersioning(bucket, "Enabled");
     try (AwsFixture aws = new AwsFixture(moto)) {
       Map<String, String> environment = new HashMap<>(aws.environment());
       environment.put("AWS_ENDPOINT_URL_S3", moto.endpoint().toString());
