@@ -100,7 +100,8 @@ class RedisUsersIT {
 
     assertThat(cluster.run(node, "reload", new NoSettings()).notes().toString())
         .doesNotContain("can still log in");
-    assertThat(cluster.run(node, "restart", new RestartOptions(false, false, true)).notes().toString())
+    assertThat(
+            cluster.run(node, "restart", new RestartOptions(false, false, true)).notes().toString())
         .contains("loses these users of ACL SETUSER: reports. ");
   }
 
