@@ -24,10 +24,10 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The operations {@code pool join}, {@code pool leave} and {@code pool check}. */
 final class PoolOperations {
@@ -97,7 +97,7 @@ final class PoolOperations {
     Plan.Builder plan = Plan.builder();
     boolean changes = false;
     if (member && unfit.isPresent()) {
-      plan.step(leavingBecause(unfit.get(), record, view, allowEmpty));
+      leave(plan, unfit.get(), record, view, allowEmpty);
       changes = true;
     } else if (unfit.isPresent()) {
       plan.step(
@@ -108,8 +108,7 @@ final class PoolOperations {
       plan.step(pool.joining());
       changes = true;
     } else {
-      // A later init has put the node back into the pool, so the note about its removal by hand is
-      // obsolete.
+      // Somebody has put the node back, so the note about its removal by hand is obsolete.
       plan.step(returning());
       plan.step(FollowSteps.noteStep("in the replica pool " + pool.name() + " and healthy"));
     }
@@ -212,31 +211,37 @@ final class PoolOperations {
         .action(joining.action());
   }
 
-  private Step leavingBecause(
-      String why, RoleRecord record, ReaderPool.View view, boolean allowEmpty) {
-    return Step.named("leave the replica pool")
-        .description("Take " + self + " out of " + pool.name() + ": " + why)
-        .action(
-            step -> {
-              switch (pool.leave(view, allowEmpty)) {
-                case LEAVES, ABSENT -> step.note("out of the replica pool: " + why);
-                case LAST -> stayAsLast(why, record, view, step);
-              }
-            });
-  }
-
   /**
-   * Old data is better than none, so the last member keeps its readers while there is no primary.
+   * The last member stays, and passes its readers to the primary. That comes at the very end,
+   * because a replica that only has to follow a new primary is fit again by then. Old data is
+   * better than none, so it keeps its readers while there is no primary.
    */
-  private void stayAsLast(String why, RoleRecord record, ReaderPool.View view, StepContext step)
-      throws InterruptedException {
-    if (context.settings().staleReads() || !isServedByAnother(record)) {
-      step.notDone(
-          "goes on serving readers until a healthy replica is in the pool, although " + why);
-      return;
-    }
-    pool.passReadersTo(Members.of(record.owner()), view);
-    step.note("the primary serves the readers: " + why);
+  private void leave(
+      Plan.Builder plan, String why, RoleRecord record, ReaderPool.View view, boolean allowEmpty) {
+    AtomicBoolean passesReaders = new AtomicBoolean();
+    plan.step(
+        Step.named("leave the replica pool")
+            .description("Take " + self + " out of " + pool.name() + ": " + why)
+            .action(
+                step -> {
+                  if (pool.leave(view, allowEmpty) != Departure.Kind.LAST) {
+                    step.note("out of the replica pool: " + why);
+                  } else if (!context.settings().staleReads() && isServedByAnother(record)) {
+                    passesReaders.set(true);
+                  } else {
+                    step.notDone(
+                        "goes on serving readers until a healthy replica is in the pool, although "
+                            + why);
+                  }
+                }));
+    plan.finalizer(
+        "pass the last readers to the primary",
+        step -> {
+          if (passesReaders.get() && unfit(record).isPresent()) {
+            pool.passReadersTo(Members.of(record.owner()), view);
+            step.note("the primary serves the readers: " + why);
+          }
+        });
   }
 
   private boolean isServedByAnother(RoleRecord record) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
@@ -19,6 +20,7 @@ import io.ec2cluster.testing.FakeTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A node {@code i-NUMBER} at {@code 10.0.0.NUMBER} with an engine in memory; the nodes of a test
@@ -28,6 +30,7 @@ import java.util.Map;
 final class ClusterNode {
   final ClusteredEngine engine = new ClusteredEngine();
   final FakeCloud cloud;
+  Optional<ClusterSettings> settings = Optional.empty();
   private final int number;
   private final FakeTime time;
   private final Path state;
@@ -44,12 +47,10 @@ final class ClusterNode {
   }
 
   FakeOperationContext context() {
-    return FakeOperationContext.builder()
-        .cloud(cloud)
-        .time(time)
-        .seed(number)
-        .stateDirectory(state)
-        .build();
+    FakeOperationContext.Builder context =
+        FakeOperationContext.builder().cloud(cloud).time(time).seed(number).stateDirectory(state);
+    settings.ifPresent(context::settings);
+    return context.build();
   }
 
   Report init() throws InterruptedException {

@@ -7,6 +7,8 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
+import io.ec2cluster.config.Configuration;
+import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
@@ -26,6 +28,7 @@ import io.ec2cluster.testing.FakeTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -359,6 +362,21 @@ class PoolOperationsTest {
     second.engine.unfit = Optional.empty();
     check(second);
     check(first);
+    assertThat(serving()).containsExactly("i-2");
+  }
+
+  @Test
+  void withStaleReadsALastReplicaKeepsItsReaders() throws InterruptedException {
+    third.run("pool leave", new PoolLeaveOptions(false));
+    second.engine.unfit = Optional.of("20 MiB behind");
+    second.engine.answers.put("i-1", Standings.primaryAt(100));
+    second.settings =
+        Optional.of(
+            Configuration.parse(
+                    "config.yaml", "stale-reads: true", ConfigurationScope.of(Map.of(), Map.of()))
+                .cluster());
+
+    assertThat(check(second).notes().toString()).contains("goes on serving readers");
     assertThat(serving()).containsExactly("i-2");
   }
 
