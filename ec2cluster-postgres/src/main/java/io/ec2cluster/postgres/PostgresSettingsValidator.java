@@ -3,7 +3,7 @@ package io.ec2cluster.postgres;
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.shared.engine.SettingProblems;
-import io.ec2cluster.postgres.internal.access.DeclaredUsers;
+import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.hba.InvalidHbaLineException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ final class PostgresSettingsValidator {
       requireName("users", name);
       if (name.startsWith("pg_") || name.equals("public") || name.equals("none")) {
         add("users", name, "which PostgreSQL reserves", "another name");
-      } else if (DeclaredUsers.MARKS.contains(name)) {
+      } else if (UserMarks.ALL.contains(name)) {
         add("users", name, "which ec2cluster reserves", "another name");
       } else if (name.equals(superuser)) {
         add("users", name, "the server's superuser", "a user of the application's own");

@@ -1,11 +1,15 @@
 package io.ec2cluster.postgres.internal.access;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.array;
+import static io.ec2cluster.postgres.internal.format.UserMarks.OURS;
+import static io.ec2cluster.postgres.internal.format.UserMarks.REMOVED;
+import static io.ec2cluster.postgres.internal.format.UserMarks.REPLICATING;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.host.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
+import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.spi.Check;
@@ -21,17 +25,10 @@ import java.util.stream.Collectors;
 
 /**
  * Locks out the users that have left {@code postgres.users}, and gives or takes {@code
- * REPLICATION}. Groups without any rights mark what ec2cluster has done, so every later primary
- * knows it, and what somebody did by hand is left alone.
+ * REPLICATION}. {@link UserMarks} say what ec2cluster has done, so every later primary knows it,
+ * and what somebody did by hand is left alone.
  */
 public final class DeclaredUsers {
-  private static final String OURS = "ec2cluster_user";
-  private static final String REMOVED = "ec2cluster_removed";
-  private static final String REPLICATING = "ec2cluster_replication";
-
-  /** The groups' names. They describe one cluster's configuration, and belong in no other. */
-  public static final Set<String> MARKS = Set.of(OURS, REMOVED, REPLICATING);
-
   /** Ends in a table {@code account}, in which an alternate has the {@code entry} of its user. */
   private static final String ACCOUNTS =
       """
@@ -55,7 +52,7 @@ public final class DeclaredUsers {
 
   private static final String CREATE =
       "SELECT 'CREATE ROLE ' || name FROM unnest(%s) name WHERE to_regrole(name) IS NULL \\gexec\n"
-          .formatted(array(new TreeSet<>(MARKS)));
+          .formatted(array(new TreeSet<>(UserMarks.ALL)));
 
   private record Account(
       String name,

@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.backup;
 
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.postgres.internal.server.EveryDatabase;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.postgres.internal.access.DeclaredUsers;
 import io.ec2cluster.postgres.internal.access.MachineAccess;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SecondRole;
+import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
 import java.security.SecureRandom;
@@ -94,7 +94,7 @@ final class Roles {
   /** Creates the missing roles, and brings those of earlier runs up to date, in one transaction. */
   void copy(StepContext step) throws InterruptedException {
     Set<String> ofSource = new TreeSet<>(source.column(Site.MAINTENANCE, NAMES));
-    ofSource.removeAll(DeclaredUsers.MARKS);
+    ofSource.removeAll(UserMarks.ALL);
     ofSource.remove(SecondRole.of(sides.server().settings().replicationUser()));
     Set<String> missing =
         Sets.difference(ofSource, Set.copyOf(target.column(Site.MAINTENANCE, NAMES)));

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import com.google.common.base.Splitter;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -89,7 +90,7 @@ public final class LeftoverSlots {
    * synchronised (source, {@code synchronize_one_slot}).
    */
   private List<String> failedOver() throws InterruptedException {
-    if (server.layout().version() < StandbyConfig.KEEPS_LOGICAL_SLOTS) {
+    if (!FailoverSlots.existIn(server.layout().version())) {
       return List.of();
     }
     List<List<String>> own = server.sql().probe(ORIGINALS).answer().orElse(List.of());

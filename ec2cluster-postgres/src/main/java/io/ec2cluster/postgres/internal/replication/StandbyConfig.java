@@ -11,6 +11,7 @@ import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
+import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.PrimaryLocation;
@@ -31,12 +32,6 @@ public final class StandbyConfig {
   private static final String RESTORE = "restore_command";
   private static final String TIMELINE = "recovery_target_timeline";
   private static final String CONNECT_SECONDS = "10";
-
-  /**
-   * From this version on a standby keeps logical slots ready for its promotion. For this it
-   * connects to a database (documentation, "Replication Slot Synchronization").
-   */
-  static final int KEEPS_LOGICAL_SLOTS = 17;
 
   private final Server server;
   private final boolean byAddress;
@@ -168,7 +163,8 @@ public final class StandbyConfig {
     parameters.put("host", several ? String.join(",", hosts(host)) : host);
     parameters.put("port", String.valueOf(assignment.primary().port()));
     parameters.put("user", server.login().user());
-    if (server.layout().version() >= KEEPS_LOGICAL_SLOTS) {
+    if (FailoverSlots.existIn(server.layout().version())) {
+      // A standby keeps logical slots ready through a connection to a database.
       parameters.put("dbname", ServerConnection.DATABASE);
     }
     addSecurity(server, parameters);

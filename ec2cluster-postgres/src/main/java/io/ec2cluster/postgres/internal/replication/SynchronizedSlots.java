@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import java.util.Map;
 import java.util.Objects;
@@ -19,16 +20,6 @@ import java.util.stream.Stream;
  */
 public record SynchronizedSlots(Server server) {
   public static final String SETTING = "synchronized_standby_slots";
-  public static final String SYNC = "sync_replication_slots";
-
-  /** What failover slots need on every member ("Replication Slot Synchronization"). */
-  public static final Map<String, String> NEEDED =
-      Map.of("wal_level", "logical", "hot_standby_feedback", "on", SYNC, "on");
-
-  /** Whether a major version has failover slots. */
-  public static boolean existIn(int version) {
-    return version >= StandbyConfig.KEEPS_LOGICAL_SLOTS;
-  }
 
   /** Refuses {@code postgres.failover-slots} where it would have no effect. */
   public void require() {
@@ -36,14 +27,16 @@ public record SynchronizedSlots(Server server) {
     if (!settings.failoverSlots()) {
       return;
     }
-    if (!existIn(server.layout().version())) {
+    if (!FailoverSlots.existIn(server.layout().version())) {
       throw new UsageException(
           "postgres.failover-slots: found true with Postgres %d, expected version 17 or newer: remove it. Nothing was changed"
               .formatted(server.layout().version()));
     }
     Set<String> doubled =
-        new TreeSet<>(Sets.intersection(NEEDED.keySet(), settings.settings().keySet()));
-    doubled.removeIf(name -> Objects.equals(NEEDED.get(name), settings.settings().get(name)));
+        new TreeSet<>(
+            Sets.intersection(FailoverSlots.SETTINGS.keySet(), settings.settings().keySet()));
+    doubled.removeIf(
+        name -> Objects.equals(FailoverSlots.SETTINGS.get(name), settings.settings().get(name)));
     if (!doubled.isEmpty()) {
       throw new UsageException(
           "postgres.settings: found %s, which postgres.failover-slots sets: remove that. Nothing was changed"
@@ -61,11 +54,11 @@ public record SynchronizedSlots(Server server) {
    * releases of 17 fail parallel queries while the list names a slot that does not exist.
    */
   public boolean areKeptWith(Map<String, String> generated) {
-    return existIn(server.layout().version())
+    return FailoverSlots.existIn(server.layout().version())
         && Stream.of(generated, server.config().userValues())
             .anyMatch(
                 values ->
-                    !Durability.isOff(values.getOrDefault(SYNC, "off"))
+                    !Durability.isOff(values.getOrDefault(FailoverSlots.SYNC, "off"))
                         || !values.getOrDefault(SETTING, "").isEmpty());
   }
 

@@ -1,12 +1,11 @@
-package io.ec2cluster.postgres.internal.backup;
+package io.ec2cluster.postgres.internal.server;
 
-import io.ec2cluster.postgres.internal.server.Server;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
 /** Scripts for psql that visit all databases of a server. */
 public final class EveryDatabase {
-  static final Duration TIMEOUT = Duration.ofMinutes(10);
+  public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * Each byte of a name is escaped as in a URI, so that psql takes none for syntax. The limit -2

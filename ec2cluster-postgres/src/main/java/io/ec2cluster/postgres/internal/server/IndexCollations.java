@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.collect.Maps;
-import io.ec2cluster.postgres.internal.backup.EveryDatabase;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,7 +6,6 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.shared.IpAddresses;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The server settings that a member of the cluster needs, in either role. */
 public final class ServerSettings {
@@ -70,8 +68,8 @@ public final class ServerSettings {
     } else {
       values.put("wal_keep_segments", own.getOrDefault("wal_keep_segments", "64"));
     }
-    if (settings.failoverSlots() && SynchronizedSlots.existIn(layout.version())) {
-      values.putAll(new TreeMap<>(SynchronizedSlots.NEEDED));
+    if (settings.failoverSlots() && FailoverSlots.existIn(layout.version())) {
+      values.putAll(FailoverSlots.SETTINGS);
     }
     values.putAll(settings.settings());
     return values;
