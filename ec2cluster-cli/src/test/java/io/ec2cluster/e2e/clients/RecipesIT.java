@@ -21,6 +21,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +120,36 @@ class RecipesIT {
     awaitWrites(writers);
     writers.values().removeIf(writer -> writer.failuresAfter(locked).isEmpty());
     assertThat(writers).containsOnlyKeys(Client.PGJDBC);
+  }
+
+  @Test
+  @Tag("full")
+  void noRedisClientRepeatsACommandWhoseAnswerIsLost() throws Exception {
+    Map<Client, String> keys =
+        Map.of(
+            Client.REDIS_PY,
+            "redis-py",
+            Client.IOREDIS,
+            "ioredis",
+            Client.GO_REDIS,
+            "go-redis",
+            Client.LETTUCE,
+            "lettuce");
+    setUp(keys.keySet());
+    LostAnswers link = closer.register(new LostAnswers(FIRST));
+
+    Map<Client, RunningWriter> writers = start(resolver("lossy", LostAnswers.ADDRESS));
+
+    // Each of a writer's two threads may still wait. A client that repeats only gets further ahead.
+    Eventually.holds(
+        () ->
+            assertThat(writers)
+                .allSatisfy(
+                    (client, writer) ->
+                        assertThat(link.sent(Objects.requireNonNull(keys.get(client))))
+                            .as("increments of %s:%s", client, writer)
+                            .isGreaterThan(10)
+                            .isLessThanOrEqualTo(writer.failuresAfter(Instant.MIN).size() + 2)));
   }
 
   private static Set<Client> allBut(Client one, Client other) {
