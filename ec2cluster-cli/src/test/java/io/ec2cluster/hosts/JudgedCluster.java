@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * A stack under writes that meets one schedule after another, and the judge of its data and its
- * {@code status}.
+ * {@code status}. Postgres may lose no confirmed row.
  */
 final class JudgedCluster implements AutoCloseable {
   /** Rows this old have long reached a replica that is connected. */
@@ -31,11 +31,17 @@ final class JudgedCluster implements AutoCloseable {
   private final OrdinaryClients clients;
   private volatile Cluster cluster;
   private Set<Row> lost = Set.of();
-  private boolean synchronous;
+  private final boolean synchronous;
 
-  JudgedCluster(Vpc vpc, Engine engine, int nodes) throws IOException, InterruptedException {
+  JudgedCluster(Vpc vpc, Engine engine, int nodes, boolean byManual)
+      throws IOException, InterruptedException {
+    synchronous = engine == Engine.POSTGRES;
     vpc.spreadOverZones();
-    Map<String, String> parameters = new HashMap<>(Stack.pooled(engine));
+    Map<String, String> parameters = new HashMap<>();
+    if (!byManual) {
+      parameters.putAll(Stack.pooled(engine));
+      parameters.put("Certificates", "no");
+    }
     parameters.put("InstanceCount", Integer.toString(nodes));
     stack = Stack.of(vpc, engine, Program.deb(), parameters);
     if (engine == Engine.POSTGRES) {
@@ -49,22 +55,20 @@ final class JudgedCluster implements AutoCloseable {
     }
     Await.until(() -> primary.run("ec2cluster backup list"));
     application = new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD);
-    clients = new OrdinaryClients(() -> cluster);
+    clients = new OrdinaryClients(() -> cluster, !byManual);
     report("launched");
   }
 
-  /** From now on no confirmed row may be lost. */
-  void makeSynchronous() {
+  void makeStrict() {
     cluster
         .primary()
         .runAsOperator(
             """
-        { ec2cluster config get; echo 'synchronous: {replicas: 1, strict: true}'; } >/root/cluster.yaml
+        { ec2cluster config get; echo 'synchronous: {strict: true}'; } >/root/cluster.yaml
         ec2cluster config apply /root/cluster.yaml
         """);
     Await.until(() -> cluster.primary().run("ec2cluster failover | grep 'no confirmed commit'"));
-    synchronous = true;
-    report("synchronous");
+    report("strict");
   }
 
   /** Moves the role if need be, as after a fault that has ended a move halfway. */

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Two clients with the manual's recipes, one of them behind Postgres's pooler. Whenever one has
- * failed for two minutes, {@code status} has to name a problem that stops writes.
+ * Two clients with the manual's recipes, one of them behind the pooler if there is one. Whenever
+ * one has failed for two minutes, {@code status} has to name a problem that stops writes.
  */
 final class OrdinaryClients implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -52,10 +52,10 @@ final class OrdinaryClients implements AutoCloseable {
   private final Future<?> judge;
 
   /** Starts them for a cluster whose nodes may be replaced. */
-  OrdinaryClients(Supplier<Cluster> cluster) {
+  OrdinaryClients(Supplier<Cluster> cluster, boolean pooled) {
     Map<Client, Integer> ports =
         cluster.get().engine() == Engine.POSTGRES
-            ? Map.of(Client.PSYCOPG, 5432, Client.NODE_POSTGRES, 6432)
+            ? Map.of(Client.PSYCOPG, 5432, Client.NODE_POSTGRES, pooled ? 6432 : 5432)
             : Map.of(Client.REDIS_PY, 6379, Client.IOREDIS, 6379);
     ports.forEach(
         (client, port) -> writers.put(client, start(cluster.get(), client, Mode.RECIPE, port)));

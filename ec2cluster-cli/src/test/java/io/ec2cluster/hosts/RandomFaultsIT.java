@@ -22,6 +22,9 @@ class RandomFaultsIT {
   private static final int SCHEDULES =
       Integer.getInteger("ec2cluster.test.schedules", Sample.FULL ? 5 : 1);
 
+  /** The other stacks have the pooler, and no certificate authority. */
+  private static final boolean BY_MANUAL = Debian.CHOSEN == Debian.TRIXIE;
+
   @Test
   void threePostgresNodes() throws IOException, InterruptedException {
     meetFaults(Engine.POSTGRES, 3);
@@ -42,17 +45,19 @@ class RandomFaultsIT {
     meetFaults(Engine.REDIS, 2);
   }
 
-  /**
-   * Postgres has synchronous replicas in its later schedules. The full run adds one in format 1.
-   */
+  /** The full run adds a schedule in format 1, with strict commits for Postgres. */
   private void meetFaults(Engine engine, int nodes) throws IOException, InterruptedException {
     String name = engine.id + "-" + nodes;
-    List<Trouble> troubles = Trouble.of(engine);
+    // A certificate of the cluster's authority would be renewed.
+    List<Trouble> troubles =
+        Trouble.of(engine).stream()
+            .filter(one -> !BY_MANUAL || one != Trouble.CERTIFICATE_EXPIRED)
+            .toList();
     try (Vpc vpc = new Vpc("random-" + name);
-        JudgedCluster cluster = new JudgedCluster(vpc, engine, nodes)) {
+        JudgedCluster cluster = new JudgedCluster(vpc, engine, nodes, BY_MANUAL)) {
       for (int round = 0; round < SCHEDULES + (Sample.FULL ? 1 : 0); round++) {
-        if (engine == Engine.POSTGRES && round == (SCHEDULES + 1) / 2) {
-          cluster.makeSynchronous();
+        if (engine == Engine.POSTGRES && round == SCHEDULES) {
+          cluster.makeStrict();
         }
         cluster.keepRoleInTable(round < SCHEDULES);
         long seed = Sample.seed() + round;

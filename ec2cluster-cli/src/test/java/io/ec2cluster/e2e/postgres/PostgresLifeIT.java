@@ -138,7 +138,9 @@ class PostgresLifeIT {
 
     nodes.sql(second, "CREATE UNLOGGED TABLE carts AS SELECT 7");
     try (Writers writers = new Writers(nodes, all)) {
-      assertThat(nodes.run(third, "handover").expect(0).output())
+      assertThat(nodes.run(third, "handover").expect(REFUSED).toString())
+          .contains("empties the unlogged tables");
+      assertThat(nodes.run(third, "handover", "--accept-data-loss").expect(0).output())
           .contains("empties the unlogged tables");
 
       writers.finish().assertOnePrimary().assertNothingLost(third);
