@@ -389,7 +389,7 @@ public record ClusterSettings(
   /** The {@code synchronous} section. */
   public record Synchronous(
       @Setting(
-              "how many replicas every commit waits for; 0: none; by default 1 with failover: automatic or strict, else 0")
+              "how many replicas every commit of Postgres waits for; 0: none; by default 1 with failover: automatic or strict, else 0")
           Optional<Integer> replicas,
       @Setting(value = "whether commits wait while there is no replica", defaultValue = "false")
           boolean strict) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.config;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import io.ec2cluster.internal.config.ClusterSettingsValidator;
 import io.ec2cluster.internal.config.ConfigurationFile;
 import io.ec2cluster.internal.config.OptionOverrides;
@@ -175,6 +176,13 @@ public final class Configuration {
    */
   public List<EffectiveSetting> effective() {
     List<EffectiveSetting> all = new ArrayList<>(effective);
+    if (cluster.synchronous().replicas().isEmpty()) {
+      // Its default follows from other settings.
+      all.add(
+          Iterables.indexOf(all, one -> one.key().equals("synchronous.strict")),
+          new EffectiveSetting(
+              "synchronous.replicas", String.valueOf(cluster.synchronousReplicas()), "default"));
+    }
     scope
         .sections()
         .forEach(

@@ -31,6 +31,19 @@ class StrictCommitsTest {
     assertThat(cluster.synchronous(0, false).build().synchronousReplicas()).isZero();
   }
 
+  /** A departing node reads it from {@code config show}. */
+  @Test
+  void theNumberOfReplicasIsShownAlsoIfItIsNotSet() {
+    String text =
+        "failover: automatic\ndns: {zone-id: Z1, primary-name: primary.example.org%s}"
+            .formatted(POOL);
+
+    assertThat(
+            Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()))
+                .effective())
+        .contains(new EffectiveSetting("synchronous.replicas", "1", "default"));
+  }
+
   private static ClusterSettings.Synchronous parse(String synchronous, String pool) {
     String text =
         "cluster: maindb\nsynchronous: {%s}\ndns: {zone-id: Z1, primary-name: primary.example.org%s}"
