@@ -38,7 +38,7 @@ class ConfigImportTest {
     assertThat(exitCode).isZero();
     assertThat(console.out())
         .startsWith("# Made by 'ec2cluster config import' of " + settings + "\n")
-        .contains("# - " + settings + ":4:1: AWS_SECRET_ACCESS_KEY: has no equivalent")
+        .contains("# - " + settings + ":4: AWS_SECRET_ACCESS_KEY: has no equivalent")
         .endsWith(
             """
             #
@@ -55,7 +55,7 @@ class ConfigImportTest {
                 - "/path/to/another_script.py"
             """);
     assertThat(console.err())
-        .contains("note: " + settings + ":4:1: AWS_SECRET_ACCESS_KEY: has no equivalent");
+        .contains("note: " + settings + ":4: AWS_SECRET_ACCESS_KEY: has no equivalent");
     assertThat(console.out() + console.err()).doesNotContain("hush");
   }
 
@@ -138,7 +138,7 @@ class ConfigImportTest {
     assertThat(console.out())
         .contains("\"file\" : \"" + settings + "\"", "\"outputFile\" : null")
         .contains("\"yaml\" : \"# Made by", "engine: \\\"script\\\"\\n")
-        .contains("\"origin\" : \"" + settings + ":4:1\"")
+        .contains("\"origin\" : \"" + settings + ":4\"")
         .contains("\"setting\" : \"AWS_SECRET_ACCESS_KEY\"", "\"message\" : \"has no equivalent");
   }
 
@@ -157,11 +157,11 @@ class ConfigImportTest {
     assertThat(printed).isEmpty();
     assertThat(file).doesNotExist();
     assertThat(console.err())
-        .contains("2 problems in the settings:", settings + ":1:1: found 'import'")
-        .contains(settings + ":2:16: MASTER_CNAME: found a look-up in 'os.environ', expected a");
+        .contains("2 problems in the settings:", settings + ":1: found Python")
+        .contains(settings + ":2: MASTER_CNAME: found Python that is not executed here");
     assertThat(console.out())
         .contains("\"operation\" : \"config import\"", "\"outcome\" : \"bad-usage\"")
-        .contains("\"origin\" : \"" + settings + ":2:16\"", "\"key\" : \"MASTER_CNAME\"");
+        .contains("\"origin\" : \"" + settings + ":2\"", "\"key\" : \"MASTER_CNAME\"");
   }
 
   @Test

@@ -170,7 +170,7 @@ class ShippedJarIT {
     ProcessResult check = jar("--config", file, "config", "check");
 
     assertThat(imported.exitCode()).as(imported.err()).isZero();
-    assertThat(imported.err()).contains("note: " + settings + ":4:1: RECOVERY_FILENAME: names a");
+    assertThat(imported.err()).contains("note: " + settings + ":4: RECOVERY_FILENAME: names a");
     assertThat(check.exitCode()).as(check.err()).isZero();
   }
 

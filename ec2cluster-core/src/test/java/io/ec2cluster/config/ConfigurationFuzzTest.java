@@ -3,7 +3,6 @@ package io.ec2cluster.config;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.template.Templates;
-import io.ec2cluster.python.PythonSettings;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Configurations, templates and predecessors' settings that are almost right. */
+/** Configurations and templates that are almost right. */
 @Timeout(300)
 @Tag("ci")
 class ConfigurationFuzzTest {
@@ -81,23 +80,5 @@ class ConfigurationFuzzTest {
         UsageException.class,
         text ->
             Templates.render(new Template(text, "c.yaml:1"), TemplateSyntax.PERCENT, VARIABLES));
-  }
-
-  @Test
-  void settingsOfThePredecessor() {
-    Fuzz.check(
-        List.of(
-            """
-            # -*- coding: utf-8 -*-
-            MASTER_CNAME = 'primary.%(cluster)s.example.com'
-            SLAVE_CNAME = "replica.%s.example.com" % 'a'
-            TTL = 60
-            OPTIONS = {'a': [1, 2.5, None, True], "b": ('x', 'y')}
-            LONG = '''several
-            lines''' + "x"
-            """,
-            "A = 1\nB = A\nC = [A, B,]\n"),
-        Ec2ClusterException.class,
-        text -> PythonSettings.parse("settings.py", text));
   }
 }

@@ -30,7 +30,6 @@ final class PluginClassLoader extends URLClassLoader {
           "io.ec2cluster.host",
           "io.ec2cluster.local",
           "io.ec2cluster.metadata",
-          "io.ec2cluster.python",
           "io.ec2cluster.role",
           "io.ec2cluster.script",
           "io.ec2cluster.spi",

@@ -1,13 +1,9 @@
 package io.ec2cluster.cli.predecessor;
 
+import com.google.common.primitives.Ints;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
-import io.ec2cluster.python.PythonLiteral;
-import io.ec2cluster.python.PythonLiteral.None;
-import io.ec2cluster.python.PythonLiteral.Text;
-import io.ec2cluster.python.PythonLiteral.Whole;
-import io.ec2cluster.python.PythonSettings;
-import io.ec2cluster.python.PythonSettings.Assignment;
+import io.ec2cluster.cli.predecessor.PythonSettings.Assignment;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,8 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The predecessor's settings by name. {@code None} and the empty string count as not set. Values of
- * the wrong type are collected as problems. For use by one thread.
+ * The predecessor's settings by name. {@code None} and the empty string count as not set. Invalid values are collected as problems. For use by one thread.
  */
 final class OldSettings {
   /**
@@ -28,19 +23,11 @@ final class OldSettings {
   private static final Pattern VARIABLE_OR_SIGN =
       Pattern.compile("%%|%\\([^()]++\\)[-+ #0]*+[0-9]{0,4}+(?:\\.[0-9]{0,4}+)?+[hlL]?+[sdiuc]");
 
-  /**
-   * The largest number of seconds: Route 53 stores a TTL in 31 bits, and a connection timeout has
-   * the same limit.
-   */
-  private static final BigInteger MOST_SECONDS = BigInteger.valueOf(Integer.MAX_VALUE);
-
-  private static final Pattern DIGITS = Pattern.compile("[0-9]{1,10}");
-
-  private final Map<String, Assignment> byName = new LinkedHashMap<>();
+  private final Map<String, Assignment> byName;
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
   OldSettings(PythonSettings settings) {
-    settings.assignments().forEach(assignment -> byName.put(assignment.name(), assignment));
+    byName = settings.assignments();
   }
 
   /** Whether a setting has a value. */
@@ -61,13 +48,10 @@ final class OldSettings {
     if (assignment.isEmpty()) {
       return Optional.empty();
     }
-    if (!(assignment.get().value() instanceof Text text)) {
-      return refuse(assignment.get(), assignment.get().value().kind(), "a string");
-    }
-    if (text.value().chars().anyMatch(Character::isISOControl)) {
+    if (assignment.get().value().chars().anyMatch(Character::isISOControl)) {
       return refuse(assignment.get(), "a control character in the string", "text on one line");
     }
-    return Optional.of(text.value());
+    return assignment.map(Assignment::value);
   }
 
   /** A text that may contain variables. */
@@ -91,16 +75,15 @@ final class OldSettings {
     if (assignment.isEmpty()) {
       return Optional.empty();
     }
-    PythonLiteral value = assignment.get().value();
-    Optional<BigInteger> number = wholeNumber(value);
-    if (number.isEmpty()
-        || number.get().compareTo(BigInteger.valueOf(least)) < 0
-        || number.get().compareTo(MOST_SECONDS) > 0) {
-      String found = number.map(BigInteger::toString).orElseGet(value::kind);
+    Integer number = Ints.tryParse(assignment.get().value());
+    if (number == null || number < least) {
+      // Route 53 stores a TTL in 31 bits, and a connection timeout has the same limit.
       return refuse(
-          assignment.get(), found, "whole seconds, from " + least + " to " + MOST_SECONDS);
+          assignment.get(),
+          number == null ? "something else" : number.toString(),
+          "whole seconds, from " + least + " to " + Integer.MAX_VALUE);
     }
-    return Optional.of(number.get() + "s");
+    return Optional.of(number + "s");
   }
 
   /** Throws if any value was refused. */
@@ -110,20 +93,8 @@ final class OldSettings {
     }
   }
 
-  private static Optional<BigInteger> wholeNumber(PythonLiteral value) {
-    if (value instanceof Whole whole) {
-      return Optional.of(whole.value());
-    }
-    return value instanceof Text text && DIGITS.matcher(text.value()).matches()
-        ? Optional.of(new BigInteger(text.value()))
-        : Optional.empty();
-  }
-
   private Optional<Assignment> find(String name) {
-    return Optional.ofNullable(byName.get(name))
-        .filter(
-            assignment ->
-                !(assignment.value() instanceof None || assignment.value().equals(new Text(""))));
+    return Optional.ofNullable(byName.get(name)).filter(found -> !found.value().isEmpty());
   }
 
   private <T> Optional<T> refuse(Assignment assignment, String found, String expected) {

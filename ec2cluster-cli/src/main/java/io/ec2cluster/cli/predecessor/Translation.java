@@ -1,7 +1,5 @@
 package io.ec2cluster.cli.predecessor;
 
-import io.ec2cluster.python.PythonSettings;
-import io.ec2cluster.python.PythonSettings.Assignment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,11 +109,9 @@ final class Translation {
   }
 
   private void noteUnknownSettings() {
-    settings.assignments().stream()
-        .filter(assignment -> !KNOWN.contains(assignment.name()))
-        .filter(assignment -> !settings.used().contains(assignment.name()))
-        .map(Assignment::name)
-        .forEach(name -> note(name, "is no setting of the predecessor: nothing was made of it"));
+    settings.assignments().keySet().stream()
+        .filter(name -> !KNOWN.contains(name))
+        .forEach(name -> note(name, "is no setting of the predecessor: it got no key"));
   }
 
   private void note(String setting, String message) {

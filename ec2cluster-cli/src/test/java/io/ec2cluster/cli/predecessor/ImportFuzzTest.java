@@ -1,7 +1,6 @@
 package io.ec2cluster.cli.predecessor;
 
 import io.ec2cluster.config.ConfigurationException;
-import io.ec2cluster.python.PythonSettings;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ class ImportFuzzTest {
             """
             DOMAIN = 'example.org'
             MASTER_CNAME = 'master.%%(cluster)s.%s' % DOMAIN
-            SLAVE_CNAME = 'slave.%(cluster)s.' + DOMAIN
+            SLAVE_CNAME = 'slave.%(cluster)s.example.org'
             MASTER_CNAME_TTL = 30
             SLAVE_CNAME_TTL = '120'
             ROUTE53_ZONE_ID = 'Z123'
@@ -31,7 +30,7 @@ class ImportFuzzTest {
             MASTER_CNAME = 'master.%(cluster)s.example.com'
             ROUTE53_ZONE_ID = 'Z123'
             INIT_MASTER_SCRIPT = '/path/to/some_script.py'
-            INIT_SLAVE_SCRIPT = '''/path/to/another_script.py'''
+            INIT_SLAVE_SCRIPT = u'/path/to/another_script.py'
             """),
         ConfigurationException.class,
         text -> ImportedConfiguration.of(PythonSettings.parse("s.py", text)).yaml());

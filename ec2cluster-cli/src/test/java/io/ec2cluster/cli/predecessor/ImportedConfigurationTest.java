@@ -10,7 +10,6 @@ import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.EffectiveSetting;
 import io.ec2cluster.config.TextFile;
-import io.ec2cluster.python.PythonSettings;
 import io.ec2cluster.spi.EngineCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +37,7 @@ class ImportedConfigurationTest {
             """
             DOMAIN = 'example.org'
             MASTER_CNAME = 'master.%%(cluster)s.%s' % DOMAIN
-            SLAVE_CNAME = 'slave.%(cluster)s.' + DOMAIN
+            SLAVE_CNAME = 'slave.%(cluster)s.example.org'
             MASTER_CNAME_TTL = 30
             SLAVE_CNAME_TTL = '120'
             ROUTE53_ZONE_ID = 'Z123'
@@ -50,7 +49,7 @@ class ImportedConfigurationTest {
             RECOVERY_FILENAME = '%s/recovery.conf' % PG_DIR
             PG_CTL = '/usr/lib/postgresql/15/bin/pg_ctl'
             PG_USER = 'postgres'
-            PG_TIMEOUT = 20
+            PG_TIMEOUT = 20  # it's a "comment"
             """);
 
     assertThat(given(imported))
@@ -74,6 +73,7 @@ class ImportedConfigurationTest {
     assertThat(imported.notes())
         .extracting(Note::setting)
         .containsExactlyInAnyOrder(
+            "DOMAIN",
             "SLAVE_CNAME",
             "AWS_ACCESS_KEY_ID",
             "AWS_SECRET_ACCESS_KEY",
@@ -103,7 +103,7 @@ class ImportedConfigurationTest {
         .anySatisfy(
             note ->
                 assertThat(note)
-                    .startsWith("s.py:3:1: INIT_MASTER_SCRIPT: the predecessor never ran it"));
+                    .startsWith("s.py:3: INIT_MASTER_SCRIPT: the predecessor never ran it"));
   }
 
   @Test
@@ -140,7 +140,7 @@ class ImportedConfigurationTest {
     assertThat(imported.notes())
         .extracting(Note::toString)
         .containsExactly(
-            "s.py:1:1: ROUTE53_ZONE_ID: is not given: add dns.zone-id, or dns.zone with the zone's"
+            "s.py:1: ROUTE53_ZONE_ID: is not given: add dns.zone-id, or dns.zone with the zone's"
                 + " name",
             "s.py: MASTER_CNAME: is not given: dns.primary-name is the predecessor's default,"
                 + " master.%(cluster)s.example.com");
@@ -165,7 +165,7 @@ class ImportedConfigurationTest {
         .extracting(Note::toString)
         .anySatisfy(text -> assertThat(text).contains(note));
     assertThat(imported.yaml().lines())
-        .anySatisfy(comment -> assertThat(comment).startsWith("# - s.py:1:1: ").contains(note));
+        .anySatisfy(comment -> assertThat(comment).startsWith("# - s.py:1: ").contains(note));
   }
 
   @ParameterizedTest
@@ -183,27 +183,46 @@ class ImportedConfigurationTest {
                 imported(
                     """
                     MASTER_CNAME = 'master.%(cluster).example.com'
-                    SLAVE_CNAME = ['slave']
-                    MASTER_CNAME_TTL = True
+                    MASTER_CNAME_TTL = 'soon'
                     SLAVE_CNAME_TTL = -1
-                    ROUTE53_ZONE_ID = 5
                     PG_TIMEOUT = 0
-                    PG_USER = 'a\\nb'
-                    RECOVERY_FILENAME = ('/a',)
+                    PG_USER = 'a\tb'
                     """));
 
     assertThat(refused.problems())
         .extracting(ConfigurationProblem::toString)
         .containsExactlyInAnyOrder(
-            "s.py:1:1: MASTER_CNAME: found a percent sign that begins no variable, expected"
+            "s.py:1: MASTER_CNAME: found a percent sign that begins no variable, expected"
                 + " %(name)s for a variable, or %% for a percent sign",
-            "s.py:2:1: SLAVE_CNAME: found a list, expected a string",
-            "s.py:3:1: MASTER_CNAME_TTL: found True, expected whole seconds, from 0 to 2147483647",
-            "s.py:4:1: SLAVE_CNAME_TTL: found -1, expected whole seconds, from 0 to 2147483647",
-            "s.py:5:1: ROUTE53_ZONE_ID: found a whole number, expected a string",
-            "s.py:6:1: PG_TIMEOUT: found 0, expected whole seconds, from 1 to 2147483647",
-            "s.py:7:1: PG_USER: found a control character in the string, expected text on one line",
-            "s.py:8:1: RECOVERY_FILENAME: found a tuple, expected a string");
+            "s.py:2: MASTER_CNAME_TTL: found something else, expected whole seconds, from 0 to 2147483647",
+            "s.py:3: SLAVE_CNAME_TTL: found -1, expected whole seconds, from 0 to 2147483647",
+            "s.py:4: PG_TIMEOUT: found 0, expected whole seconds, from 1 to 2147483647",
+            "s.py:5: PG_USER: found a control character in the string, expected text on one line");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "import hush",
+        "PG_USER = os.environ['hush']",
+        "PG_USER = 'hush' + 'a'",
+        "PG_USER = 'hush' 'a'",
+        "PG_USER = 'hush\\n'",
+        "PG_USER = 'hush%s' % UNKNOWN",
+        "PG_USER = 'hush%s%s' % PG_DIR",
+        "PG_TIMEOUT = 020",
+        "  PG_USER = 'hush'"
+      })
+  void aLineThatOnlyPythonUnderstandsIsNamedAndNotShown(String line) {
+    assertThat(
+            catchThrowableOfType(
+                    ConfigurationException.class, () -> imported("PG_DIR = '/data'\n" + line))
+                .problems())
+        .singleElement()
+        .asString()
+        .startsWith("s.py:2: ")
+        .contains("write the value out")
+        .doesNotContain("hush");
   }
 
   @Test
