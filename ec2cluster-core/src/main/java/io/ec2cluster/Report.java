@@ -43,34 +43,6 @@ public record Report(
     notes = List.copyOf(notes);
   }
 
-  /** One without a conclusion. */
-  public Report(
-      String engine,
-      String operation,
-      Optional<String> cluster,
-      Optional<String> instance,
-      Optional<String> role,
-      OptionalLong epoch,
-      Outcome outcome,
-      String message,
-      boolean dryRun,
-      List<StepReport> steps,
-      List<String> notes) {
-    this(
-        engine,
-        operation,
-        cluster,
-        instance,
-        role,
-        epoch,
-        outcome,
-        message,
-        dryRun,
-        steps,
-        notes,
-        Optional.empty());
-  }
-
   /**
    * This report, if the outcome is {@link Outcome#DONE}.
    *

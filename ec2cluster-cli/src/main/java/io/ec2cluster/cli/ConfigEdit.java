@@ -192,7 +192,8 @@ final class ConfigEdit {
             message,
             call.options().dryRun(),
             List.of(),
-            List.of()));
+            List.of(),
+            Optional.empty()));
   }
 
   /** However the command ends, edits that were not applied stay. */

@@ -68,7 +68,8 @@ final class FakeCore implements Core {
         List.of(
             step("claim", "claim the role of maindb", StepOutcome.DONE, ""),
             step("start", "start", StepOutcome.ALREADY_SO, "")),
-        List.of("the pool is empty"));
+        List.of("the pool is empty"),
+        Optional.empty());
   }
 
   /** A report that names no node. */
@@ -85,7 +86,8 @@ final class FakeCore implements Core {
         message,
         asked.dryRun(),
         steps,
-        notes);
+        notes,
+        Optional.empty());
   }
 
   static StepReport step(String name, String description, StepOutcome outcome, String detail) {

@@ -230,7 +230,8 @@ class ProgressTextTest {
                   "",
                   false,
                   List.of(),
-                  List.of());
+                  List.of(),
+                  Optional.empty());
             });
     return err.toString().replaceAll("[^\n]*\r\u001b\\[K", "").lines().toList();
   }

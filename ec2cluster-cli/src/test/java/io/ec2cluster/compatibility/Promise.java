@@ -24,6 +24,7 @@ public final class Promise {
   public static void assertKept(String list, SortedSet<String> now) throws IOException {
     Files.createDirectories(NOW);
     Files.write(NOW.resolve(list), now);
+    assertThat(versions()).isNotEmpty();
     for (Path version : versions()) {
       List<String> then = Files.readAllLines(version.resolve(list));
       assertThat(then).isNotEmpty();
@@ -35,7 +36,8 @@ public final class Promise {
 
   private static List<Path> versions() throws IOException {
     try (Stream<Path> folders = Files.list(VERSIONS)) {
-      return folders.sorted().toList();
+      // Of the older ones only the stored data is kept.
+      return folders.filter(folder -> Files.exists(folder.resolve("commands"))).sorted().toList();
     }
   }
 }

@@ -72,9 +72,6 @@ public final class AwsClients implements AutoCloseable {
     return new Builder(settings);
   }
 
-  /** Does nothing: clients are created on first use. */
-  public static void preload() {}
-
   /** The Route 53 client. The service is global and needs no region. */
   public Route53Client route53() {
     return route53.get();

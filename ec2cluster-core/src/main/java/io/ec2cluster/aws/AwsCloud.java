@@ -287,9 +287,6 @@ public final class AwsCloud implements Cloud {
         : Map.of();
   }
 
-  /** Does nothing: clients are created on first use. */
-  public void warmUp() {}
-
   /**
    * The zone that the settings name, by id or else by name. Finding it by name costs a request.
    *

@@ -84,21 +84,16 @@ public record AgentSettings(
     InvalidSettingException.throwAll(found);
   }
 
-  /** Settings by which nothing that was kept aside is deleted. */
-  public AgentSettings(
-      String listen,
-      boolean openToNetwork,
-      Duration every,
-      Optional<Duration> recordEvery,
-      Duration recordValid,
-      Map<String, Duration> tasks) {
-    this(listen, openToNetwork, every, recordEvery, recordValid, tasks, Optional.empty());
-  }
-
   /** The default settings. */
   public static AgentSettings defaults() {
     return new AgentSettings(
-        LISTEN, false, Duration.ofSeconds(5), Optional.empty(), Duration.ofMinutes(5), Map.of());
+        LISTEN,
+        false,
+        Duration.ofSeconds(5),
+        Optional.empty(),
+        Duration.ofMinutes(5),
+        Map.of(),
+        Optional.empty());
   }
 
   /** The address and port of the HTTP listener. */

@@ -75,17 +75,6 @@ public record BackupSettings(
     secretOptions.forEach((name, value) -> check("secret-options", name, value.reveal()));
   }
 
-  /** Backups at any time of day, which no agent verifies. */
-  public BackupSettings(
-      Optional<String> to,
-      Optional<String> from,
-      Duration every,
-      Duration keep,
-      Map<String, String> options,
-      Map<String, Secret> secretOptions) {
-    this(to, from, every, keep, options, secretOptions, Optional.empty(), Optional.empty());
-  }
-
   /** No backups. */
   public static BackupSettings off() {
     return new BackupSettings(
@@ -94,13 +83,22 @@ public record BackupSettings(
         Duration.ofDays(1),
         Duration.ofDays(7),
         Map.of(),
-        Map.of());
+        Map.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Backups to a location, with the default schedule and retention. */
   public static BackupSettings of(String to) {
     return new BackupSettings(
-        Optional.of(to), Optional.empty(), off().every(), off().keep(), Map.of(), Map.of());
+        Optional.of(to),
+        Optional.empty(),
+        off().every(),
+        off().keep(),
+        Map.of(),
+        Map.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   static String location(String key, String text) {

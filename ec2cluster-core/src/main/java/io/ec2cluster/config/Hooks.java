@@ -39,44 +39,6 @@ public record Hooks(
     }
   }
 
-  /** The hooks without {@code before-stop}. */
-  public Hooks(
-      Optional<Hook> beforePrepare,
-      Optional<Hook> afterPrepare,
-      Optional<Hook> beforeStart,
-      Optional<Hook> afterStart,
-      Optional<Hook> beforePublish,
-      Optional<Hook> afterPublish,
-      Optional<Hook> beforePromote,
-      Optional<Hook> afterPromote,
-      Optional<Hook> beforeDemote,
-      Optional<Hook> afterDemote,
-      Optional<Hook> beforeJoinPool,
-      Optional<Hook> afterJoinPool,
-      Optional<Hook> beforeLeavePool,
-      Optional<Hook> afterLeavePool,
-      Optional<Hook> onFailure,
-      Duration timeout) {
-    this(
-        beforePrepare,
-        afterPrepare,
-        beforeStart,
-        afterStart,
-        beforePublish,
-        afterPublish,
-        beforePromote,
-        afterPromote,
-        beforeDemote,
-        afterDemote,
-        beforeJoinPool,
-        afterJoinPool,
-        beforeLeavePool,
-        afterLeavePool,
-        onFailure,
-        timeout,
-        Optional.empty());
-  }
-
   /** No hooks. */
   public static Hooks none() {
     return of(Map.of());

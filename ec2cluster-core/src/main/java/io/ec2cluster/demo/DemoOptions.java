@@ -32,21 +32,6 @@ public record DemoOptions(
                 "kill the primary's server in the cluster that --keep left running (not for elb and etcd); the path is optional",
             implicitValue = KeptDemos.KEPT)
         Optional<Path> killPrimary) {
-  /** Options without {@code killPrimary}. */
-  public DemoOptions(
-      boolean keep,
-      Optional<Path> stop,
-      boolean fetch,
-      Optional<Path> directory,
-      boolean failover) {
-    this(keep, stop, fetch, directory, failover, Optional.empty());
-  }
-
-  /** A demo without a takeover. */
-  public DemoOptions(boolean keep, Optional<Path> stop, boolean fetch, Optional<Path> directory) {
-    this(keep, stop, fetch, directory, false);
-  }
-
   /** Refuses options that contradict each other. */
   public DemoOptions {
     boolean starts = keep || fetch || failover || directory.isPresent();
@@ -59,10 +44,5 @@ public record DemoOptions(
       throw new InvalidSettingException(
           "stop", "found beside another option, expected it alone: it ends an earlier demo");
     }
-  }
-
-  /** A demo that removes everything at the end. */
-  public static DemoOptions defaults() {
-    return new DemoOptions(false, Optional.empty(), false, Optional.empty());
   }
 }

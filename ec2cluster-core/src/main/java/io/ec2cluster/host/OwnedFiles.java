@@ -3,7 +3,6 @@ package io.ec2cluster.host;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.TextFile;
-import io.ec2cluster.internal.file.LockFile;
 import io.ec2cluster.internal.file.OpenFolder;
 import io.ec2cluster.internal.file.TrustedPath;
 import io.ec2cluster.internal.shared.FileAccess;
@@ -369,14 +368,6 @@ public final class OwnedFiles {
     } catch (CharacterCodingException foreign) {
       return new String(bytes, StandardCharsets.ISO_8859_1);
     }
-  }
-
-  /**
-   * Opens a lock file that only one process can hold at a time. Only its owner can read it, because
-   * a user who can read a file can also lock it. The folder must exist.
-   */
-  public static FileChannel openLock(Path path) throws IOException {
-    return LockFile.open(path);
   }
 
   /** The exception for a failed file operation, with advice on what to check. */

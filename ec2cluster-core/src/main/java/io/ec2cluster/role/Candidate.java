@@ -29,18 +29,6 @@ public record Candidate(
     Set<String> hosts,
     NodeData data,
     long dataEpoch) {
-  /** A candidate whose data is not known to come from a restore. */
-  public Candidate(
-      String cluster,
-      Optional<String> account,
-      Optional<String> region,
-      Owner self,
-      String target,
-      Set<String> hosts,
-      NodeData data) {
-    this(cluster, account, region, self, target, hosts, data, 0);
-  }
-
   /** Copies the hosts and adds the target and the address. */
   public Candidate {
     hosts = ImmutableSet.<String>builder().addAll(hosts).add(target).add(self.address()).build();

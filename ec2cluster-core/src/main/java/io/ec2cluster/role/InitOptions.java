@@ -19,13 +19,8 @@ public record InitOptions(
                 "start a published primary whose data may be older than its replicas'; they lose what it lacks",
             defaultValue = "false")
         boolean acceptDataLoss) {
-  /** Options that accept no outdated data. */
-  public InitOptions(Optional<Duration> deadline, boolean acceptEmpty) {
-    this(deadline, acceptEmpty, false);
-  }
-
   /** The defaults. */
   public static InitOptions defaults() {
-    return new InitOptions(Optional.empty(), false);
+    return new InitOptions(Optional.empty(), false, false);
   }
 }

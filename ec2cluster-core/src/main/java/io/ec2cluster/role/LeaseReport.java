@@ -41,40 +41,6 @@ public record LeaseReport(
     List<String> primaryTargets,
     Optional<StorageReport> storage) {
 
-  /** A report that does not say where the record is kept. */
-  public LeaseReport(
-      String name,
-      boolean present,
-      Optional<String> cluster,
-      Optional<String> state,
-      Optional<Long> epoch,
-      Optional<String> owner,
-      Optional<String> address,
-      Optional<Boolean> everPublished,
-      Optional<String> dataIdentity,
-      Optional<Instant> claimedAt,
-      Optional<Instant> publishedAt,
-      Optional<String> former,
-      String primaryName,
-      List<String> primaryTargets) {
-    this(
-        name,
-        present,
-        cluster,
-        state,
-        epoch,
-        owner,
-        address,
-        everPublished,
-        dataIdentity,
-        claimedAt,
-        publishedAt,
-        former,
-        primaryName,
-        primaryTargets,
-        Optional.empty());
-  }
-
   /** Reports a cluster's role record and primary name. */
   public static LeaseReport of(RoleNames names, RoleView view) {
     return of(names, view, Optional.empty());

@@ -56,27 +56,6 @@ public record RestoreOptions(
     database.ifPresent(name -> requireName("database", name));
   }
 
-  /** A restore that deletes no data. */
-  public RestoreOptions(
-      String to,
-      boolean acceptDataLoss,
-      Optional<Path> into,
-      Optional<String> table,
-      Optional<String> database,
-      boolean merge) {
-    this(to, acceptDataLoss, into, table, database, merge, false);
-  }
-
-  /** A restore of all data, in the cluster or into a folder. */
-  public RestoreOptions(String to, boolean acceptDataLoss, Optional<Path> into) {
-    this(to, acceptDataLoss, into, Optional.empty(), Optional.empty(), false);
-  }
-
-  /** A restore of the whole cluster. */
-  public RestoreOptions(String to, boolean acceptDataLoss) {
-    this(to, acceptDataLoss, Optional.empty());
-  }
-
   /** The time; empty for the latest state. */
   public Optional<Instant> time() {
     return parse(to);

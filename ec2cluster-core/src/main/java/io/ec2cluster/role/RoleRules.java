@@ -9,7 +9,9 @@ import io.ec2cluster.role.Verdict.Grounds;
 import io.ec2cluster.role.Verdict.Refuse;
 import io.ec2cluster.role.Verdict.Wait;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -293,7 +295,11 @@ final class RoleRules {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   /**

@@ -164,16 +164,8 @@ public final class RoleTransfer {
    * its last owner. From then on no node gets the role with older data. The primary must be proven
    * stopped. If the record is lost, the time gives an epoch above all that old nodes have noted.
    *
-   * @throws RefusedException if the record is another cluster's, or has changed since the view
-   */
-  public RoleRecord beginRestore(RoleView view) throws InterruptedException {
-    return beginRestore(view, false);
-  }
-
-  /**
-   * Like {@link #beginRestore(RoleView)}.
-   *
    * @param discards see {@link RoleRecord#restoreDiscards}
+   * @throws RefusedException if the record is another cluster's, or has changed since the view
    */
   public RoleRecord beginRestore(RoleView view, boolean discards) throws InterruptedException {
     Optional<String> foreign =

@@ -52,89 +52,6 @@ public record StatusReport(
             : List.copyOf(findings);
   }
 
-  /** A report whose findings have no names. */
-  public StatusReport(
-      String cluster,
-      String instance,
-      LeaseReport record,
-      List<Pooled> pool,
-      Node node,
-      List<MemberStatus> members,
-      List<String> contradictions,
-      List<String> problems,
-      String verdict,
-      Optional<Instant> lastBackup,
-      List<String> notices,
-      Optional<Instant> lastVerified) {
-    this(
-        cluster,
-        instance,
-        record,
-        pool,
-        node,
-        members,
-        contradictions,
-        problems,
-        verdict,
-        lastBackup,
-        notices,
-        lastVerified,
-        List.of());
-  }
-
-  /** A report without a trial restore. */
-  public StatusReport(
-      String cluster,
-      String instance,
-      LeaseReport record,
-      List<Pooled> pool,
-      Node node,
-      List<MemberStatus> members,
-      List<String> contradictions,
-      List<String> problems,
-      String verdict,
-      Optional<Instant> lastBackup,
-      List<String> notices) {
-    this(
-        cluster,
-        instance,
-        record,
-        pool,
-        node,
-        members,
-        contradictions,
-        problems,
-        verdict,
-        lastBackup,
-        notices,
-        Optional.empty());
-  }
-
-  /** A report without backups and notices. */
-  public StatusReport(
-      String cluster,
-      String instance,
-      LeaseReport record,
-      List<Pooled> pool,
-      Node node,
-      List<MemberStatus> members,
-      List<String> contradictions,
-      List<String> problems,
-      String verdict) {
-    this(
-        cluster,
-        instance,
-        record,
-        pool,
-        node,
-        members,
-        contradictions,
-        problems,
-        verdict,
-        Optional.empty(),
-        List.of());
-  }
-
   /** A member of the replica pool. */
   public record Pooled(String instance, int weight, String target) {}
 
@@ -175,34 +92,6 @@ public record StatusReport(
       boolean owner,
       String description,
       Optional<Long> configVersion) {
-    /** A member without a version of the cluster's configuration. */
-    public MemberStatus(
-        String instance,
-        Optional<String> address,
-        Optional<String> role,
-        Optional<String> state,
-        String answers,
-        Optional<String> position,
-        Optional<Long> lagBytes,
-        Optional<String> slot,
-        boolean inPool,
-        boolean owner,
-        String description) {
-      this(
-          instance,
-          address,
-          role,
-          state,
-          answers,
-          position,
-          lagBytes,
-          slot,
-          inPool,
-          owner,
-          description,
-          Optional.empty());
-    }
-
     /** A copy with a version of the cluster's configuration. */
     public MemberStatus withConfigVersion(Optional<Long> version) {
       return new MemberStatus(

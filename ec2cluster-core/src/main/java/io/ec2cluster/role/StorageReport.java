@@ -21,16 +21,4 @@ public record StorageReport(
     long changesBehind,
     Optional<Instant> behindSince,
     Optional<String> problem,
-    Optional<String> forwardsTo) {
-
-  /** Of a cluster that serves its own clients. */
-  public StorageReport(
-      int format,
-      Optional<String> table,
-      Optional<String> movingTo,
-      long changesBehind,
-      Optional<Instant> behindSince,
-      Optional<String> problem) {
-    this(format, table, movingTo, changesBehind, behindSince, problem, Optional.empty());
-  }
-}
+    Optional<String> forwardsTo) {}

@@ -38,35 +38,6 @@ public record ScriptSettings(
             "program that asks about an engine that does not run: exit code 0 if it has crashed, 1 if it was stopped. Only with it is a crashed engine replaced or started again automatically")
         List<String> crashed) {
 
-  /** Settings without a program that distinguishes a crash from a stop. */
-  public ScriptSettings(
-      List<String> primary,
-      List<String> replica,
-      List<String> promote,
-      List<String> demote,
-      List<String> start,
-      List<String> stop,
-      List<String> check,
-      Duration timeout,
-      int port,
-      List<String> kill) {
-    this(primary, replica, promote, demote, start, stop, check, timeout, port, kill, List.of());
-  }
-
-  /** Settings without a program that kills the engine. */
-  public ScriptSettings(
-      List<String> primary,
-      List<String> replica,
-      List<String> promote,
-      List<String> demote,
-      List<String> start,
-      List<String> stop,
-      List<String> check,
-      Duration timeout,
-      int port) {
-    this(primary, replica, promote, demote, start, stop, check, timeout, port, List.of());
-  }
-
   /** Copies the argument vectors and refuses invalid ones. */
   public ScriptSettings {
     primary = vector("primary", primary);
@@ -94,7 +65,17 @@ public record ScriptSettings(
   public static ScriptSettings of(List<String> primary, List<String> replica) {
     List<String> none = List.of();
     return new ScriptSettings(
-        primary, replica, none, none, none, none, none, Duration.ofMinutes(5), 0);
+        primary,
+        replica,
+        none,
+        none,
+        none,
+        none,
+        none,
+        Duration.ofMinutes(5),
+        0,
+        List.of(),
+        List.of());
   }
 
   /** A copy with a program that promotes a replica. */

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -282,7 +283,11 @@ class AwsCloudMotoIT {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                false));
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty()));
   }
 
   private static ClusterSettings settings() {

@@ -12,7 +12,8 @@ class DemoOptionsTest {
   void demoIsNotKeptAndStoppedAtOnce() {
     Optional<Path> stop = Optional.of(Path.of("/demo"));
 
-    assertThatThrownBy(() -> new DemoOptions(true, stop, false, Optional.empty()))
+    assertThatThrownBy(
+            () -> new DemoOptions(true, stop, false, Optional.empty(), false, Optional.empty()))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("found beside another option");
   }

@@ -138,7 +138,11 @@ class RoleDemoIT {
   void keptDemoIsFoundWithoutItsPath() throws Exception {
     demo(options(true));
 
-    assertThatThrownBy(() -> demo(new DemoOptions(true, Optional.empty(), false, Optional.empty())))
+    assertThatThrownBy(
+            () ->
+                demo(
+                    new DemoOptions(
+                        true, Optional.empty(), false, Optional.empty(), false, Optional.empty())))
         .hasMessageContaining("found an earlier demo in " + left().get(0))
         .hasMessageContaining("may still be starting");
     demo(stop(Path.of(KeptDemos.KEPT)));
@@ -293,11 +297,13 @@ class RoleDemoIT {
   }
 
   private DemoOptions options(boolean keep) {
-    return new DemoOptions(keep, Optional.empty(), false, Optional.of(folder));
+    return new DemoOptions(
+        keep, Optional.empty(), false, Optional.of(folder), false, Optional.empty());
   }
 
   private static DemoOptions stop(Path directory) {
-    return new DemoOptions(false, Optional.of(directory), false, Optional.empty());
+    return new DemoOptions(
+        false, Optional.of(directory), false, Optional.empty(), false, Optional.empty());
   }
 
   private List<Path> left() {

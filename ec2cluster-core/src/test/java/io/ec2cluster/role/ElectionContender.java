@@ -81,6 +81,7 @@ final class ElectionContender {
         new Owner(id(number), "10.0.0.1", 5432),
         host(number),
         Set.of(),
-        NodeData.empty("no data"));
+        NodeData.empty("no data"),
+        0);
   }
 }

@@ -6,7 +6,9 @@ import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The cluster that the tests of this package speak of. */
@@ -55,7 +57,8 @@ final class Fixture {
         owner(number),
         host(number),
         Set.of("10.0.0." + number),
-        data);
+        data,
+        0);
   }
 
   /** A record of {@code i-1}, epoch 4; everything but a first claim was published before. */
@@ -76,7 +79,11 @@ final class Fixture {
             ? Optional.of(new Handover("0/3000148", "i-2", NOW))
             : Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   static RecordSet stored(RoleRecord record) {

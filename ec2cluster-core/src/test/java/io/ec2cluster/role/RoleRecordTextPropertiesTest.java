@@ -3,7 +3,9 @@ package io.ec2cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -65,7 +67,11 @@ class RoleRecordTextPropertiesTest {
         rest.published(),
         state == RoleState.HANDOVER ? Optional.of(rest.handover()) : Optional.empty(),
         rest.previous(),
-        epoch % 3 == 0);
+        epoch % 3 == 0,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   private static Arbitrary<String> text() {

@@ -29,7 +29,9 @@ import io.ec2cluster.role.Verdict.Refuse;
 import io.ec2cluster.role.Verdict.Wait;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -120,7 +122,7 @@ class RoleRulesTest {
     private Candidate at(String address, NodeData data) {
       Owner self = new Owner("i-1", address, 5432);
       return new Candidate(
-          "maindb", Optional.empty(), Optional.empty(), self, address, Set.of(), data);
+          "maindb", Optional.empty(), Optional.empty(), self, address, Set.of(), data, 0);
     }
   }
 
@@ -149,7 +151,8 @@ class RoleRulesTest {
               new Owner("i-1", "10.0.0.1", 5432),
               "Host1.Example.COM.",
               Set.of("2001:db8:0::1"),
-              PRIMARY_DATA);
+              PRIMARY_DATA,
+              0);
 
       claims(Grounds.ADOPT, predecessor, shouting, NOT_ASKED);
       claims(Grounds.ADOPT, noRecord(name("10.0.0.1")), shouting, NOT_ASKED);
@@ -276,7 +279,7 @@ class RoleRulesTest {
       Owner moved = new Owner("i-1", "moved.example.com", 6543);
       Candidate self =
           new Candidate(
-              "maindb", Optional.empty(), Optional.empty(), moved, "moved", Set.of(), EMPTY);
+              "maindb", Optional.empty(), Optional.empty(), moved, "moved", Set.of(), EMPTY, 0);
 
       Claim claim = claims(Grounds.RESUME, view(claimed), self, NOT_ASKED);
 
@@ -461,7 +464,11 @@ class RoleRulesTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              false);
+              false,
+              Optional.empty(),
+              Optional.empty(),
+              Map.of(),
+              OptionalLong.empty());
 
       claims(Grounds.FOUND, view(local), candidate(2, EMPTY), NOT_ASKED);
     }
@@ -474,7 +481,8 @@ class RoleRulesTest {
           self.self(),
           self.target(),
           self.hosts(),
-          self.data());
+          self.data(),
+          0);
     }
 
     private RoleRecord with(String account, String region) {
@@ -493,7 +501,11 @@ class RoleRulesTest {
           own.publishedAt(),
           own.handover(),
           own.previous(),
-          own.forced());
+          own.forced(),
+          Optional.empty(),
+          Optional.empty(),
+          Map.of(),
+          OptionalLong.empty());
     }
   }
 

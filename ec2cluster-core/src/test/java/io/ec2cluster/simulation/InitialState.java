@@ -8,7 +8,9 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.StoredRecords;
 import io.ec2cluster.testing.FakeTime;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** How the zone and the nodes stand when the nodes boot. */
 enum InitialState {
@@ -100,7 +102,11 @@ enum InitialState {
                 ? Optional.of(new Handover("1:0", "i-1", FakeTime.START))
                 : Optional.empty(),
             Optional.empty(),
-            false);
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            OptionalLong.empty());
     world.zone().put(StoredRecords.write(World.NAMES, record));
   }
 

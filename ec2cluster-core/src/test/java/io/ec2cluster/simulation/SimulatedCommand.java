@@ -31,7 +31,7 @@ record SimulatedCommand(String operation, Record options, List<SimulatedNode> fe
   }
 
   static SimulatedCommand init(Duration deadline) {
-    return of("init", new InitOptions(Optional.of(deadline), false));
+    return of("init", new InitOptions(Optional.of(deadline), false, false));
   }
 
   static SimulatedCommand promote() {

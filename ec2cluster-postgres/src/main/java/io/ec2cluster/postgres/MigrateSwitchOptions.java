@@ -47,14 +47,4 @@ public record MigrateSwitchOptions(
       throw new InvalidSettingException("jobs", "found " + jobs + ", expected 1 or more");
     }
   }
-
-  /** Accepts no difference. */
-  public MigrateSwitchOptions(
-      boolean back,
-      Optional<Duration> deadline,
-      boolean skipComparison,
-      int jobs,
-      Optional<Path> clientCommand) {
-    this(back, deadline, skipComparison, jobs, clientCommand, List.of());
-  }
 }

@@ -432,16 +432,6 @@ public record PostgresSettings(
     MULTI_HOST
   }
 
-  /** The settings with every default. */
-  public static PostgresSettings defaults() {
-    return builder().build();
-  }
-
-  /** Starts from the defaults. */
-  public static PostgresSettingsBuilder builder() {
-    return new PostgresSettingsBuilder();
-  }
-
   private static void requireOneSource(Optional<Path> file, Optional<PasswordReference> reference) {
     require(
         "password",

@@ -246,7 +246,10 @@ class DebianLayoutIT {
   @Test
   void dataDirectoryIsFoundWhereThereIsOneCluster() {
     PostgresSettings settings =
-        PostgresSettings.builder().user(TestCluster.serverUser()).adoptPackageCluster(true).build();
+        new PostgresSettingsBuilder()
+            .user(TestCluster.serverUser())
+            .adoptPackageCluster(true)
+            .build();
     EngineNode engine =
         cluster.engine(new Node(node.id(), node.address(), node.data(), settings), machine);
 

@@ -263,7 +263,7 @@ class LayoutTest {
   }
 
   private PostgresSettingsBuilder settings() {
-    return PostgresSettings.builder().user(TestCluster.serverUser());
+    return new PostgresSettingsBuilder().user(TestCluster.serverUser());
   }
 
   private PostgresLayout find(PostgresSettings settings, String version)

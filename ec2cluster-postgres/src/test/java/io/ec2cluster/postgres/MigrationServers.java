@@ -153,7 +153,8 @@ final class MigrationServers implements AutoCloseable {
         Optional.of(deadline),
         given.contains("--skip-comparison"),
         2,
-        clientCommand);
+        clientCommand,
+        List.of());
   }
 
   Report end(String command, int exitCode) {

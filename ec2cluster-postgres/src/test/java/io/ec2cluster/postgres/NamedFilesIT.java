@@ -98,7 +98,7 @@ class NamedFilesIT {
 
   private PostgresLayout debiansLayout() throws InterruptedException {
     PostgresSettings settings =
-        PostgresSettings.builder()
+        new PostgresSettingsBuilder()
             .user(TestCluster.serverUser())
             .binDirectory(TestCluster.bin("postgres").resolveSibling(""))
             .build();

@@ -88,7 +88,14 @@ class PgBackRestTest {
                 ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty()))
             .with(
                 new BackupSettings(
-                    usual.to(), usual.from(), usual.every(), usual.keep(), options, Map.of()));
+                    usual.to(),
+                    usual.from(),
+                    usual.every(),
+                    usual.keep(),
+                    options,
+                    Map.of(),
+                    Optional.empty(),
+                    Optional.empty()));
     FakeOperationContext context =
         FakeOperationContext.builder()
             .cluster("maindb")
@@ -98,7 +105,7 @@ class PgBackRestTest {
     Path data = folder.resolve("data");
     return new Server(
         context,
-        PostgresSettings.builder().build(),
+        new PostgresSettingsBuilder().build(),
         new Machine(folder, List.of(), "postgres", false),
         new PostgresLayout(
             15, folder, data, data, Optional.empty(), "postgres", 5432, folder.resolve("log")));

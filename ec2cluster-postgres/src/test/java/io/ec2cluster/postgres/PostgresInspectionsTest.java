@@ -124,7 +124,7 @@ class PostgresInspectionsTest {
 
   private List<String> notesWith(String pgbouncer) {
     PostgresSettings settings =
-        PostgresSettings.builder()
+        new PostgresSettingsBuilder()
             .user(TestCluster.serverUser())
             .passwordFile(root.resolve("password"))
             .pooler(true)
@@ -146,7 +146,7 @@ class PostgresInspectionsTest {
     FakeOperationContext context =
         FakeOperationContext.builder()
             .section(
-                change.apply(PostgresSettings.builder().user(TestCluster.serverUser())).build())
+                change.apply(new PostgresSettingsBuilder().user(TestCluster.serverUser())).build())
             .commands(new ScriptedCommands(Map.of("postgres", FIFTEEN)))
             .build();
     return new PostgresEngine(machine)

@@ -29,7 +29,7 @@ class PostgresSettingsTest {
     PostgresSettings settings =
         Configuration.parse("t.yaml", "", SCOPE).section("postgres", PostgresSettings.class);
 
-    assertThat(settings).isEqualTo(PostgresSettings.defaults());
+    assertThat(settings).isEqualTo(new PostgresSettingsBuilder().build());
   }
 
   @Test
@@ -61,18 +61,18 @@ class PostgresSettingsTest {
 
   @Test
   void badValuesAreNamed() {
-    assertBad(PostgresSettings.builder().port(0), "0 is no port");
-    assertBad(PostgresSettings.builder().replicationUser(" "), "replication-user");
-    assertBad(PostgresSettings.builder().replicationUser("a\nb"), "replication-user");
-    assertBad(PostgresSettings.builder().replicationAuth("reject"), "scram-sha-256");
-    assertBad(PostgresSettings.builder().replicationAuth("cert"), "scram-sha-256");
-    assertBad(PostgresSettings.builder().socketDirectory(Path.of("/run/a,b")), "comma");
-    assertBad(PostgresSettings.builder().sslmode("maybe"), "verify-full");
-    assertBad(PostgresSettings.builder().replicationFrom(List.of("a b trust")), "a b trust");
-    assertBad(PostgresSettings.builder().listenAddresses(List.of("x'")), "x'");
-    assertBad(PostgresSettings.builder().connectTimeout(Duration.ZERO), "too short");
-    assertBad(PostgresSettings.builder().settings(Map.of("port", "1")), "key of its own");
-    assertBad(PostgresSettings.builder().settings(Map.of("a b", "1")), "no name");
+    assertBad(new PostgresSettingsBuilder().port(0), "0 is no port");
+    assertBad(new PostgresSettingsBuilder().replicationUser(" "), "replication-user");
+    assertBad(new PostgresSettingsBuilder().replicationUser("a\nb"), "replication-user");
+    assertBad(new PostgresSettingsBuilder().replicationAuth("reject"), "scram-sha-256");
+    assertBad(new PostgresSettingsBuilder().replicationAuth("cert"), "scram-sha-256");
+    assertBad(new PostgresSettingsBuilder().socketDirectory(Path.of("/run/a,b")), "comma");
+    assertBad(new PostgresSettingsBuilder().sslmode("maybe"), "verify-full");
+    assertBad(new PostgresSettingsBuilder().replicationFrom(List.of("a b trust")), "a b trust");
+    assertBad(new PostgresSettingsBuilder().listenAddresses(List.of("x'")), "x'");
+    assertBad(new PostgresSettingsBuilder().connectTimeout(Duration.ZERO), "too short");
+    assertBad(new PostgresSettingsBuilder().settings(Map.of("port", "1")), "key of its own");
+    assertBad(new PostgresSettingsBuilder().settings(Map.of("a b", "1")), "no name");
   }
 
   @Test

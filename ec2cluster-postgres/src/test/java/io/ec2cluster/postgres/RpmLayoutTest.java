@@ -194,7 +194,7 @@ class RpmLayoutTest {
   }
 
   private static PostgresSettingsBuilder settings() {
-    return PostgresSettings.builder().user(TestCluster.serverUser());
+    return new PostgresSettingsBuilder().user(TestCluster.serverUser());
   }
 
   private PostgresLayout find(PostgresSettingsBuilder settings) throws InterruptedException {

@@ -123,7 +123,7 @@ public final class TestCluster implements AutoCloseable {
   /** A node whose data is at a place. */
   Node at(int number, Path data, UnaryOperator<PostgresSettingsBuilder> change) {
     PostgresSettingsBuilder settings =
-        PostgresSettings.builder()
+        new PostgresSettingsBuilder()
             .dataDirectory(data)
             .port(port)
             .user(serverUser())

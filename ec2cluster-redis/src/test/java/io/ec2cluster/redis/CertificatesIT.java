@@ -139,7 +139,7 @@ class CertificatesIT {
   }
 
   private RedisSettingsBuilder settings() {
-    return RedisSettings.builder().dataDirectory(root.resolve("data")).user(USER);
+    return new RedisSettingsBuilder().dataDirectory(root.resolve("data")).user(USER);
   }
 
   private Finding inspect(Path authority, Path certificate, Path key, Duration later)

@@ -136,7 +136,7 @@ class ChangedSettingsIT {
   @Test
   void theConfigurationIsCheckedForFormerNamesToo() {
     RedisSettings settings =
-        RedisSettings.builder()
+        new RedisSettingsBuilder()
             .replicasExpected(2)
             .settings(Map.of("slave-read-only", "NO", "min-slaves-to-write", "0"))
             .build();

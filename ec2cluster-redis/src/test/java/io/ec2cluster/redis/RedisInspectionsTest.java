@@ -95,7 +95,7 @@ class RedisInspectionsTest {
   }
 
   private Finding inspect(String subject, int port) throws InterruptedException {
-    RedisSettingsBuilder settings = RedisSettings.builder();
+    RedisSettingsBuilder settings = new RedisSettingsBuilder();
     passwords.ifPresent(settings::passwordFile);
     FakeOperationContext context =
         FakeOperationContext.builder()

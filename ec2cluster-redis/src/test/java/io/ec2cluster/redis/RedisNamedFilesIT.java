@@ -82,7 +82,10 @@ class RedisNamedFilesIT {
   void rootsFolderIsNoDataDirectory() throws IOException {
     Files.writeString(node.conf(), "dir " + roots + "\n");
     RedisSettings settings =
-        RedisSettings.builder().configFile(node.conf()).user(RedisTestCluster.serverUser()).build();
+        new RedisSettingsBuilder()
+            .configFile(node.conf())
+            .user(RedisTestCluster.serverUser())
+            .build();
 
     assertThatThrownBy(new LayoutFinder(settings, Machine.current(), settings.tls())::find)
         .hasMessageContaining("no folder of user");

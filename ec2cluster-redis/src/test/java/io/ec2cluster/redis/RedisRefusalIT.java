@@ -200,7 +200,7 @@ class RedisRefusalIT {
             "i-12",
             "127.0.0.11",
             own,
-            RedisSettings.builder()
+            new RedisSettingsBuilder()
                 .dataDirectory(own)
                 .port(cluster.port())
                 .user(RedisTestCluster.serverUser())

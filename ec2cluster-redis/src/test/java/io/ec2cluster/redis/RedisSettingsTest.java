@@ -24,7 +24,7 @@ class RedisSettingsTest {
     RedisSettings settings =
         Configuration.parse("t.yaml", "", SCOPE).section("redis", RedisSettings.class);
 
-    assertThat(settings).isEqualTo(RedisSettings.defaults());
+    assertThat(settings).isEqualTo(new RedisSettingsBuilder().build());
   }
 
   @Test
@@ -56,17 +56,17 @@ class RedisSettingsTest {
 
   @Test
   void badValuesAreNamed() {
-    assertBad(RedisSettings.builder().port(0), "0 is no port");
-    assertBad(RedisSettings.builder().announcePort(70000), "70000 is no port");
-    assertBad(RedisSettings.builder().adminUser("a b"), "a b");
-    assertBad(RedisSettings.builder().replicationUser(" "), "replication-user");
-    assertBad(RedisSettings.builder().replicasExpected(-1), "-1");
-    assertBad(RedisSettings.builder().replicaPriority(-1), "-1");
-    assertBad(RedisSettings.builder().listenAddresses(List.of("x'")), "x'");
-    assertBad(RedisSettings.builder().announceIp("a b"), "a b");
-    assertBad(RedisSettings.builder().startTimeout(Duration.ZERO), "too short");
-    assertBad(RedisSettings.builder().settings(Map.of("replicaof", "x 1")), "key of its own");
-    assertBad(RedisSettings.builder().settings(Map.of("a b", "1")), "no name");
+    assertBad(new RedisSettingsBuilder().port(0), "0 is no port");
+    assertBad(new RedisSettingsBuilder().announcePort(70000), "70000 is no port");
+    assertBad(new RedisSettingsBuilder().adminUser("a b"), "a b");
+    assertBad(new RedisSettingsBuilder().replicationUser(" "), "replication-user");
+    assertBad(new RedisSettingsBuilder().replicasExpected(-1), "-1");
+    assertBad(new RedisSettingsBuilder().replicaPriority(-1), "-1");
+    assertBad(new RedisSettingsBuilder().listenAddresses(List.of("x'")), "x'");
+    assertBad(new RedisSettingsBuilder().announceIp("a b"), "a b");
+    assertBad(new RedisSettingsBuilder().startTimeout(Duration.ZERO), "too short");
+    assertBad(new RedisSettingsBuilder().settings(Map.of("replicaof", "x 1")), "key of its own");
+    assertBad(new RedisSettingsBuilder().settings(Map.of("a b", "1")), "no name");
   }
 
   @ParameterizedTest

@@ -150,7 +150,7 @@ public final class RedisTestCluster implements AutoCloseable {
   public Node node(int number, UnaryOperator<RedisSettingsBuilder> change) {
     Path data = folder.resolve("node" + number).resolve("data");
     RedisSettingsBuilder settings =
-        RedisSettings.builder()
+        new RedisSettingsBuilder()
             .dataDirectory(data)
             .port(port)
             .user(serverUser())
@@ -258,7 +258,7 @@ public final class RedisTestCluster implements AutoCloseable {
   }
 
   public Report acceptEmpty(Node node) {
-    return run(node, "init", new InitOptions(Optional.empty(), true));
+    return run(node, "init", new InitOptions(Optional.empty(), true, false));
   }
 
   public Report promote(Node node) {

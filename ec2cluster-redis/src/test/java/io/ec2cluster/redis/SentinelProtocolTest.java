@@ -70,9 +70,9 @@ class SentinelProtocolTest {
 
   @Test
   void isOffByDefault() {
-    opened.push(serve(RedisSettings.defaults()).orElseThrow());
+    opened.push(serve(new RedisSettingsBuilder().build()).orElseThrow());
 
-    assertThat(RedisSettings.defaults().sentinel()).isEmpty();
+    assertThat(new RedisSettingsBuilder().build().sentinel()).isEmpty();
     assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
   }
 
@@ -262,7 +262,7 @@ class SentinelProtocolTest {
   @Tag("ci")
   void speaksTls(String protocol, @TempDir Path folder) throws Exception {
     RedisSettingsBuilder settings =
-        RedisSettings.builder()
+        new RedisSettingsBuilder()
             .dataDirectory(folder.resolve("data"))
             .sentinel(
                 new RedisSettings.Sentinel(

@@ -1,19 +1,18 @@
 package io.ec2cluster.cli.predecessor;
 
 import com.google.common.primitives.Ints;
+import io.ec2cluster.cli.predecessor.PythonSettings.Assignment;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
-import io.ec2cluster.cli.predecessor.PythonSettings.Assignment;
-import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The predecessor's settings by name. {@code None} and the empty string count as not set. Invalid values are collected as problems. For use by one thread.
+ * The predecessor's settings by name. {@code None} and the empty string count as not set. Invalid
+ * values are collected as problems. For use by one thread.
  */
 final class OldSettings {
   /**

@@ -18,38 +18,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A cluster of an earlier version, which is upgraded node by node while it is written to, and has
- * or then gets {@code failover: automatic}. {@code .ci/earlier} builds these versions, and {@code
- * ec2cluster.test.earlier} names the folder that holds them.
+ * or then gets {@code failover: automatic}. {@code .ci/earlier} builds that version, and {@code
+ * ec2cluster.test.earlier} names the folder that holds it.
  */
 @Tag("ci")
 @EnabledIfSystemProperty(named = "ec2cluster.test.earlier", matches = ".+")
 @Timeout(600)
 class UpgradeUnderWritesIT {
-  private static final Path EARLIER = Path.of(System.getProperty("ec2cluster.test.earlier", ""));
-  private static final String LATEST = "73d5c06a";
-  private static final String LAST_WITH_FORMAT_1 = "e12adad7";
+  private static final Path EARLIER =
+      Path.of(System.getProperty("ec2cluster.test.earlier", ""), "73d5c06a", "ec2cluster");
   private static final int OK = 200;
 
   private final int agentPort = LoopbackPorts.free();
   private final Map<Node, ToolRun> agents = new HashMap<>();
 
   @ParameterizedTest
-  @CsvSource({"2c7fd7b, false", "9de3ac2b, true", "e12adad7, true", "73d5c06a, true"})
-  void writesGoOnAndAReplicaTakesOverOnceAllNodesAreArmed(String version, boolean armed)
-      throws Exception {
+  @ValueSource(booleans = {false, true})
+  void writesGoOnAndAReplicaTakesOverOnceAllNodesAreArmed(boolean armed) throws Exception {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\"}".formatted(agentPort);
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().with("", agent))) {
       Node first = nodes.node(11);
       Node second = nodes.node(12);
       for (Node node : List.of(first, second)) {
-        nodes.launcher(node, EARLIER.resolve(version).resolve("ec2cluster"));
+        nodes.launcher(node, EARLIER);
         if (armed) {
           arm(node);
         }
@@ -77,8 +76,8 @@ class UpgradeUnderWritesIT {
           }
         }
         nodes.awaitSuccess(second, "failover");
-        if (version.equals(LAST_WITH_FORMAT_1)) {
-          moveToTheTable(nodes, first, second);
+        if (!armed) {
+          moveToTheTable(nodes, first);
         }
         assertThat(nodes.server(first.data())).as("never restarted").isPresent().isEqualTo(server);
         nodes.awaitSql(first, "SHOW synchronous_standby_names", "ANY 1 (\"i-12\")");
@@ -99,23 +98,18 @@ class UpgradeUnderWritesIT {
     }
   }
 
-  private static void moveToTheTable(PostgresNodes nodes, Node primary, Node replica) {
+  private static void moveToTheTable(PostgresNodes nodes, Node primary) {
     assertThat(nodes.awaitSuccess(primary, "status").toString()).contains("lease move --to table");
     nodes.run(primary, "lease", "move", "--to", "table").expect(0);
-
-    nodes.launcher(replica, EARLIER.resolve(LAST_WITH_FORMAT_1).resolve("ec2cluster"));
-    nodes.run(replica, "promote", "--force").expect(3);
-    nodes.launcher(replica, Tool.launcher());
   }
 
-  @ParameterizedTest
-  @CsvSource({LAST_WITH_FORMAT_1, LATEST})
+  @Test
   @Tag("full")
-  void anEarlierPrimaryHandsOverToAnUpgradedReplica(String version) throws IOException {
+  void anEarlierPrimaryHandsOverToAnUpgradedReplica() throws IOException {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort))) {
       Node first = nodes.node(11);
       Node second = nodes.node(12);
-      nodes.launcher(first, EARLIER.resolve(version).resolve("ec2cluster"));
+      nodes.launcher(first, EARLIER);
       for (Node node : List.of(first, second)) {
         nodes.init(node).expect(0);
         agents.put(node, nodes.start(node, "agent"));

@@ -225,7 +225,8 @@ class MirrorTest {
                 Optional.empty(),
                 1,
                 Optional.of(FakeTime.START),
-                Optional.of("no answer to LIST")));
+                Optional.of("no answer to LIST"),
+                Optional.empty()));
     stores.heal();
     run(owner, 2);
     assertThat(storage.readReport().problem()).isEmpty();

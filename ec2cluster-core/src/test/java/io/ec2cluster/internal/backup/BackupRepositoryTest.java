@@ -15,7 +15,9 @@ import io.ec2cluster.testing.FakeOperationContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,7 +93,10 @@ class BackupRepositoryTest {
       })
   void anAmbiguousTimeIsRefused(String to) {
     assertThatExceptionOfType(InvalidSettingException.class)
-        .isThrownBy(() -> new RestoreOptions(to, true));
+        .isThrownBy(
+            () ->
+                new RestoreOptions(
+                    to, true, Optional.empty(), Optional.empty(), Optional.empty(), false, false));
   }
 
   @ParameterizedTest
@@ -104,7 +109,10 @@ class BackupRepositoryTest {
         "2026-01-31T13:00:00,5+01:00"
       })
   void aTimeMayStandAsPostgresOrOtherProgramsPrintIt(String to) {
-    assertThat(new RestoreOptions(to, true).time())
+    assertThat(
+            new RestoreOptions(
+                    to, true, Optional.empty(), Optional.empty(), Optional.empty(), false, false)
+                .time())
         .contains(Instant.parse("2026-01-31T12:00:00.5Z"));
   }
 
@@ -132,7 +140,11 @@ class BackupRepositoryTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   private InMemoryBackups holding(Backup backup) {

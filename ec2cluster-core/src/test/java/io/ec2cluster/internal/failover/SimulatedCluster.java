@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -374,7 +375,11 @@ final class SimulatedCluster {
         Optional.of(Instant.EPOCH),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   static Owner owner(int node) {

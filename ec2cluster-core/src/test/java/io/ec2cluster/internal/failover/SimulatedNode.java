@@ -161,7 +161,8 @@ final class SimulatedNode implements HeartbeatStore, Peers, PrimaryEngine, Synch
                 SimulatedCluster.owner(place).address(),
                 Set.of(),
                 new NodeData(
-                    NodeData.Kind.PRESENT, Optional.of(DATA), Optional.of(Role.REPLICA), "data")),
+                    NodeData.Kind.PRESENT, Optional.of(DATA), Optional.of(Role.REPLICA), "data"),
+                0),
             WALL,
             world.random);
     this.writes = world.rules.writeLease(this::clock);

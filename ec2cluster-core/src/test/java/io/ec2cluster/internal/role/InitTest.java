@@ -328,7 +328,8 @@ class InitTest {
     first.data = NodeData.empty("nothing in memory");
 
     assertThat(init(1, first).message()).contains("its data is gone", "refound");
-    assertThat(run(1, first, "init", new InitOptions(Optional.empty(), true), false).outcome())
+    assertThat(
+            run(1, first, "init", new InitOptions(Optional.empty(), true, false), false).outcome())
         .as("an engine that never starts so")
         .isEqualTo(Outcome.REFUSED);
 
@@ -336,7 +337,7 @@ class InitTest {
     assertThat(init(1, first).message()).contains("i-2 has more beside [i-2 ", "--accept-empty");
     assertThat(check(1, first, true)).isEqualTo(10);
     first.acts.clear();
-    Report accepted = run(1, first, "init", new InitOptions(Optional.empty(), true), false);
+    Report accepted = run(1, first, "init", new InitOptions(Optional.empty(), true, false), false);
     assertThat(accepted.role()).as(accepted.message()).contains("primary");
     assertThat(first.acts).contains("(founding)", "start primary");
   }

@@ -59,7 +59,16 @@ class MemberGuardTest {
           Map.entry("lease refound", new LeaseRefoundOptions(true)),
           Map.entry("backup now", new NoSettings()),
           Map.entry("backup verify", new NoSettings()),
-          Map.entry("restore", new RestoreOptions("latest", true)));
+          Map.entry(
+              "restore",
+              new RestoreOptions(
+                  "latest",
+                  true,
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  false,
+                  false)));
 
   private final Path state;
   private final MemoryCluster nodes;

@@ -180,7 +180,8 @@ final class MemoryCluster {
             self,
             self.address(),
             Set.of(),
-            engine(node).data),
+            engine(node).data,
+            0),
         time,
         new Random(node));
   }

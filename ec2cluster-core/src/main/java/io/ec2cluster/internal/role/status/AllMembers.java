@@ -238,7 +238,8 @@ final class AllMembers {
         follower(id).flatMap(Follower::slot),
         pooled.contains(id),
         record.isPresent() && record.get().isOwnedBy(id),
-        standing.description());
+        standing.description(),
+        Optional.empty());
   }
 
   /**

@@ -214,6 +214,7 @@ public final class RemoteStatusQueries {
         Optional.empty(),
         pool.stream().map(StatusQuery::pooled).anyMatch(pooled -> pooled.instance().equals(id)),
         view.record().isPresent() && view.record().get().isOwnedBy(id),
-        "not asked");
+        "not asked",
+        Optional.empty());
   }
 }

@@ -74,7 +74,8 @@ final class KnownCluster {
             Optional.empty(),
             false,
             members.isEmpty(),
-            "made up"));
+            "made up",
+            Optional.empty()));
     return this;
   }
 
@@ -103,7 +104,8 @@ final class KnownCluster {
                 Optional.empty(),
                 Optional.empty(),
                 "primary.example.com",
-                List.of()),
+                List.of(),
+                Optional.empty()),
             List.of(),
             new StatusReport.Node("yes", Optional.empty(), "data", Optional.empty(), "made up"),
             members,

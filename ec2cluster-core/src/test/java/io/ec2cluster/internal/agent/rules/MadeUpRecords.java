@@ -54,7 +54,10 @@ public final class MadeUpRecords {
         Optional.empty(),
         Optional.empty(),
         false,
-        Optional.of(owner(former)));
+        Optional.of(owner(former)),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   /** The owner has given up a role that it had taken from i-0. */
@@ -101,7 +104,11 @@ public final class MadeUpRecords {
         Optional.empty(),
         Optional.of(new Handover("0:0", candidate, Instant.EPOCH)),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        OptionalLong.empty());
   }
 
   private static RoleRecord record(

@@ -39,7 +39,13 @@ class StorageStatusTest {
   private static String suggestion(int synchronousReplicas) {
     StorageReport inZone =
         new StorageReport(
-            1, Optional.empty(), Optional.empty(), 0, Optional.empty(), Optional.empty());
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     return StorageStatus.suggestion(
             LeaseReport.of(
                 FakeOperationContext.builder().build().names(),
@@ -66,6 +72,7 @@ class StorageStatusTest {
                 Optional.empty(),
                 changes,
                 Optional.of(SINCE),
-                Optional.of("HTTP 503"))));
+                Optional.of("HTTP 503"),
+                Optional.empty())));
   }
 }

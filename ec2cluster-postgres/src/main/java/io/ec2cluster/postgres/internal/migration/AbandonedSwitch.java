@@ -103,7 +103,12 @@ final class AbandonedSwitch {
               new SwitchPlan(
                       sides,
                       new MigrateSwitchOptions(
-                          !migration.isSwitched(), Optional.empty(), true, 1, Optional.empty()))
+                          !migration.isSwitched(),
+                          Optional.empty(),
+                          true,
+                          1,
+                          Optional.empty(),
+                          List.of()))
                   .plan();
           case STEADY, ENDING -> Plan.empty();
         };

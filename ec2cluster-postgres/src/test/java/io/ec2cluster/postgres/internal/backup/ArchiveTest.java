@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.PostgresSettingsBuilder;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
@@ -51,7 +51,7 @@ class ArchiveTest {
                 .time(time)
                 .commands(commands)
                 .build(),
-            PostgresSettings.builder().build(),
+            new PostgresSettingsBuilder().build(),
             new Machine(folder, List.of(folder), "postgres", false),
             new PostgresLayout(
                 15,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
-import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.PostgresSettingsBuilder;
 import java.net.InetAddress;
 import java.util.List;
@@ -57,7 +56,7 @@ class AccessTest {
   }
 
   private static PostgresSettingsBuilder pooled() {
-    return PostgresSettings.builder().pooler(true);
+    return new PostgresSettingsBuilder().pooler(true);
   }
 
   private static AccessRule rule(String address, String mask, String method) {

@@ -48,7 +48,7 @@ class RedisLayoutTest {
   }
 
   private RedisLayout layout(UnaryOperator<RedisSettingsBuilder> change) {
-    RedisSettings settings = change.apply(RedisSettings.builder()).build();
+    RedisSettings settings = change.apply(new RedisSettingsBuilder()).build();
     return new LayoutFinder(settings, machine, settings.tls()).find();
   }
 
@@ -132,7 +132,8 @@ class RedisLayoutTest {
             .stateDirectory(root.resolve("state"))
             .program(List.of("/opt/ec2 cluster"))
             .build();
-    RedisSettings settings = RedisSettings.builder().user(System.getProperty("user.name")).build();
+    RedisSettings settings =
+        new RedisSettingsBuilder().user(System.getProperty("user.name")).build();
     Server server =
         new Server(
             context,

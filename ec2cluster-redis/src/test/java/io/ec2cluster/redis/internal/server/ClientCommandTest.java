@@ -25,7 +25,7 @@ class ClientCommandTest {
 
   @Test
   void aServerWithoutAPasswordNeedsItsAddressAlone() {
-    assertThat(arguments("redis-server", RedisSettings.builder()))
+    assertThat(arguments("redis-server", new RedisSettingsBuilder()))
         .containsExactly("redis-cli", "-h", "127.0.0.1", "-p", "6390");
   }
 
@@ -37,7 +37,7 @@ class ClientCommandTest {
     assertThat(
             arguments(
                 "valkey-server",
-                RedisSettings.builder()
+                new RedisSettingsBuilder()
                     .passwordFile(password)
                     .adminUser("operator")
                     .tls(true)

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Collects the settings of an embedding application. Not thread-safe. */
+/** Builds {@link RedisSettings} from their defaults. */
 public final class RedisSettingsBuilder {
   private Optional<Path> configFile = Optional.empty();
   private Optional<Path> includeFile = Optional.empty();
@@ -42,8 +42,6 @@ public final class RedisSettingsBuilder {
   private Map<String, String> settings = Map.of();
   private Map<String, RedisSettings.User> users = Map.of();
   private Optional<RedisSettings.Sentinel> sentinel = Optional.empty();
-
-  RedisSettingsBuilder() {}
 
   /** Sets {@code config-file}. */
   public RedisSettingsBuilder configFile(Path value) {

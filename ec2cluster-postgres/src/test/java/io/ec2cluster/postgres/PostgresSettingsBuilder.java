@@ -54,8 +54,6 @@ public final class PostgresSettingsBuilder {
   private int poolerPort = PostgresSettings.POOLER_PORT;
   private int poolerSize = PostgresSettings.POOLER_SIZE;
 
-  PostgresSettingsBuilder() {}
-
   /** Sets {@code data-directory}. */
   public PostgresSettingsBuilder dataDirectory(Path value) {
     dataDirectory = Optional.of(value);
