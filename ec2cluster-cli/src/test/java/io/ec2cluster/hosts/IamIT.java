@@ -261,11 +261,14 @@ class IamIT {
   }
 
   @Test
-  void onlyWhoMayListABucketLearnsThatAnObjectIsMissing() throws InterruptedException {
+  void onlyWhoMayListABucketLearnsThatAnObjectIsMissing() throws IOException, InterruptedException {
     String backups = stack.output("BackupBucket");
     getObject("programs", "a.deb");
 
     assertThat(code(() -> getObject(backups, "maindb/missing"))).isEqualTo("NoSuchKey");
+    refused(DENIED, "s3:GetObject", () -> getObject("programs", "another"));
+
+    allowOnly("{\"Effect\": \"Allow\", \"Action\": \"s3:GetObject\", \"Resource\": \"*\"}");
     refused(DENIED, "s3:ListBucket", () -> getObject("programs", "missing"));
   }
 
