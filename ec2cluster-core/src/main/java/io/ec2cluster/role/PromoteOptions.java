@@ -17,15 +17,21 @@ public record PromoteOptions(
                     + "data; what only that node has is lost",
             defaultValue = "false")
         boolean force,
+    @Setting(
+            value =
+                "promote even if the old primary may have confirmed commits without this replica",
+            defaultValue = "false")
+        boolean acceptDataLoss,
     @Setting("wait this long for a primary that hands over to this node")
         Optional<Duration> awaitOffer) {
   /** Promotes this node, without force or fencing. */
   public static PromoteOptions plain() {
-    return new PromoteOptions(Optional.empty(), Optional.empty(), false, Optional.empty());
+    return new PromoteOptions(Optional.empty(), Optional.empty(), false, false, Optional.empty());
   }
 
   /** Promotes this node once a primary hands its role over. */
   public static PromoteOptions awaiting(Duration timeout) {
-    return new PromoteOptions(Optional.empty(), Optional.empty(), false, Optional.of(timeout));
+    return new PromoteOptions(
+        Optional.empty(), Optional.empty(), false, false, Optional.of(timeout));
   }
 }

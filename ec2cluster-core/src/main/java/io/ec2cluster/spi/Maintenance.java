@@ -125,6 +125,14 @@ public interface Maintenance {
   }
 
   /**
+   * The names of the primary's slots that are meant to outlast it. A replica that lacks one does
+   * not take over by itself. Asks over the network. None if there is no answer, and by default.
+   */
+  default Set<String> failoverSlotsOf(Member primary) {
+    return Set.of();
+  }
+
+  /**
    * The names of the primary's slots that a replica says it would have after its promotion. Asks
    * over the network. None if there is no answer, and by default.
    */

@@ -42,13 +42,13 @@ record SimulatedCommand(String operation, Record options, List<SimulatedNode> fe
     return of(
         "promote",
         new PromoteOptions(
-            Optional.empty(), Optional.of(SimulatedFencing.ID), force, Optional.empty()));
+            Optional.empty(), Optional.of(SimulatedFencing.ID), force, false, Optional.empty()));
   }
 
   static SimulatedCommand promoteByForce(List<SimulatedNode> fenced) {
     return new SimulatedCommand(
         "promote",
-        new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()),
+        new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()),
         fenced);
   }
 

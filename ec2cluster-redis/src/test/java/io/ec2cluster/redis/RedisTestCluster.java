@@ -269,7 +269,7 @@ public final class RedisTestCluster implements AutoCloseable {
     return run(
         node,
         "promote",
-        new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
   }
 
   public Report poolCheck(Node node) {

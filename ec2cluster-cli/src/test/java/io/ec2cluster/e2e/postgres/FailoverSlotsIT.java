@@ -74,6 +74,10 @@ class FailoverSlotsIT {
       nodes.awaitSql(early, "SELECT pg_is_in_recovery()", "f");
       nodes.awaitSql(early, AWAITED, "i_12");
       assertThat(nodes.sql(early, UNREAD)).isEqualTo("100");
+      Eventually.holds(
+          () ->
+              assertThat(nodes.run(early, "failover").expect(10).toString())
+                  .contains("nobody would take over", "lacks these replication slots: feed"));
     }
   }
 
@@ -104,9 +108,11 @@ class FailoverSlotsIT {
       assertThat(nodes.run(first, "handover", "--to", second.id()).expect(3).toString())
           .contains("slot own stays")
           .doesNotContain("slot both");
+      // The reader does not get past this transaction.
+      nodes.sql(first, "CREATE TABLE unread ()");
       nodes.run(first, "handover", "--to", second.id(), "--accept-data-loss").expect(0);
 
-      nodes.awaitSql(first, SLOTS, "both true, own false");
+      nodes.awaitSql(first, SLOTS + " AND NOT temporary", "both true, own false");
     }
   }
 }

@@ -140,6 +140,21 @@ class PostgresFailoverIT {
     awaitSynchronous(first, List.of(second));
   }
 
+  @Test
+  @Tag("full")
+  void promoteRefusesAReplicaWithoutWhichCommitsWereConfirmed() throws Exception {
+    startCluster();
+    awaitSynchronous(first, List.of(second));
+    nodes.freeze(second);
+    nodes.sql(first, "CREATE TABLE alone AS SELECT 1");
+    die(first);
+    nodes.thaw(second);
+
+    assertThat(nodes.run(second, "promote").expect(3).toString())
+        .contains("may have confirmed commits that this replica lacks", "--accept-data-loss");
+    nodes.run(second, "promote", "--accept-data-loss").expect(0);
+  }
+
   private static void signal(String name, String pid) throws IOException, InterruptedException {
     assertThat(new ProcessBuilder("sh", "-c", "kill $0 $1", name, pid).start().waitFor()).isZero();
   }

@@ -338,6 +338,11 @@ public record Heartbeat(
     return version < other.version && token <= other.token && !since.isAfter(other.since);
   }
 
+  /** Whether a replica is a candidate, or would be one if failover were not paused. */
+  public boolean names(String instanceId) {
+    return candidates.contains(instanceId) || deferred.candidates().contains(instanceId);
+  }
+
   /** Whether the given node holds the heartbeat lease. */
   public boolean isHeldBy(String instanceId) {
     return holder.equals(Optional.of(instanceId));

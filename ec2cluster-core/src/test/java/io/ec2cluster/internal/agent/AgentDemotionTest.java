@@ -136,7 +136,7 @@ class AgentDemotionTest {
     nodes.run(
         1,
         "promote",
-        new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     // The zone still shows the node before, again and again.
     nodes.stale = Optional.of(late);

@@ -260,7 +260,7 @@ final class TwoNodes {
     run(
         2,
         "promote",
-        new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
   }
 
   /** The other node claims the role, and dies before it promotes its engine. */
@@ -275,7 +275,7 @@ final class TwoNodes {
         report(
             node,
             "promote",
-            new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
     assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
   }
 

@@ -116,7 +116,8 @@ class TypedApiTest {
 
       assertThatThrownBy(() -> one.handoverTo("i-9").orThrow())
           .isInstanceOf(RefusedException.class);
-      two.promote(new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()))
+      two.promote(
+              new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()))
           .orThrow();
       one.rejoin().orThrow();
       assertThat(view.primary().map(Primary::instanceId)).contains("i-2");

@@ -75,7 +75,7 @@ class DisruptedZoneIT {
   }
 
   private static PromoteOptions options(boolean force) {
-    return new PromoteOptions(Optional.empty(), Optional.empty(), force, Optional.empty());
+    return new PromoteOptions(Optional.empty(), Optional.empty(), force, false, Optional.empty());
   }
 
   private static AwsCloud cloud(ClusterSettings settings, MemoryCluster cluster, Ec2StandIn ec2) {

@@ -609,7 +609,7 @@ class HandoverTest {
         cluster.run(
             3,
             "promote",
-            new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.notes()).anyMatch(note -> note.contains("1:101"));

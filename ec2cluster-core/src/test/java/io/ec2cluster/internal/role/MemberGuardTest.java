@@ -47,7 +47,8 @@ class MemberGuardTest {
           Map.entry("handover", HandoverOptions.plain()),
           Map.entry(
               "promote",
-              new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty())),
+              new PromoteOptions(
+                  Optional.empty(), Optional.empty(), true, false, Optional.empty())),
           Map.entry("rejoin", new RejoinOptions(true, true)),
           Map.entry("restart", new RestartOptions(false, false, false)),
           Map.entry("reload", new NoSettings()),

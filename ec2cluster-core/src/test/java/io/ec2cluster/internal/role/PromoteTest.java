@@ -219,7 +219,9 @@ class PromoteTest {
   void aPrimaryThatAnswersIsNeverOverridden() {
     Report plain = promote(2);
     Report forced =
-        run(2, new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     assertThat(plain.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(plain.message()).contains("answers as the primary", "ec2cluster handover --to i-2");
@@ -234,7 +236,9 @@ class PromoteTest {
 
     Report plain = promote(2);
     Report forced =
-        run(2, new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     assertThat(plain.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(plain.message()).contains("nothing proves that i-1", "--force");
@@ -248,7 +252,10 @@ class PromoteTest {
     cluster.fences = true;
 
     Report report =
-        run(2, new PromoteOptions(Optional.empty(), Optional.of("test"), false, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(
+                Optional.empty(), Optional.of("test"), false, false, Optional.empty()));
 
     assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
     assertThat(report.steps())
@@ -263,7 +270,10 @@ class PromoteTest {
     cluster.engine(1).running = Optional.empty();
 
     Report report =
-        run(2, new PromoteOptions(Optional.empty(), Optional.of("ec2"), false, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(
+                Optional.empty(), Optional.of("ec2"), false, false, Optional.empty()));
 
     assertThat(report.outcome()).isEqualTo(Outcome.BAD_USAGE);
     assertThat(report.message()).contains("--fence ec2", "no fencing");
@@ -288,7 +298,9 @@ class PromoteTest {
     cluster.engine(3).offset = 160;
 
     Report forced =
-        run(2, new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     assertThat(forced.outcome()).as(forced.message()).isEqualTo(Outcome.DONE);
     assertThat(forced.notes())
@@ -314,7 +326,9 @@ class PromoteTest {
     cluster.engine(2).unfit = Optional.of("its replay is paused");
 
     Report report =
-        run(2, new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
 
     assertThat(report.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(report.message()).contains("its replay is paused", "nothing overrides this");
@@ -331,7 +345,9 @@ class PromoteTest {
     assertThat(cluster.engine(2).acts).isEmpty();
 
     Report forced =
-        run(2, new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()));
+        run(
+            2,
+            new PromoteOptions(Optional.empty(), Optional.empty(), true, false, Optional.empty()));
     assertThat(forced.outcome()).as(forced.message()).isEqualTo(Outcome.DONE);
   }
 

@@ -47,7 +47,12 @@ enum Opening {
       case PROMOTE -> {
         cluster.servers().forEach(Server::replicate);
         yield strike(Harm.TERMINATE, primary)
-            && replica.command("promote", PromoteOptions.plain()).succeeds();
+            && replica
+                .command(
+                    "promote",
+                    new PromoteOptions(
+                        Optional.empty(), Optional.empty(), false, true, Optional.empty()))
+                .succeeds();
       }
     };
   }

@@ -117,7 +117,11 @@ final class ScenarioRun {
 
   private static boolean promote(Host replica) {
     replica.interruptCommands();
-    return replica.command("promote", PromoteOptions.plain()).succeeds();
+    return replica
+        .command(
+            "promote",
+            new PromoteOptions(Optional.empty(), Optional.empty(), false, true, Optional.empty()))
+        .succeeds();
   }
 
   private void found() {

@@ -56,8 +56,13 @@ public final class PeerAnswers {
     return beats || samples.isPublished()
         ? Health.yes(
             "watches the heartbeat lease" + refusal().map(", but its server "::concat).orElse(""))
-        : Health.no(
-            "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node");
+        : Health.no(silence(last));
+  }
+
+  private String silence(Optional<Heartbeat> last) {
+    return last.filter(stored -> stored.version() > 0 && !stored.names(samples.self())).isPresent()
+        ? "sees no heartbeats any more, and the last one does not name this node: the primary or its agent is down, and may have had writes that this replica lacks"
+        : "sees no heartbeats: expected an agent on the primary, and the same coordination.table on every node";
   }
 
   /** Such a replica may stream from the restored primary until its agent replaces the data. */

@@ -169,6 +169,9 @@ public final class PrimaryAdmission {
           check("has heard enough synchronous replicas", PromotionChecks::silentMembers)
               .at(BEFORE_CLAIM, PROMOTE)
               .unless(FORCE),
+          check("was waited for until the last heartbeat", PromotionChecks::confirmedWithoutIt)
+              .at(BEFORE_CLAIM, PROMOTE)
+              .unless(FORCE, ACCEPT_DATA_LOSS),
 
           // An agent goes by the last heartbeat, which has the position that a candidate must
           // reach.

@@ -3,6 +3,8 @@ package io.ec2cluster.internal.role.admission;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.disk.Disks;
 import io.ec2cluster.internal.disk.Inodes;
+import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.role.candidates.CandidateRow;
 import io.ec2cluster.internal.role.candidates.CandidateTable;
 import io.ec2cluster.internal.role.steps.CommitPolicy;
@@ -13,6 +15,7 @@ import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,8 @@ import java.util.stream.Stream;
 
 /** The objections to a promotion that need no heartbeat. Each is empty if it does not hold. */
 public final class PromotionChecks {
+  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
+
   private PromotionChecks() {}
 
   static Optional<String> notRunningAsReplica(AdmissionFacts facts) {
@@ -113,6 +118,20 @@ public final class PromotionChecks {
         : Optional.of(
             "commits wait for %s of the replicas, and as many do not answer: %s. Bring them back, or give --force and lose the data that only they have\n%s"
                 .formatted(replicas, String.join(", ", unknown), table.text()));
+  }
+
+  /** Commits that are not strict go on without a replica that the heartbeats no longer name. */
+  static Optional<String> confirmedWithoutIt(AdmissionFacts facts) {
+    CommitPolicy commits = new CommitPolicy(facts.context(), facts.node());
+    if (!commits.fallsBack() || commits.isKeptByOperations()) {
+      return Optional.empty();
+    }
+    Optional<Heartbeat> last = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT).read().join();
+    return last.filter(heartbeat -> heartbeat.names(facts.self())).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "the old primary may have confirmed commits that this replica lacks: its last heartbeat %s. Bring it back, or give --accept-data-loss and lose them"
+                .formatted(last.isPresent() ? "does not name " + facts.self() : "cannot be read"));
   }
 
   static Optional<String> belowChosenPosition(AdmissionFacts facts) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.role.candidates;
 
 import com.google.common.collect.ImmutableSet;
+import io.ec2cluster.config.ClusterSettings.AcceptedLoss;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.internal.role.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.role.steps.MemberProbe;
@@ -91,18 +92,27 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
             .sorted(Comparator.comparing(Member::instanceId))
             .map(member -> row(member, table, primary, bound))
             .toList();
-    List<Row> rows = node.maintenance().map(engine -> bySlots(byData, engine)).orElse(byData);
+    List<Row> rows =
+        node.maintenance()
+            .map(engine -> bySlots(byData, lackedSlots(context, engine, record, byData)))
+            .orElse(byData);
     List<String> fit = rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::node).toList();
     return new FailoverCandidates(
         rows, table.mostAdvanced().filter(fit::contains).or(() -> fit.stream().findFirst()));
   }
 
-  /** A replica that lacks a slot stays out while another candidate has all of them. */
-  private static List<Row> bySlots(List<Row> rows, Maintenance engine) {
-    Map<Member, Set<String>> lacked =
-        new SlotCopies(engine)
-            .lackedAmong(
-                rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::member).toList());
+  /** If the loss of slots is accepted, a replica stays out only while another has all of them. */
+  private static Map<Member, Set<String>> lackedSlots(
+      OperationContext context, Maintenance engine, RoleRecord record, List<Row> rows) {
+    List<Member> able =
+        rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::member).toList();
+    SlotCopies copies = new SlotCopies(engine);
+    return context.settings().acceptLoss().contains(AcceptedLoss.SLOTS)
+        ? copies.lackedAmong(able)
+        : copies.lacking(engine.failoverSlotsOf(Members.of(record.owner())), able);
+  }
+
+  private static List<Row> bySlots(List<Row> rows, Map<Member, Set<String>> lacked) {
     return rows.stream()
         .map(
             row ->
@@ -111,7 +121,8 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
                         row.member(),
                         Optional.of(
                             "lacks these replication slots: "
-                                + String.join(", ", new TreeSet<>(lacked.get(row.member())))),
+                                + String.join(", ", new TreeSet<>(lacked.get(row.member())))
+                                + ". It gets them when their readers read on"),
                         row.lag(),
                         row.alive())
                     : row)

@@ -32,6 +32,11 @@ public record SlotCopies(Maintenance engine) {
     return fewest;
   }
 
+  /** The replicas that lack some of these slots, with the names of those. */
+  public Map<Member, Set<String>> lacking(Set<String> slots, List<Member> replicas) {
+    return slots.isEmpty() ? Map.of() : lacking(slots, Maps.toMap(replicas, engine::slotCopiesOf));
+  }
+
   /**
    * The replicas that lack a slot, with the names of those slots. Empty unless another one of them
    * has all slots, and so is the better successor.
@@ -43,10 +48,13 @@ public record SlotCopies(Maintenance engine) {
     Map<Member, Set<String>> copies = Maps.toMap(replicas, engine::slotCopiesOf);
     Set<String> all =
         copies.values().stream().flatMap(Set::stream).collect(ImmutableSet.toImmutableSet());
-    return copies.containsValue(all)
-        ? Maps.filterValues(
-            Maps.transformValues(copies, own -> Sets.difference(all, own).immutableCopy()),
-            lacked -> !lacked.isEmpty())
-        : Map.of();
+    return copies.containsValue(all) ? lacking(all, copies) : Map.of();
+  }
+
+  private static Map<Member, Set<String>> lacking(
+      Set<String> slots, Map<Member, Set<String>> copies) {
+    return Maps.filterValues(
+        Maps.transformValues(copies, own -> Sets.difference(slots, own).immutableCopy()),
+        lacked -> !lacked.isEmpty());
   }
 }

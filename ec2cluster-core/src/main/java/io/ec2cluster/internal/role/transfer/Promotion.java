@@ -257,7 +257,10 @@ public final class Promotion {
       chosenAt = own.position();
       requested = verdict.resumed();
       requireAdmission(
-          facts().withOption(Option.FENCE, options.fence().isPresent()), context.progress());
+          facts()
+              .withOption(Option.FENCE, options.fence().isPresent())
+              .withOption(Option.ACCEPT_DATA_LOSS, options.acceptDataLoss()),
+          context.progress());
     }
     // Read now, so that a failure comes before the claim.
     PoolMembers unused = pool.get();

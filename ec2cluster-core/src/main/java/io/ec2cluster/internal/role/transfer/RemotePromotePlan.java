@@ -78,6 +78,9 @@ public final class RemotePromotePlan {
     if (options.force()) {
       words.add("--force");
     }
+    if (options.acceptDataLoss()) {
+      words.add("--accept-data-loss");
+    }
     return List.copyOf(words);
   }
 }

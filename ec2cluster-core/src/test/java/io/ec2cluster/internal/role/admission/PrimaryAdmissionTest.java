@@ -57,6 +57,7 @@ class PrimaryAdmissionTest {
       s s s s s n o o t r X r | has data without gaps | FORCE
       s s s s s n o o g r X r | can log in to every running member | FORCE
       s s s s s n o o t r X r | has heard enough synchronous replicas | FORCE
+      s s s s s n o o h r X r | was waited for until the last heartbeat | FORCE ACCEPT_DATA_LOSS
       s s s s s h X h X e t e | is a promotable replica, or has just handed over |
       s s s s s n o o X t m m | has the heartbeat's minimum position |
       s s s s s n X t X r t r | has the final position of an offer |

@@ -101,7 +101,8 @@ class MovePlanTest {
         2,
         node ->
             node.promote(
-                    new PromoteOptions(Optional.empty(), Optional.empty(), true, Optional.empty()))
+                    new PromoteOptions(
+                        Optional.empty(), Optional.empty(), true, false, Optional.empty()))
                 .orThrow());
     assertThat(zone()).contains("v=2", "\"owner=i-2\"");
     on(1, node -> node.rejoin().orThrow());

@@ -52,7 +52,8 @@ public final class Durability {
 
   /** Every user sees these columns. */
   private static final String REPLICAS =
-      "SELECT count(*) FROM pg_catalog.pg_stat_replication WHERE pid <> pg_backend_pid() AND application_name <> 'ec2cluster'";
+      "SELECT count(*) FROM pg_catalog.pg_stat_replication WHERE pid <> pg_backend_pid() AND "
+          + ConnectedReplicas.IS_REPLICA;
 
   private static final String KEEPS_STREAMING =
       "with Postgres %d, a frozen primary that wakes up during a takeover can confirm commits that are then lost, because its replicas reconnect to it: move to Postgres 13 or newer";

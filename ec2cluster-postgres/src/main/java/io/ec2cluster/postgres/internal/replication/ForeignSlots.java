@@ -51,6 +51,12 @@ public final class ForeignSlots {
         AND current_setting('sync_replication_slots')::bool
       """;
 
+  private static final String FAILOVER =
+      """
+      SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots
+      WHERE failover AND NOT temporary AND invalidation_reason IS NULL
+      """;
+
   private static final String UNREAD_ON_REPLICA =
       QUESTION.formatted(
           "pg_is_in_recovery() AND NOT active AND later ->> 'synced' IS DISTINCT FROM 'true'");
@@ -87,12 +93,21 @@ public final class ForeignSlots {
 
   /** The names of the slots that a replica has ready for its promotion; none if it is silent. */
   public Set<String> copiesOn(Member replica) {
+    return names(replica, COPIES);
+  }
+
+  /** The names of the slots that are meant to outlast a primary; none if it is silent. */
+  public Set<String> failoverSlotsOf(Member primary) {
+    return names(primary, FAILOVER);
+  }
+
+  private Set<String> names(Member member, String question) {
     if (!new SynchronizedSlots(server).areKept()) {
       return Set.of();
     }
     try {
       return ImmutableSet.copyOf(
-          Splitter.on(' ').omitEmptyStrings().split(ask(replica, COPIES).get(0)));
+          Splitter.on(' ').omitEmptyStrings().split(ask(member, question).get(0)));
     } catch (EnvironmentException unanswered) {
       return Set.of();
     }

@@ -1,8 +1,10 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
@@ -44,6 +46,25 @@ public final class LeftoverSlots {
   private static final String OF_PRIMARY =
       "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE failover";
 
+  /**
+   * A copy lasts only if the primary's slot needs no older catalog rows than this server has kept
+   * for some slot (source, {@code GetOldestSafeDecodingTransactionId}). Without the temporary slot,
+   * that would be so only after the reader has read on. The function fails while the server's own
+   * worker runs, which then makes the copies.
+   */
+  private static final String REPLACE =
+      """
+      SELECT pg_copy_logical_replication_slot(slot_name, 'ec2cluster_horizon', true, 'pgoutput')
+      FROM (SELECT slot_name FROM pg_replication_slots WHERE slot_name = ANY (%1$s) AND invalidation_reason IS NULL
+        ORDER BY age(catalog_xmin) DESC LIMIT 1) oldest;
+      SELECT pg_drop_replication_slot(name) FROM unnest(%1$s) name;
+      DO $$ BEGIN FOR attempt IN 1..30 LOOP
+        BEGIN PERFORM pg_sync_replication_slots(); EXCEPTION WHEN OTHERS THEN NULL; END;
+        EXIT WHEN %1$s <@ ARRAY(SELECT slot_name::text FROM pg_replication_slots WHERE NOT temporary);
+        PERFORM pg_sleep(0.1);
+      END LOOP; END $$;
+      """;
+
   private final Server server;
   private final Supplier<Assignment> assignment;
 
@@ -60,6 +81,7 @@ public final class LeftoverSlots {
   }
 
   private void drop(StepContext step) throws InterruptedException {
+    replaceByCopies(failedOver(), step);
     List<String> slots = slots();
     if (!slots.isEmpty()) {
       server
@@ -70,8 +92,20 @@ public final class LeftoverSlots {
                   + String.join("', '", slots)
                   + "');");
       step.note(
-          "dropped the slots that this node kept for its replicas while it was the primary: "
+          "dropped the slots that this node had while it was the primary: "
               + String.join(", ", slots));
+    }
+  }
+
+  private void replaceByCopies(List<String> slots, StepContext step) throws InterruptedException {
+    if (slots.isEmpty()) {
+      return;
+    }
+    try {
+      server.sql().rows(REPLACE.formatted(SqlQuoting.array(slots)));
+    } catch (EnvironmentException outdated) {
+      step.note(
+          "this node gets the failover slots when their readers read on: " + outdated.getMessage());
     }
   }
 

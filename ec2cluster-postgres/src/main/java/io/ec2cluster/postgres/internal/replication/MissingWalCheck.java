@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -19,6 +20,15 @@ public final class MissingWalCheck {
 
   public MissingWalCheck(Server server) {
     this.server = server;
+  }
+
+  /** Refuses to wait in vain for such a standby, while this node's lock is held. */
+  public void require(Member primary) throws InterruptedException {
+    Optional<String> removed = proof(primary);
+    if (removed.isPresent()) {
+      throw new RefusedException(
+          removed.get() + ": 'ec2cluster rejoin --reclone' here makes a fresh copy");
+    }
   }
 
   /** Why the running standby can never catch up; empty unless that is proven. */

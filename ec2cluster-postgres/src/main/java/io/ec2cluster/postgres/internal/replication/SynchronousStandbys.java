@@ -144,6 +144,11 @@ public final class SynchronousStandbys {
               + "' shows where it is set; remove it there",
           overridden);
     }
+    if (!names.isEmpty()) {
+      // Commits that wait already are judged by the new list only when a replica reports again,
+      // which without new WAL takes 10 s (source, SyncRepReleaseWaiters).
+      server.sql().rowIfAnswered("SELECT txid_current() WHERE NOT pg_is_in_recovery();");
+    }
     if (members.size() < wanted) {
       step.notDone(
           "synchronous.replicas is "

@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.primitives.Ints;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
@@ -147,7 +146,7 @@ public final class FollowPrimary {
       return;
     }
     Upstream upstream = askPrimary(step);
-    requireLog();
+    new MissingWalCheck(server).require(Members.of(assignment.get().primary()));
     new SettingsSteps(server, Role.REPLICA, assignment, plan).write(step);
     applySettings(plan, step);
     Optional<String> host = plan.ownsConnection() ? plan.writtenHost() : Optional.empty();
@@ -225,16 +224,6 @@ public final class FollowPrimary {
                     + "stop it and bring it back with 'ec2cluster rejoin'")
                 .formatted(at.text(), timeline, position));
       }
-    }
-  }
-
-  /** Without it the standby would be waited for in vain, while this node's lock is held. */
-  private void requireLog() throws InterruptedException {
-    PrimaryLocation primary = assignment.get().primary();
-    Optional<String> removed = new MissingWalCheck(server).proof(Members.of(primary));
-    if (removed.isPresent()) {
-      throw new RefusedException(
-          removed.get() + ": 'ec2cluster rejoin --reclone' here makes a fresh copy");
     }
   }
 

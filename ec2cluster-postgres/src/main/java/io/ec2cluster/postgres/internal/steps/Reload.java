@@ -339,6 +339,11 @@ public final class Reload implements Maintenance {
   }
 
   @Override
+  public Set<String> failoverSlotsOf(Member primary) {
+    return new ForeignSlots(server).failoverSlotsOf(primary);
+  }
+
+  @Override
   public Set<String> slotCopiesOf(Member replica) {
     return new ForeignSlots(server).copiesOn(replica);
   }

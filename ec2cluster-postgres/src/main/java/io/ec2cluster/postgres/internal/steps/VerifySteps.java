@@ -3,8 +3,10 @@ package io.ec2cluster.postgres.internal.steps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
 import io.ec2cluster.postgres.internal.replication.LeftoverSlots;
+import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.ReplicationUser;
 import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
@@ -16,6 +18,8 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import io.ec2cluster.spi.TimeLimit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +37,9 @@ public final class VerifySteps {
       SELECT %s;
       """
           .formatted(WriteCheck.READ_ONLY);
+
+  /** After that, it is worth asking whether the primary still has the WAL. */
+  private static final Duration USUAL_WAIT = Duration.ofSeconds(5);
 
   private final Server server;
   private final Supplier<Assignment> assignment;
@@ -118,11 +125,12 @@ public final class VerifySteps {
   }
 
   private void awaitFollowing(StepContext step) throws InterruptedException {
+    TimeLimit usual = TimeLimit.of(step.time(), USUAL_WAIT, "");
     try {
       step.await(
           plan().streams() ? "the replica to stream from its primary" : "the replica to replay",
           server.startTimeout(),
-          () -> ask().filter(this::follows).isPresent());
+          () -> Interruptible.ask(() -> followsNow(usual.isOver())));
     } catch (DeadlineException late) {
       throw new DeadlineException(
           late.getMessage()
@@ -136,6 +144,14 @@ public final class VerifySteps {
     ServerState state =
         ask().orElseThrow(() -> new EnvironmentException("the server does not answer any more"));
     requireSame(state);
+  }
+
+  private boolean followsNow(boolean late) throws InterruptedException {
+    boolean follows = ask().filter(this::follows).isPresent();
+    if (late && !follows) {
+      new MissingWalCheck(server).require(Members.of(assignment.get().primary()));
+    }
+    return follows;
   }
 
   private Check.State streamsAlready() throws InterruptedException {
