@@ -218,30 +218,17 @@ prepare_etcd_certificates() {
     --secret-id "ec2cluster/$GROUP/authority" --query ARN --output text)
 }
 
-# While the store is empty, each node has the version 0 of its own user data. A node with another one than the cluster's
-# might lack the pooler, a user or an access rule, and lock clients out once it serves them.
+# A node with other settings than the cluster's might lock clients out once it serves them.
 require_same_settings() {
-  work=$(mktemp -d)
-  # A machine without a version 0 is told the stored version, or else the primary's, or nothing before the founding.
-  grep -v '^cluster-config-initial:' "$etc/config.yaml" >"$work/config.yaml"
-  if ec2cluster --config "$work/config.yaml" --output json config get >"$work/answer"; then
-    if grep -Eq '^ *"version" : 0,?$' "$work/answer" && ! grep -Eq '^ *"text" : "",?$' "$work/answer"; then
-      ec2cluster --config "$work/config.yaml" config get >"$work/theirs"
-      [ "$(what_clients_notice "$work/theirs")" = "$(what_clients_notice "$etc/initial.yaml")" ] ||
-        refuse_settings 'its nodes have other settings than this one would get'
-    fi
-  else
+  compared=0
+  ec2cluster config compare >&2 || compared=$?
+  [ "$compared" != 10 ] || refuse_settings 'its nodes have other settings than this one would get'
+  if [ "$compared" != 0 ]; then
     versions=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$GROUP" --output text \
       --query 'AutoScalingGroups[0].Instances[].[LaunchTemplate.Version]')
     [ "$(echo "$versions" | sort -u | wc -l)" = 1 ] ||
       refuse_settings 'its settings are not known, see above, and its nodes come from other user data'
   fi
-  rm -r "$work"
-}
-
-# what_clients_notice FILE: its lines, but for those that may follow a parameter.
-what_clients_notice() {
-  sed -E '/^ *(#|$|failover:|replicas-expected:)/d' "$1"
 }
 
 refuse_settings() {

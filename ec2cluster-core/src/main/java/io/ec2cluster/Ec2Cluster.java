@@ -1,5 +1,6 @@
 package io.ec2cluster;
 
+import io.ec2cluster.internal.role.stack.StackQueries;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -184,6 +185,7 @@ public final class Ec2Cluster implements AutoCloseable {
           .add(MovePlan.operation(role))
           .add(ReclaimPlan.operation())
           .addAll(BackupOperations.of(role))
+          .addAll(StackQueries.of(role))
           .addAll(ConfigOperations.declared(role));
     }
     if (module.coordinates()) {

@@ -27,14 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DepartureIT {
   private static final Path PROGRAM = Path.of("deploy", "systemd", "ec2cluster-departure");
   private static final String STATE = "meta-data/autoscaling/target-lifecycle-state";
-  private static final String MEMBERS =
-      """
-      NODE  ROLE     INSTANCE  ANSWERS  POOL  RECORD
-      i-2   primary  running   yes      -     published
-      i-1   replica  running   yes      in    -
-      i-3   replica  running   yes      in    -
-
-      """;
 
   private final ImdsStandIn imds = ImdsStandIn.start();
   private final Path directory;
@@ -47,15 +39,14 @@ class DepartureIT {
   }
 
   /**
-   * Programs that write down how they were called, and fail once if a file says so. Files also say
-   * whether the node is the primary, and who would take over.
+   * Programs that write down how they were called, and fail once if a file says so. The file {@code
+   * verdict} has the exit code of {@code node may-leave}.
    */
   @BeforeEach
   void prepare() throws IOException {
     Files.createFile(log);
-    Files.writeString(directory.resolve("capacity"), "3\n");
-    Files.writeString(directory.resolve("status"), MEMBERS);
-    Files.writeString(directory.resolve("settings"), "synchronous.replicas  0  default\n");
+    Files.writeString(directory.resolve("capacity"), "3\ti-1\ti-4\n");
+    verdict(0);
     imds.put("meta-data/instance-id", "i-1").put("meta-data/placement/region", "eu-west-1");
     for (String name : List.of("ec2cluster", "aws", "systemctl")) {
       Path program =
@@ -66,13 +57,10 @@ class DepartureIT {
               echo "%1$s $*" >>'%2$s/log'
               [ ! -e '%2$s/%1$s-fails' ] || { rm '%2$s/%1$s-fails'; exit 3; }
               case "$*" in
-                'lease check') [ -e '%2$s/primary' ] || exit 10 ;;
-                failover) cat '%2$s/failover' || exit 10 ;;
+                *may-leave*) echo the reason; exit "$(cat '%2$s/verdict')" ;;
+                *copy-of) [ ! -e '%2$s/degraded' ] || exit 10; echo 7/42 ;;
+                leave*) ! rm '%2$s/leave-fails' ;;
                 *complete-lifecycle-action*) ! rm '%2$s/completion-fails' ;;
-                'config show') cat '%2$s/settings' ;;
-                doctor) cat '%2$s/denial' >>'%2$s/status'; [ ! -e '%2$s/crash' ] ;;
-                status) cat '%2$s/status'; [ ! -e '%2$s/degraded' ] || exit 10 ;;
-                *'lease show') printf '{\\n  "epoch" : null,\\n  "answer" : {\\n    "epoch" : 7,\\n    "dataIdentity" : "42"\\n  }\\n}\\n' ;;
                 *describe-instances*) echo vol-1 ;;
                 *describe-auto-scaling-groups*) cat '%2$s/capacity' ;;
               esac
@@ -80,6 +68,10 @@ class DepartureIT {
                   .formatted(name, directory));
       Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
+  }
+
+  private void verdict(int exitCode) throws IOException {
+    Files.writeString(directory.resolve("verdict"), Integer.toString(exitCode));
   }
 
   @AfterEach
@@ -103,10 +95,6 @@ class DepartureIT {
                 imds.endpoint().toString(),
                 "PAUSE",
                 "0",
-                "DATA",
-                directory.toString(),
-                "POOLER",
-                directory.resolve("pooler").toString(),
                 "GROUP",
                 "maindb",
                 "HOOK",
@@ -129,9 +117,8 @@ class DepartureIT {
     assertThat(running.waitFor()).isZero();
     assertThat(Files.readAllLines(log))
         .endsWith(
-            "ec2cluster lease check",
-            "ec2cluster status",
-            "ec2cluster --output json lease show",
+            "ec2cluster node may-leave --capacity 3 --leaving i-1 --leaving i-4",
+            "ec2cluster node copy-of",
             "aws ec2 describe-instances --region eu-west-1 --instance-ids i-1 --output text --query"
                 + " Reservations[].Instances[].BlockDeviceMappings[?DeviceName=='/dev/sdf'][].Ebs.VolumeId",
             "aws ec2 create-tags --region eu-west-1 --resources vol-1"
@@ -161,155 +148,58 @@ class DepartureIT {
   @Test
   void whatFailsIsTriedAgain() throws IOException, InterruptedException {
     imds.put(STATE, "Terminated");
-    Files.createFile(directory.resolve("ec2cluster-fails"));
-    Files.createFile(directory.resolve("degraded"));
-    Files.createFile(directory.resolve("completion-fails"));
-
-    assertThat(start().waitFor()).isZero();
-
-    assertThat(Files.readAllLines(log).stream().map(line -> line.replaceFirst(" -.*", "")))
-        .containsOnlyOnce("aws autoscaling record-lifecycle-action-heartbeat")
-        .endsWith(
-            "ec2cluster lease check",
-            "ec2cluster status",
-            "systemctl stop ec2cluster-init.service ec2cluster-pool-check.timer"
-                + " ec2cluster-agent.service",
-            "ec2cluster leave",
-            "aws autoscaling complete-lifecycle-action",
-            "aws autoscaling complete-lifecycle-action");
-  }
-
-  /** The agent has to run when the machine shuts down: it lets the replica take over. */
-  @Test
-  void primaryEndsAtOnceWhereAReplicaTakesOver() throws IOException, InterruptedException {
-    imds.put(STATE, "Terminated");
-    Files.createFile(directory.resolve("primary"));
-    Files.writeString(directory.resolve("failover"), "failover      automatic\n");
-
-    assertThat(start().waitFor()).isZero();
-
-    assertThat(Files.readAllLines(log).stream().map(line -> line.replaceFirst(" -.*", "")))
-        .endsWith(
-            "ec2cluster lease check",
-            "ec2cluster failover",
-            "aws autoscaling complete-lifecycle-action");
-  }
-
-  @Test
-  void primaryWithAPoolerHandsOverAndLeaves() throws IOException, InterruptedException {
-    imds.put(STATE, "Terminated");
-    Files.createFile(directory.resolve("primary"));
-    Files.createFile(directory.resolve("pooler"));
-    Files.writeString(directory.resolve("failover"), "failover      automatic\n");
+    for (String file : List.of("ec2cluster-fails", "degraded", "leave-fails", "completion-fails")) {
+      Files.createFile(directory.resolve(file));
+    }
 
     assertThat(start().waitFor()).isZero();
 
     assertThat(log)
         .content()
-        .containsSubsequence("ec2cluster leave --handover", "complete-lifecycle-action")
-        .doesNotContain("systemctl");
+        .containsSubsequence("heartbeat", "leave --allow-empty", "heartbeat", "--begun", "leave --allow-empty", "CONTINUE", "CONTINUE")
+        .containsOnlyOnce("node copy-of")
+        .doesNotContain("create-tags");
   }
 
+  /** The agent has to run when the machine shuts down: it lets the replica take over. */
   @ParameterizedTest
-  @ValueSource(strings = {"", "failover      observe\n"})
-  void primaryIsHeldUntilItsRoleIsHandedOverWhereNobodyTakesIt(String failover)
+  @CsvSource({"11, false", "12, true"})
+  void primaryKeepsItsAgentAndEndsAlsoIfItsHandoverFails(int verdict, boolean handsOver)
       throws IOException, InterruptedException {
     imds.put(STATE, "Terminated");
-    Files.createFile(directory.resolve("primary"));
-    if (!failover.isEmpty()) {
-      Files.writeString(directory.resolve("failover"), failover);
-    }
-    Process running = start();
-    // It has decided once it asks again.
-    while (Files.readAllLines(log).stream().filter("ec2cluster failover"::equals).count() < 2) {
-      assertThat(running.waitFor(20, TimeUnit.MILLISECONDS)).isFalse();
-    }
-    assertThat(Files.readString(log)).doesNotContain("systemctl");
+    verdict(verdict);
+    Files.createFile(directory.resolve("leave-fails"));
 
-    Files.delete(directory.resolve("primary"));
+    assertThat(start().waitFor()).isZero();
 
-    assertThat(running.waitFor()).isZero();
-    assertThat(Files.readString(log)).contains("ec2cluster leave --allow-empty");
+    assertThat(log).content().contains("CONTINUE").doesNotContain("systemctl", "heartbeat");
+    assertThat(Files.readString(log).contains("leave --handover")).isEqualTo(handsOver);
   }
 
   @Test
-  void primaryIsNotHeldInAGroupThatIsBeingDeleted() throws IOException, InterruptedException {
+  void groupThatCannotBeAskedIsNotEmpty() throws IOException, InterruptedException {
     imds.put(STATE, "Terminated");
-    Files.createFile(directory.resolve("primary"));
-    Files.writeString(directory.resolve("capacity"), "0\n");
     Files.createFile(directory.resolve("aws-fails"));
 
     assertThat(start().waitFor()).isZero();
 
-    assertThat(Files.readAllLines(log).stream().map(line -> line.replaceFirst(" -.*", "")))
-        .filteredOn(line -> line.startsWith("aws"))
-        .as("a group that cannot be asked is not empty")
-        .containsExactly(
-            "aws autoscaling describe-auto-scaling-groups",
-            "aws autoscaling record-lifecycle-action-heartbeat",
-            "aws autoscaling describe-auto-scaling-groups",
-            "aws autoscaling complete-lifecycle-action");
+    assertThat(log).content().containsSubsequence("heartbeat", "may-leave --capacity 3");
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "degraded",
-        "17/main.ec2cluster-lost-20260101T000000Z",
-        "dump.rdb.ec2cluster-old-20260101T000000Z"
-      })
-  void volumeThatMayHoldMoreThanThePrimaryIsNotMarked(String file)
-      throws IOException, InterruptedException {
+  @CsvSource({"10, held: the reason", "5, may-leave' fails", "1, may-leave' fails"})
+  void nodeIsHeldWithoutAYesUntilTheGroupIsDeleted(int verdict, String reason) throws Exception {
     imds.put(STATE, "Terminated");
-    Files.createDirectories(directory.resolve(file));
-
-    assertThat(start().waitFor()).isZero();
-
-    assertThat(log).content().contains("ec2cluster leave").doesNotContain("create-tags");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          sed -i /i-3/d status                              | 1 of the nodes that stay
-          sed -i '/i-3/s/ in / - /' status                  | 1 of the nodes that stay
-          sed -i /i-2/s/yes/no/ status                      | 1 of the nodes that stay
-          echo 'problem [replica-unfit] i-3 runs' >>status  | 1 of the nodes that stay
-          echo 3 i-1 i-2 i-3 >capacity                      | 0 of the nodes that stay
-          echo synchronous.replicas 2 >settings             | 3 are needed
-          echo 'problem [dns-denied] AccessDenied' >denial  | AccessDenied
-          touch crash                                       | doctor' fails
-          echo the permission to change the DNS names is not known >denial | is not known
-          sed -i '/i-3/c notice a replica says yes and is in it' status    | 1 of the nodes that stay
-          """)
-  void nodeThatIsNeededProlongsItsHook(String change, String reason) throws Exception {
-    Process running = terminateAfter(change);
-
+    verdict(verdict);
+    Process running = start();
     while (!Files.readString(log).contains("record-lifecycle-action-heartbeat")) {
       assertThat(running.waitFor(20, TimeUnit.MILLISECONDS)).isFalse();
     }
 
-    assertThat(log).content().doesNotContain("systemctl", "leave", "complete");
+    assertThat(log).content().doesNotContain("systemctl", "ec2cluster leave", "complete");
     assertThat(directory.resolve("output")).content().contains(reason);
     Files.writeString(directory.resolve("capacity"), "0\n");
     assertThat(running.waitFor()).isZero();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"echo 1 >capacity", "sed -i /i-1/d status", "sed -i /i-1/s/yes/no/ status"})
-  void lastReplicaGoesIfItIsUnwantedOrOfNoUse(String change) throws Exception {
-    assertThat(terminateAfter("sed -i /i-3/d status; " + change).waitFor()).isZero();
-  }
-
-  private Process terminateAfter(String change) throws IOException, InterruptedException {
-    assertThat(
-            new ProcessBuilder("sh", "-ec", change).directory(directory.toFile()).start().waitFor())
-        .isZero();
-    imds.put(STATE, "Terminated");
-    return start();
   }
 
   /** Outside of a group there is no such key: nothing is ever done. */

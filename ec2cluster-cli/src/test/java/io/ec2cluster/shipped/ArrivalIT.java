@@ -25,38 +25,28 @@ class ArrivalIT {
   @CsvSource(
       textBlock =
           """
-          init, auto-restart exited, 0,  running,    0,  is up
-          init, start,               10, running,    0,  is still at work
-          init, start,               10, -  yes,     0,  is still at work
-          init, start,               13, unknown,    11, has no primary
-          init, start,               5,  unknown,    0,  is still at work
-          init, auto-restart,        10, running,    5,  fails again and again
-          init, start failed,        11, unknown,    5,  has failed
-          init, auto-restart,        10, terminated, 11, has no primary
-          init, start,               11, unknown,    11, has no primary
-          init, start,               12, terminated, 11, has no primary
-          init, auto-restart,        5,  lease move --to zone --force, 11, has lost its table
-          init, auto-restart,        11, a can be restored from b, 0, waits for the data
-          init, dead,                11, unknown,    0,  waits for the data
-          init, dead,                10, running,    0,  was stopped by hand
-          etcd, start,               11, unknown,    0,  is still at work
+          init, auto-restart exited, 0,  0,  is up
+          init, start,               0,  0,  is still at work
+          init, start,               11, 11, has no primary
+          init, start,               5,  0,  is still at work
+          init, auto-restart,        0,  5,  fails again and again
+          init, auto-restart,        5,  5,  fails again and again
+          init, start failed,        11, 5,  has failed
+          init, auto-restart,        11, 11, has no primary
+          init, auto-restart,        10, 0,  waits for the data
+          init, dead,                11, 0,  waits for the data
+          init, dead,                0,  0,  was stopped by hand
+          etcd, start,               11, 0,  is still at work
           """)
   void verdictFollowsTheUnitAndTheCluster(
-      String unit,
-      String states,
-      int status,
-      String primary,
-      int verdict,
-      String message,
-      @TempDir Path folder)
+      String unit, String states, int found, int verdict, String message, @TempDir Path folder)
       throws IOException, InterruptedException {
     StandInPrograms machine = new StandInPrograms(folder, Map.of("PATIENCE", "2"));
     machine.succeed("printf '%s\\n' " + states + " >states");
     machine.add(
         "systemctl",
         "case $* in *SubState*) head -n 1 states; sed -i '1{$!d}' states ;; *) echo first ;; esac");
-    machine.add(
-        "ec2cluster", "echo 'i-1  %s  no  -  published'; exit %d".formatted(primary, status));
+    machine.add("ec2cluster", "echo has no primary; exit " + found);
     machine.add("journalctl", "");
 
     StandInPrograms.Outcome outcome = machine.run(PROGRAM + " ec2cluster-" + unit + ".service");
@@ -65,22 +55,13 @@ class ArrivalIT {
     assertThat(outcome.exitCode()).isEqualTo(verdict);
   }
 
-  /** The primary is i-1. */
   @ParameterizedTest
-  @CsvSource({
-    "echo i-2, running, 40, empty",
-    "echo i-2, running, 100, failed",
-    "echo i-2, terminated, 40, failed",
-    "echo i-1, running, 40, failed",
-    "exit 5, running, 40, failed"
-  })
+  @CsvSource({"0, 40, empty", "0, 100, failed", "11, 40, failed", "13, 40, failed", "5, 40, failed"})
   void volumeIsGivenUpOnlyIfItIsEmptyAndAnotherNodeIsThePrimary(
-      String self, String primary, int megabytes, String word, @TempDir Path folder)
-      throws Exception {
+      int found, int megabytes, String word, @TempDir Path folder) throws Exception {
     StandInPrograms machine = new StandInPrograms(folder, Map.of());
     machine.add("systemctl", "case $* in *SubState*) echo failed ;; *) echo 2 ;; esac");
-    machine.add("ec2cluster", "echo 'i-1  %s  no  -  published'".formatted(primary));
-    machine.add("ec2cluster-metadata", self);
+    machine.add("ec2cluster", "exit " + found);
     machine.add("du", "echo %d total".formatted(megabytes));
     machine.add("journalctl", "");
 
@@ -92,7 +73,7 @@ class ArrivalIT {
   void startThatWasCutOffByHandIsNoFailure(@TempDir Path folder) throws Exception {
     StandInPrograms machine = new StandInPrograms(folder, Map.of("PATIENCE", "0"));
     machine.add("systemctl", "case $* in *SubState*) echo failed ;; *) echo 143 ;; esac");
-    machine.add("ec2cluster", "exit 11");
+    machine.add("ec2cluster", "echo has no primary; exit 11");
 
     assertThat(machine.succeed(PROGRAM + " ec2cluster-init.service"))
         .contains("waits for the data");
@@ -102,7 +83,7 @@ class ArrivalIT {
   void restoreThatEndsJustBeforeTheVerdictIsNoFailure(@TempDir Path folder) throws Exception {
     StandInPrograms machine = new StandInPrograms(folder, Map.of("PATIENCE", "0"));
     machine.add("systemctl", "echo auto-restart");
-    machine.add("ec2cluster", "! mkdir looked || exit 11");
+    machine.add("ec2cluster", "echo has no primary; ! mkdir looked || exit 11");
 
     assertThat(machine.succeed(PROGRAM + " ec2cluster-init.service")).contains("only just found");
   }

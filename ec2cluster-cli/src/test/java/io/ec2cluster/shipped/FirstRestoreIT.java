@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When {@code ec2cluster-restore} restores, in a group from 2026 whose oldest instance is i-2. */
+/** When {@code ec2cluster-restore} restores, in a group whose oldest instance is i-2. */
 @Tag("ci")
 @Timeout(60)
 class FirstRestoreIT {
@@ -25,16 +25,17 @@ class FirstRestoreIT {
   @CsvSource(
       textBlock =
           """
-          run latest,   i-2, echo,                    0, 0, --to latest;--to table;
-          run noon,     i-2, echo claimed 2025-06-01, 0, 0, --to noon --accept-data-loss;--to table;
-          run noon,     i-1, echo claimed 2025-06-01, 0, 0, ''
-          run noon,     i-2, echo claimed 2026-06-01, 0, 0, ''
-          run noon,     i-2, exit 5,                  0, 0, ''
-          run latest,   i-2, echo,                    5, 5, --to latest;--to latest;--to latest;told;
-          check latest, i-1, echo,                    0, 0, new 151;--to latest --dry-run;
-          check latest, i-1, echo,                    3, 1, new 151;--to latest --dry-run;new 151;--to latest --dry-run;new 151;--to latest --dry-run;
-          check latest, i-1, exit 5,                  0, 1, ''
-          check latest, i-1, echo claimed 2026-06-01, 3, 0, ''
+          run latest,   i-2, true,    0, 0, --to latest;--to table;
+          run noon,     i-2, true,    0, 0, --to noon --accept-data-loss;--to table;
+          run noon,     i-1, true,    0, 0, ''
+          run noon,     i-2, exit 10, 0, 0, ''
+          run noon,     i-2, exit 5,  0, 0, ''
+          run latest,   i-2, true,    5, 5, --to latest;--to latest;--to latest;told;
+          run latest,   i-2, [ -s changes ] || exit 11, 0, 0, --to zone --force;--to latest;--to table;
+          check latest, i-1, true,    0, 0, new 151;--to latest --dry-run;
+          check latest, i-1, true,    3, 1, new 151;--to latest --dry-run;new 151;--to latest --dry-run;new 151;--to latest --dry-run;
+          check latest, i-1, exit 5,  0, 1, ''
+          check latest, i-1, exit 10, 3, 0, ''
           """)
   void onlyTheOldestNodeOfAClusterThatNeverRanRestores(
       String arguments,
@@ -61,7 +62,7 @@ class FirstRestoreIT {
   })
   void roomThatComesLateDoesNotFailTheStack(String volume, String fileSystem, @TempDir Path folder)
       throws Exception {
-    StandInPrograms machine = machine(folder, "i-1", "echo", 0);
+    StandInPrograms machine = machine(folder, "i-1", "true", 0);
     machine.add("ec2cluster-grow", volume);
     machine.add("systemctl", fileSystem);
     machine.add("ec2cluster", "[ $1 != restore ] || [ -e room ]");
@@ -71,7 +72,7 @@ class FirstRestoreIT {
 
   @Test
   void messageOfAFailedRestoreOutlastsAnOutageOfSns(@TempDir Path folder) throws Exception {
-    StandInPrograms machine = machine(folder, "i-2", "echo", 5);
+    StandInPrograms machine = machine(folder, "i-2", "true", 5);
     machine.add("ec2cluster-notify", "printf x >>messages; [ $(wc -c <messages) -ge 3 ]");
 
     assertThat(machine.run("%s run latest %d".formatted(PROGRAM, SINCE)).exitCode()).isEqualTo(5);
@@ -84,19 +85,19 @@ class FirstRestoreIT {
    */
   @ParameterizedTest
   @CsvSource({
-    "restore, released, --to latest;--to table;",
-    "restore, published, --to table;",
-    "move, released, --to table;",
-    "never, released, ''"
+    "restore, false, --to latest;--to table;",
+    "restore, true, --to table;",
+    "move, false, --to table;",
+    "never, false, ''"
   })
   void aRebootNeitherEndsNorRepeatsTheRestore(
-      String death, String state, String changes, @TempDir Path folder) throws Exception {
+      String death, boolean published, String changes, @TempDir Path folder) throws Exception {
     String run = "%s run latest %d".formatted(PROGRAM, SINCE);
-    StandInPrograms before = machine(folder, "i-2", "echo", 0);
-    before.add("ec2cluster", "case $* in *%s*) kill -9 $PPID ;; esac".formatted(death));
+    StandInPrograms before = machine(folder, "i-2", "true", 0);
+    before.add("ec2cluster", "case $* in node*) ;; *%s*) kill -9 $PPID ;; esac".formatted(death));
     before.succeed(run + " || true");
 
-    machine(folder, "i-2", "echo owner i-2; echo claimed 2026-06-01; echo state " + state, 0)
+    machine(folder, "i-2", published ? "exit 10" : "[ \"$5\" = --begun ] || exit 10", 0)
         .succeed(">changes; " + run);
 
     assertThat(folder.resolve("changes")).hasContent(changes);
@@ -117,8 +118,8 @@ class FirstRestoreIT {
         "ec2cluster",
         """
         case $* in
-          'lease show') echo >>looks; [ $(wc -l <looks) -lt 5 ] || exec echo claimed 2026-06-01; %s ;;
-          *'backup list') echo '  "bytes" : 107374182400,' ;;
+          *restore-due*) echo >>looks; [ $(wc -l <looks) -lt 5 ] || exit 10; %s ;;
+          *restore-size) echo 151 ;;
           restore*) shift; printf %%s "$*;" >>changes; exit %d ;;
           *) shift 2; printf %%s "$*;" >>changes ;;
         esac

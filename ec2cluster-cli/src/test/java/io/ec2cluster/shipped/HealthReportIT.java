@@ -1,5 +1,6 @@
 package io.ec2cluster.shipped;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -18,92 +19,59 @@ import org.junit.jupiter.api.io.TempDir;
 class HealthReportIT {
   private static final String PROGRAM =
       Path.of("deploy/systemd/ec2cluster-health").toAbsolutePath().toString();
-  private static final String LATER = "sed -i 's/^[0-9]*/0/' checks; " + PROGRAM;
-  private static final String HEALTHY = "Writable=1 NoCandidate=0 Problems=0\n";
+  private static final String PROBLEM = "problem-slot-lost\tproblem slot-lost\t\"a\" $(b)\\nc\\\\n\n";
+  private static final String TAKEOVER = "takeover-4\ti-1 has taken over\ttext\n";
 
-  private final Path folder;
+  private final Path answer;
   private final Path messages;
   private final StandInPrograms machine;
 
   HealthReportIT(@TempDir Path folder) throws IOException {
-    this.folder = folder;
+    this.answer = folder.resolve("answer");
     this.messages = Files.createFile(folder.resolve("messages"));
     this.machine =
         new StandInPrograms(
             folder,
             Map.of("FOLDER", ".", "RUNTIME_DIRECTORY", ".", "STATE_DIRECTORY", ".", "AGENT", "."));
-    machine.add("curl", "for file; do :; done; echo $file >>asked; cat $file 2>/dev/null");
-    machine.add("ec2cluster-notify", "[ ! -e outage ] && echo \"$*\" >>messages");
-    node(true, 1);
-    answer("status", 0, "notice        [disk-low] nearly full\n");
+    machine.add(
+        "curl",
+        """
+        case $* in
+          */primary) [ -e primary ] ;;
+          *) if rm busy 2>/dev/null; then echo 202; elif cp answer alarms 2>/dev/null; then echo 200; else echo 000; fi ;;
+        esac
+        """);
+    machine.add("ec2cluster-notify", "[ ! -e outage ] && printf '%s\\n' \"$*\" >>messages");
+    machine.add("sleep", "");
   }
 
   @Test
-  void aHealthyPrimaryIsNotCheckedInEveryRun() throws Exception {
-    assertThat(machine.succeed(PROGRAM + "; " + PROGRAM)).isEqualTo(HEALTHY + HEALTHY);
+  void theAgentsMetricsArePassedOnOnceItHasThem() throws Exception {
+    assertThat(machine.succeed(PROGRAM)).as("without an agent").isEqualTo("Writable=0\n");
+    Files.writeString(answer, "\n");
+    assertThat(machine.succeed(PROGRAM)).as("on a replica").isEqualTo("Writable=0\n");
 
-    assertThat(folder.resolve("asked")).hasContent("./primary\n./status\n./primary");
-    assertThat(machine.succeed(LATER)).as("with a lasting warning").isEqualTo(HEALTHY);
+    Files.writeString(answer, "NoCandidate=1 Problems=0\n");
+    assertThat(machine.succeed("touch primary busy; " + PROGRAM))
+        .isEqualTo("Writable=1 NoCandidate=1 Problems=0\n");
   }
 
   @Test
-  void aReplicaAndANodeWithoutAgentAreNoPrimary() throws Exception {
-    node(false, 1);
+  void eachMessageIsSentOnceDespiteAnOutageOfSns() throws Exception {
+    Files.writeString(answer, "\n" + PROBLEM + TAKEOVER);
 
-    assertThat(machine.succeed(PROGRAM + "; rm primary; " + PROGRAM))
-        .isEqualTo("Writable=0\n".repeat(2));
-    assertThat(folder.resolve("asked")).content().doesNotContain("status");
+    machine.succeed("touch outage; " + PROGRAM + "; rm outage; " + PROGRAM + "; " + PROGRAM);
+
+    assertThat(messages).hasContent("problem slot-lost \"a\" $(b)\nc\\n\ni-1 has taken over text");
   }
 
   @Test
-  void aProblemThatLastsIsCountedAndToldOnceDespiteAnOutageOfSns() throws Exception {
-    answer("status", 10, "problem  [slot-lost] \"a\" $(b)\nproblem  [failover-unavailable] c\n");
-    assertThat(machine.succeed(PROGRAM)).isEqualTo(HEALTHY);
+  void onlyAProblemIsToldAgainIfItReturns() throws Exception {
+    for (String listed : List.of(PROBLEM + TAKEOVER, "", PROBLEM + TAKEOVER)) {
+      Files.writeString(answer, "\n" + listed);
+      machine.succeed(PROGRAM);
+    }
 
-    assertThat(machine.succeed("touch outage; " + LATER)).contains("NoCandidate=1 Problems=1");
-    machine.succeed("rm outage; " + LATER + "; " + LATER);
-    assertThat(messages).content().containsOnlyOnce("problem slot-lost").contains("\"a\" $(b)\n");
-
-    answer("status", 0, "");
-    assertThat(machine.succeed(LATER)).isEqualTo(HEALTHY);
-  }
-
-  @Test
-  void checksThatCannotBeMadeAreAProblem() throws Exception {
-    answer("status", 5, "the table does not answer");
-
-    assertThat(machine.succeed(PROGRAM + "; " + LATER)).endsWith("Problems=1\n");
-    assertThat(messages).hasContent("problem state-unknown the table does not answer");
-  }
-
-  @Test
-  void aTakeoverIsToldOnceAlsoIfItIsRecordedLateAndSnsFails() throws Exception {
-    String past = Instant.now() + " i-1 i-2 3\n2020-01-01T00:00:00Z i-3 i-1 2\n";
-    node(true, 4);
-    answer("failover-status", 10, past);
-    machine.succeed(PROGRAM);
-    assertThat(messages).isEmptyFile();
-
-    answer("failover-status", 10, Instant.now() + " i-2 i-1 4\n" + past);
-    machine.succeed("touch outage; " + (PROGRAM + ";").repeat(4) + "rm outage; " + PROGRAM);
-    assertThat(messages).content().startsWith("i-1 has taken over from i-2");
-
-    node(false, 5);
-    machine.succeed(PROGRAM);
-    assertThat(messages).content().containsOnlyOnce("has taken over");
-  }
-
-  private void node(boolean primary, int epoch) throws IOException {
-    write("primary", Map.of("ok", primary, "instance", "i-1", "record", Map.of("epoch", epoch)));
-  }
-
-  private void answer(String path, int exitCode, String text) throws IOException {
-    write(path, ImmutableMap.of("exitCode", exitCode, "text", text, "status", Map.of()));
-  }
-
-  private void write(String path, Map<String, ?> json) throws IOException {
-    new JsonMapper()
-        .writerWithDefaultPrettyPrinter()
-        .writeValue(folder.resolve(path).toFile(), json);
+    assertThat(messages).content().containsSubsequence("slot-lost", "slot-lost").containsOnlyOnce("taken over");
   }
 }

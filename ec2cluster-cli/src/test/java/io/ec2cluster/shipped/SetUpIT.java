@@ -16,8 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Functions of the set-up in the user data, with scripts in the place of the programs. */
 @Tag("ci")
 class SetUpIT {
-  private static final String INITIAL = "failover: automatic\npostgres:\n  hba: [a]\n";
-
   /** Every {@code apt-get update} fails, and so does the first installation. */
   @ParameterizedTest
   @CsvSource(
@@ -46,33 +44,12 @@ class SetUpIT {
     assertThat(folder.resolve("told")).as(outcome.output()).hasContent(told.replace(' ', '\n'));
   }
 
-  /** The cluster's configuration is what a machine without a version 0 is told. */
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          0    |                                             | 1 2 | joins
-          0    | '# 0\\nfailover: off\\npostgres:\\n  hba: [a]' | 1 2 | joins
-          0    | 'postgres:\\n  hba: [a]\\n  pooler: true'      | 2 2 | have other settings
-          0    | 'postgres:\\n  hba: [b]'                       | 1 2 | have other settings
-          10   | 'postgres:\\n  hba: [b]'                       | 1 2 | joins
-          none |                                             | 2 2 | joins
-          none |                                             | 1 2 | are not known
-          """)
+  @CsvSource({"0, 1 2, joins", "10, 2 2, have other settings", "3, 2 2, joins", "3, 1 2, are not known"})
   void aNodeWithOtherSettingsThanItsClusterIsRefused(
-      String version, @Nullable String text, String launched, String verdict, @TempDir Path folder)
-      throws Exception {
+      int compared, String launched, String verdict, @TempDir Path folder) throws Exception {
     StandInPrograms machine = machine(folder, "require_same_settings; trap - EXIT; echo joins");
-    Files.writeString(folder.resolve("initial.yaml"), INITIAL);
-    Files.writeString(folder.resolve("config.yaml"), "cluster: x\ncluster-config-initial: y\n");
-    machine.add(
-        "ec2cluster",
-        """
-        [ %1$s != none ] && ! grep initial "$2" || exit 3
-        case $3 in --output) printf '{\\n "version" : %1$s,\\n "text" : "%2$s"\\n}\\n' ;; *) printf '%2$s' ;; esac
-        """
-            .formatted(version, Objects.toString(text, "")));
+    machine.add("ec2cluster", "[ \"$*\" = 'config compare' ] || exit 2; exit " + compared);
     machine.add(
         "aws",
         "case $2 in describe-*) printf '%%s\\n' %s ;; *) echo \"$*\" ;; esac".formatted(launched));

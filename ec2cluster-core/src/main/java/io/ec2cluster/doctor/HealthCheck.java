@@ -1,5 +1,6 @@
 package io.ec2cluster.doctor;
 
+import java.util.Optional;
 import io.ec2cluster.internal.shared.KebabCase;
 
 /** The health checks of a cluster with a primary. Their ids are stable, and more may be added. */
@@ -170,6 +171,6 @@ public enum HealthCheck {
 
   /** A finding whose message has its own advice. */
   public HealthFinding saying(String message) {
-    return new HealthFinding(id(), severity, message, remedy);
+    return new HealthFinding(id(), severity, message, remedy, Optional.empty());
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.doctor;
 
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,9 +11,10 @@ import java.util.List;
  * @param severity that of the check
  * @param message what was found, on which node, and what to do in this case
  * @param remedy what usually helps when this check fails
+ * @param instance the replica that a check of replicas has failed for
  */
 public record HealthFinding(
-    String check, HealthCheck.Severity severity, String message, String remedy) {
+    String check, HealthCheck.Severity severity, String message, String remedy, Optional<String> instance) {
 
   /** Names the results of an inspection by their verdicts, and leaves out those that are fine. */
   public static List<HealthFinding> of(
@@ -42,6 +44,11 @@ public record HealthFinding(
 
   /** A copy with another message. */
   public HealthFinding withMessage(String text) {
-    return new HealthFinding(check, severity, text, remedy);
+    return new HealthFinding(check, severity, text, remedy, instance);
+  }
+
+  /** A copy that names its replica. */
+  public HealthFinding about(String instanceId) {
+    return new HealthFinding(check, severity, message, remedy, Optional.of(instanceId));
   }
 }

@@ -36,7 +36,12 @@ public final class DnsPermission {
 
   /** Empty if changes are allowed. Route 53 is asked only if it has not allowed the last check. */
   public Optional<HealthFinding> finding() {
-    return note.exists() ? askAndNote().map(DnsPermission::describe) : Optional.empty();
+    return note.exists() ? freshFinding() : Optional.empty();
+  }
+
+  /** The same, but Route 53 is always asked. */
+  public Optional<HealthFinding> freshFinding() {
+    return askAndNote().map(DnsPermission::describe);
   }
 
   private static HealthFinding describe(String doubt) {

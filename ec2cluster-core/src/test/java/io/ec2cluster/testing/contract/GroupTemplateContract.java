@@ -362,8 +362,8 @@ public abstract class GroupTemplateContract {
             "=DiskUsed=");
     for (String metric : List.of("Writable", "NoCandidate", "Problems")) {
       assertThat(template()).content().contains("MetricName: " + metric + "\n");
-      assertThat(DEPLOY.resolve("systemd/ec2cluster-health")).content().contains(metric + "=");
     }
+    assertThat(DEPLOY.resolve("systemd/ec2cluster-health")).content().contains("Writable=");
     assertThat(Files.readString(template()))
         .containsIgnoringWhitespaces(
             "Namespace: ec2cluster MetricName: DiskUsed Dimensions:"

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.http;
 
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.doctor.HealthFinding;
@@ -36,6 +37,7 @@ public final class ClientQueries {
   private final SharedQuery<MemberResponse> status;
   private final SharedQuery<MemberResponse> failover;
   private final SharedQuery<List<HealthFinding>> checks;
+  private final Alarms alarms;
 
   /**
    * Starts with an empty cache.
@@ -59,6 +61,11 @@ public final class ClientQueries {
     this.failover =
         new SharedQuery<>("failover", () -> query.apply(MemberResponse.FAILOVER), primary, time);
     this.checks = new SharedQuery<>("checks", checks, primary, time);
+    this.alarms =
+        new Alarms(
+            samples.self(),
+            path -> (path.equals(MemberResponse.STATUS) ? status : failover).request(CACHE_TIME),
+            time);
   }
 
   public TopologyFeed topology() {
@@ -73,6 +80,7 @@ public final class ClientQueries {
       case NodeChecks.PATH -> Optional.of(checks());
       case MemberResponse.STATUS -> Optional.of(shared(status));
       case MemberResponse.FAILOVER -> Optional.of(shared(failover));
+      case Alarms.PATH -> Optional.of(alarms());
       default -> Optional.empty();
     };
   }
@@ -95,14 +103,22 @@ public final class ClientQueries {
             samples.cluster(), samples.self(), checks.request(CHECKS_CACHE_TIME)));
   }
 
+  private HttpResponse alarms() {
+    return alarms
+        .report(health.primary().yes(), samples.record().map(RoleRecord::epoch))
+        .map(text -> new HttpResponse(HttpResponse.OK, "text/plain; charset=utf-8", text))
+        .orElseGet(ClientQueries::askAgain);
+  }
+
   private static HttpResponse shared(SharedQuery<MemberResponse> query) {
     return query
         .request(CACHE_TIME)
         .map(answer -> HttpResponse.json(HttpResponse.OK, answer))
-        .orElseGet(
-            () ->
-                HttpResponse.problem(
-                    HttpResponse.ACCEPTED, "the members are being asked: ask again"));
+        .orElseGet(ClientQueries::askAgain);
+  }
+
+  private static HttpResponse askAgain() {
+    return HttpResponse.problem(HttpResponse.ACCEPTED, "the members are being asked: ask again");
   }
 
   /**

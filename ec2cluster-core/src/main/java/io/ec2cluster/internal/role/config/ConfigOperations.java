@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.config;
 
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Configuration;
@@ -68,6 +69,11 @@ public record ConfigOperations(
             "Show who has changed what in the cluster's configuration, and when",
             ConfigQueries.HistoryOptions.class,
             (context, options) -> ConfigQueries.history(context, required(), options)),
+        new Query<>(
+            PREFIX + "compare",
+            "For a stack's scripts: exit 10 if nothing is stored yet, and this node's version 0 differs from the primary's",
+            NoSettings.class,
+            (context, options) -> ConfigQueries.compare(context, required())),
         new Change<>(
                 PREFIX + "move",
                 "Move the keys that all members share from the node's file into a store",

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.role.config;
 
+import java.util.Set;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -19,8 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The queries {@code config get} and {@code config history}. */
+/** The queries {@code config get}, {@code config history} and {@code config compare}. */
 public final class ConfigQueries {
+  /** A template derives these keys from its parameters, and clients do not notice them. */
+  private static final Set<String> MAY_DIFFER = Set.of("failover", "replicas-expected");
+
+  private static final int DIFFERENT = 10;
+
   private ConfigQueries() {}
 
   /** The options of {@code config get}. */
@@ -44,15 +50,24 @@ public final class ConfigQueries {
   /** A version, and how it differs from the one before. */
   public record Entry(long version, Instant at, String by, List<String> changes) {}
 
+  /** The answer of {@code config compare}: the keys that differ. */
+  public record Difference(List<String> keys) {}
+
   /** Version 0; without keys if nobody knows it. */
   public static ConfigVersion initial(OperationContext context, SharedConfig config) {
-    return findInitial(context, config).orElseGet(() -> ConfigVersion.initial(""));
+    return config.initial().or(() -> findOfCluster(context, config)).orElseGet(() -> ConfigVersion.initial(""));
   }
 
   /** Version 0 for a person to edit or go back to, who must not take "unknown" for "empty". */
   static ConfigVersion knownInitial(OperationContext context, SharedConfig config)
       throws InterruptedException {
-    Optional<ConfigVersion> found = findInitial(context, config);
+    Optional<ConfigVersion> own = config.initial();
+    return own.isPresent() ? own.get() : knownOfCluster(context, config);
+  }
+
+  private static ConfigVersion knownOfCluster(OperationContext context, SharedConfig config)
+      throws InterruptedException {
+    Optional<ConfigVersion> found = findOfCluster(context, config);
     if (found.isPresent() || config.copy().find().isPresent()) {
       return found.orElseGet(() -> ConfigVersion.initial(""));
     }
@@ -71,7 +86,7 @@ public final class ConfigQueries {
     } catch (DeadlineException silent) {
       throw notReported(config, "check that it runs on " + primary.get());
     }
-    return findInitial(context, config)
+    return findOfCluster(context, config)
         .orElseThrow(() -> notReported(config, "check cluster-config here and there"));
   }
 
@@ -85,11 +100,9 @@ public final class ConfigQueries {
    * A machine that lacks the file has it from the primary. While that tries another version, the
    * store has it.
    */
-  private static Optional<ConfigVersion> findInitial(
+  private static Optional<ConfigVersion> findOfCluster(
       OperationContext context, SharedConfig config) {
-    return config
-        .initial()
-        .or(() -> ofPrimary(context).map(ConfigVersion::initial))
+    return ofPrimary(context).map(ConfigVersion::initial)
         .or(() -> config.store().within(SharedConfig.BRIEFLY).find(0));
   }
 
@@ -123,6 +136,27 @@ public final class ConfigQueries {
         new VersionLine(current.map(ConfigVersion::number).orElse(0L), context.cluster());
     return new Query.Answer(
         new File(version.number(), version.text()), base.addTo(version.text()), 0);
+  }
+
+  /**
+   * While the store is empty, each node has the version 0 of its own user data. A new one might
+   * lack the pooler, a user or an access rule, and lock clients out once it serves them.
+   */
+  static Query.Answer compare(OperationContext context, SharedConfig config)
+      throws InterruptedException {
+    Optional<ConfigVersion> own = config.initial();
+    List<String> keys = new ArrayList<>();
+    if (own.isPresent() && config.store().read().pointer().current().isEmpty()) {
+      ConfigVersion theirs = knownOfCluster(context, config);
+      if (!theirs.text().isEmpty()) {
+        keys.addAll(config.changedNames(theirs, own.get()));
+        keys.removeAll(MAY_DIFFER);
+      }
+    }
+    return keys.isEmpty()
+        ? new Query.Answer(new Difference(keys), "this node gets the cluster's settings\n", 0)
+        : new Query.Answer(
+            new Difference(keys), "these keys differ: " + String.join(", ", keys) + "\n", DIFFERENT);
   }
 
   /** A version to go back to. If the pointer is lost, nothing says which have failed. */

@@ -198,11 +198,11 @@ final class StatusFindings {
                     .formatted(
                         member.instance(),
                         view.record().orElseThrow().owner().instanceId(),
-                        follow)));
+                        follow)).about(member.instance()));
       }
       HealthCheck hindered =
           runsAsReplica(member) ? HealthCheck.REPLICA_UNFIT : HealthCheck.WRITES_REFUSED;
-      hindrance(member).map(hindered::saying).ifPresent(found::add);
+      hindrance(member).map(why -> hindered.saying(why).about(member.instance())).ifPresent(found::add);
     }
     return found;
   }

@@ -41,7 +41,6 @@ final class StatusText {
     line(text, "verdict", report.verdict().replaceFirst(" above$", " below"));
     text.append('\n');
     if (!report.members().isEmpty()) {
-      // The scripts of running stacks read the table up to the empty line.
       text.append(TextTable.of(rows(report))).append('\n');
     }
     for (HealthFinding finding : report.findings()) {

@@ -72,7 +72,7 @@ public final class ClusterChecks {
                   .map(
                       difference ->
                           HealthCheck.PLATFORM_DIFFERS.found(
-                              "on %s %s, so queries there may miss rows".formatted(id, difference)))
+                              "on %s %s, so queries there may miss rows".formatted(id, difference)).about(id))
                   .stream(),
               new ForeignSlots(server)
                   .unread(connection).stream()

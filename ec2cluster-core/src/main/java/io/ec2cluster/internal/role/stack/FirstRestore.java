@@ -1,0 +1,58 @@
+package io.ec2cluster.internal.role.stack;
+
+import io.ec2cluster.config.Setting;
+import io.ec2cluster.internal.authority.LostTableException;
+import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.spi.Backups.Backup;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.RoleEngine;
+import java.util.Optional;
+
+/** The restore with which a new stack begins. */
+public final class FirstRestore {
+  private static final int DUE = 0;
+  private static final int NOT_DUE = 10;
+  private static final int TABLE_LOST = 11;
+  private static final long GIB = 1L << 30;
+
+  private FirstRestore() {}
+
+  /** The options of {@code node restore-due}. */
+  public record Options(
+      @Setting("when the group was created, in seconds since 1970") long since,
+      @Setting(value = "this node has begun the restore", defaultValue = "false") boolean begun) {}
+
+  static Verdict judge(OperationContext context, Options options) {
+    Optional<RoleRecord> record;
+    try {
+      record = RoleSteps.roleStore(context).view().record();
+    } catch (LostTableException lost) {
+      if (!lost.isGone()) {
+        throw lost;
+      }
+      return new Verdict(TABLE_LOST, String.valueOf(lost.getMessage()));
+    }
+    return record.isEmpty() || isDue(record.get(), context.cloud().metadata().instanceId(), options)
+        ? new Verdict(DUE, "the data has not been restored yet")
+        : new Verdict(NOT_DUE, record.get().owner().instanceId() + " has had the role since");
+  }
+
+  /** Until a node of this stack has had the role, but for this node's own unfinished restore. */
+  static boolean isDue(RoleRecord record, String self, Options options) {
+    return record.claimedAt().getEpochSecond() < options.since()
+        || (options.begun() && record.isOwnedBy(self) && !RolePhase.isPublished(record));
+  }
+
+  /** Half as much again as the largest backup, for the log and what has been written since. */
+  static Verdict size(OperationContext context, RoleEngine engine) throws InterruptedException {
+    long largest =
+        BackupRepository.of(engine, context).source().backups().stream()
+            .mapToLong(Backup::bytes)
+            .max()
+            .orElse(0);
+    return new Verdict(0, Long.toString(largest * 3 / 2 / GIB + 1));
+  }
+}

@@ -1,0 +1,113 @@
+package io.ec2cluster.internal.role.stack;
+
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.config.Setting;
+import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.internal.authority.DnsPermission;
+import io.ec2cluster.internal.role.admission.AdmissionFacts;
+import io.ec2cluster.internal.role.admission.StartChecks;
+import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.role.status.FailoverQuery;
+import io.ec2cluster.internal.role.status.FailoverReport;
+import io.ec2cluster.internal.role.status.StatusQuery;
+import io.ec2cluster.internal.role.status.StatusSnapshot;
+import io.ec2cluster.internal.role.steps.CommitPolicy;
+import io.ec2cluster.internal.role.steps.Membership;
+import io.ec2cluster.internal.role.transfer.PoolerPause;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.RoleEngine;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Whether a node whose Auto Scaling group ends its instance may go, and what its volume is worth. */
+public final class GroupDeparture {
+  private static final int AS_REPLICA = 0;
+  private static final int NO = 10;
+  private static final int AS_PRIMARY = 11;
+  private static final int AFTER_HANDOVER = 12;
+
+  private final OperationContext context;
+  private final RoleEngine engine;
+  private final EngineNode node;
+  private final String self;
+
+  /** The options of {@code node may-leave}. */
+  public record Options(
+      @Setting("how many instances the group is to have; 0 holds nobody") Optional<Integer> capacity,
+      @Setting("another instance that the group ends") List<String> leaving,
+      @Setting(value = "this replica has begun to leave, and goes on", defaultValue = "false")
+          boolean begun) {}
+
+  GroupDeparture(OperationContext context, RoleEngine engine) {
+    this.context = context;
+    this.engine = engine;
+    this.node = engine.node(context);
+    this.self = context.cloud().metadata().instanceId();
+  }
+
+  Verdict judge(Options options) {
+    boolean deleted = options.capacity().equals(Optional.of(0));
+    Optional<String> need = deleted || options.begun() ? Optional.empty() : need(options);
+    if (need.isPresent()) {
+      return new Verdict(NO, need.get());
+    }
+    if (StartChecks.notOwner(new AdmissionFacts(context, node)).isPresent()) {
+      return new Verdict(AS_REPLICA, "the cluster does not need this node");
+    }
+    return deleted ? new Verdict(AS_PRIMARY, "the group is to be empty") : asPrimary();
+  }
+
+  private Optional<String> need(Options options) {
+    if (Membership.self(context, engine).isEmpty()) {
+      return Optional.empty();
+    }
+    StatusSnapshot status = status();
+    Successors successors =
+        new Successors(
+            self,
+            status.record().filter(RolePhase::isPublished).isPresent(),
+            status.report().members(),
+            status.report().findings());
+    if (successors.isOfNoUse()) {
+      return Optional.empty();
+    }
+    int synchronous = new CommitPolicy(context, node).replicas();
+    return successors
+        .shortfall(Set.copyOf(options.leaving()), synchronous, options.capacity())
+        .or(successors::namesStuck)
+        .or(() -> new DnsPermission(context).freshFinding().map(HealthFinding::message));
+  }
+
+  /** A replica takes over when the machine shuts down, which would cut a pooler's clients off. */
+  private Verdict asPrimary() {
+    FailoverReport failover = new FailoverQuery(context, engine.id(), node).report();
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC || failover.next().isEmpty()) {
+      return new Verdict(
+          NO, "no replica would take over by itself, so hand over: " + failover.verdict());
+    }
+    return new Verdict(
+        PoolerPause.isConfigured(node) && node.managedPooler().isPresent()
+            ? AFTER_HANDOVER
+            : AS_PRIMARY,
+        failover.next().get() + " would take over");
+  }
+
+  /** A replica of a healthy cluster that has kept nothing aside holds nothing the primary lacks. */
+  Verdict copyOf() {
+    if (!node.keptAside().isEmpty()) {
+      return new Verdict(NO, "this node has kept data aside");
+    }
+    StatusSnapshot status = status();
+    return status
+        .record()
+        .filter(record -> status.exitCode() == StatusQuery.HEALTHY && !record.isOwnedBy(self))
+        .map(record -> new Verdict(0, record.epoch() + "/" + record.dataIdentity().orElse("")))
+        .orElse(new Verdict(NO, "this node is no replica of a healthy cluster"));
+  }
+
+  private StatusSnapshot status() {
+    return new StatusQuery(context, engine.id(), node).snapshot(context.progress()::note);
+  }
+}

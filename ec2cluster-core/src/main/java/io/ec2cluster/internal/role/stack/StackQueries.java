@@ -1,0 +1,41 @@
+package io.ec2cluster.internal.role.stack;
+
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.spi.Operation;
+import io.ec2cluster.spi.Query;
+import io.ec2cluster.spi.RoleEngine;
+import java.util.List;
+
+/** Declares the {@code node} queries. */
+public final class StackQueries {
+  private StackQueries() {}
+
+  public static List<Operation<?>> of(RoleEngine engine) {
+    return List.of(
+        new Query<>(
+            "node may-leave",
+            "For a stack's scripts: exit 0 if this replica may leave, 11 if this primary may, 12 after a handover, 10 if it is needed",
+            GroupDeparture.Options.class,
+            (context, options) -> new GroupDeparture(context, engine).judge(options).answer()),
+        new Query<>(
+            "node copy-of",
+            "For a stack's scripts: print the epoch and identity of this replica's data; exit 10 if it may have more than the primary",
+            NoSettings.class,
+            (context, options) -> new GroupDeparture(context, engine).copyOf().answer()),
+        new Query<>(
+            "node find-primary",
+            "For a stack's scripts: exit 0 if another node is a running primary, 13 if this one is, 10 if there is only a backup, 11 if nothing",
+            NoSettings.class,
+            (context, options) -> PrimarySearch.run(context, engine).answer()),
+        new Query<>(
+            "node restore-due",
+            "For a stack's scripts: exit 0 if a new stack still has to restore its data, 10 if not, 11 if an earlier stack's table is lost",
+            FirstRestore.Options.class,
+            (context, options) -> FirstRestore.judge(context, options).answer()),
+        new Query<>(
+            "node restore-size",
+            "For a stack's scripts: print how many GiB a volume needs for a restore",
+            NoSettings.class,
+            (context, options) -> FirstRestore.size(context, engine).answer()));
+  }
+}
