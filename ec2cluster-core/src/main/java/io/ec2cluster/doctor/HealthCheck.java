@@ -128,9 +128,9 @@ public enum HealthCheck {
   NOT_CHECKED(
       Severity.WARNING,
       "start or upgrade that node's agent, and run 'ec2cluster status' there as root"),
-  /** A plug-in or an older agent reports a problem without a name. */
+  /** A plug-in reports a problem without a name. */
   OTHER_PROBLEM(Severity.PROBLEM, "follow the message"),
-  /** A plug-in or an older agent reports a warning without a name. */
+  /** A plug-in reports a warning without a name. */
   OTHER_WARNING(Severity.WARNING, "follow the message");
 
   /** How much a failed check matters. */

@@ -39,19 +39,6 @@ public record StatusReport(
     List<String> notices,
     Optional<Instant> lastVerified,
     List<HealthFinding> findings) {
-
-  /** Derives missing findings from the messages, which are all that an older agent sends. */
-  public StatusReport {
-    findings =
-        findings.isEmpty()
-            ? Stream.concat(
-                    Stream.concat(contradictions.stream(), problems.stream())
-                        .map(HealthCheck.OTHER_PROBLEM::saying),
-                    notices.stream().map(HealthCheck.OTHER_WARNING::saying))
-                .toList()
-            : List.copyOf(findings);
-  }
-
   /** A member of the replica pool. */
   public record Pooled(String instance, int weight, String target) {}
 

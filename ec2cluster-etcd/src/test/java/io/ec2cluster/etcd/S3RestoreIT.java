@@ -1,10 +1,10 @@
 package io.ec2cluster.etcd;
 
+import io.ec2cluster.aws.S3SnapshotStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.etcd.snapshot.S3Place;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;
@@ -49,7 +49,7 @@ class S3RestoreIT {
             new NodeFixture(
                 directory, "cloud: aws\ndns: {zone-id: Z1}", group, moto.environment(REGION))) {
       cloud.dynamoDb().create(Duration.ofMinutes(1), Time.system());
-      S3Client s3 = S3Place.client(cloud);
+      S3Client s3 = S3SnapshotStore.client(cloud);
       s3.createBucket(
           r -> r.bucket(bucket).createBucketConfiguration(c -> c.locationConstraint(REGION)));
       fixture.run("i-1", A);

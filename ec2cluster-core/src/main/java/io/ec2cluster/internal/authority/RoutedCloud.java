@@ -37,7 +37,6 @@ public final class RoutedCloud implements Cloud {
   private final Map<List<Object>, RoleStorage> storages;
   private final Optional<OperationContext> context;
   private volatile Optional<RoleStorage> used = Optional.empty();
-  private volatile Optional<DnsName> withheld = Optional.empty();
 
   /** Routes nothing by itself: see {@link #forOperation}. */
   public RoutedCloud(Cloud backEnd) {
@@ -59,16 +58,6 @@ public final class RoutedCloud implements Cloud {
   /** The back end itself, whose zone is only a mirror in format 2. */
   public static Cloud backEndOf(Cloud cloud) {
     return cloud instanceof RoutedCloud routed ? routed.backEnd : cloud;
-  }
-
-  /**
-   * Makes {@link #hostFor} withhold the primary name for the rest of an operation. Engines of
-   * earlier releases have no other way to learn that it is too early for that name.
-   */
-  public static void withholdPrimaryName(OperationContext operation) {
-    if (operation.cloud() instanceof RoutedCloud routed) {
-      routed.withheld = Optional.of(operation.names().primary());
-    }
   }
 
   /**
@@ -127,9 +116,6 @@ public final class RoutedCloud implements Cloud {
 
   @Override
   public Optional<String> hostFor(DnsName name, Optional<Instant> publishedAt) {
-    if (withheld.equals(Optional.of(name))) {
-      return Optional.empty();
-    }
     Optional<RoleStorage> storage = own();
     return storage.isPresent()
         ? storage.get().hostFor(name, publishedAt)

@@ -153,7 +153,7 @@ public final class AgentClient {
     return ask("POST", "/wake/" + engine, call, TIMEOUT_MILLIS);
   }
 
-  /** What the agent knows of its cluster; empty if it does not answer, or is too old to. */
+  /** What the agent knows of its cluster; empty if it does not answer. */
   public Optional<Topology> topology() {
     return read(Topology.PATH, Topology.class);
   }
@@ -212,7 +212,7 @@ public final class AgentClient {
   private CallResult reply(int status, String body) {
     JsonTree answer = JsonTree.parse(body);
     if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-      return absent("runs without 'failover: automatic', or is too old for it");
+      return absent("runs without 'failover: automatic'");
     }
     if (!isMeant(answer)) {
       return absent("is not there: another agent or program answers");

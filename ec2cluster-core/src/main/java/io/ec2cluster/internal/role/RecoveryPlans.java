@@ -297,7 +297,6 @@ public final class RecoveryPlans {
 
   private static List<Step> followUnpublished(
       OperationContext context, EngineNode node, RoleRecord claim) {
-    RoutedCloud.withholdPrimaryName(context);
     Owner owner = claim.owner();
     PrimaryLocation successor =
         new PrimaryLocation(

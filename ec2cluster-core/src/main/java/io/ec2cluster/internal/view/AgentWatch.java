@@ -35,7 +35,7 @@ public record AgentWatch(String cluster, Optional<String> engine, Duration hold)
           throw new IOException(answer.instance() + " of " + answer.cluster() + " answers there");
         }
         answers.accept(answer);
-        // An earlier release holds no request, nor does an agent that has too many.
+        // An agent that has too many requests holds no further one.
         Duration early = PrimaryTracker.RETRY_PAUSE.minusNanos(time.nanos() - asked);
         if (response.tag().equals(tag) && !early.isNegative()) {
           time.sleep(early);

@@ -25,27 +25,11 @@ final class IntentText {
   /** Cannot be a load balancer's id, because those begin with their kind and a slash. */
   private static final String STANDBY = "standby=";
 
-  /**
-   * The end of the detail of a HAProxy server whose agent is asked. Earlier versions cannot read
-   * it, so such a load balancer is written twice: earlier versions take the last entry, this one
-   * the first.
-   */
-  private static final String AGENT = ", agent$";
-
   private IntentText() {}
 
   static String of(Intent intent) {
     List<String> parts = new ArrayList<>(List.of(FORMAT));
-    intent
-        .memberships()
-        .forEach(
-            (balancer, memberships) -> {
-              parts.add(of(balancer, memberships));
-              List<Membership> plain = memberships.stream().map(IntentText::withoutAgent).toList();
-              if (!plain.equals(memberships)) {
-                parts.add(of(balancer, plain));
-              }
-            });
+    intent.memberships().forEach((balancer, memberships) -> parts.add(of(balancer, memberships)));
     intent.standby().ifPresent(group -> parts.add(STANDBY + encode(group)));
     return Joiner.on(' ').join(parts);
   }
@@ -54,13 +38,6 @@ final class IntentText {
     return encode(balancer.toString())
         + "="
         + Joiner.on(',').join(memberships.stream().map(IntentText::of).toList());
-  }
-
-  private static Membership withoutAgent(Membership membership) {
-    return new Membership(
-        membership.target(),
-        membership.port(),
-        membership.detail().map(detail -> detail.replaceFirst(AGENT, "")));
   }
 
   private static String of(Membership membership) {
@@ -99,6 +76,7 @@ final class IntentText {
             Splitter.on(',').splitToList(part.substring(equals + 1)).stream()
                 .map(IntentText::membership)
                 .toList();
+        // A stored record can have a second entry with fewer details.
         if (intent.of(balancer).isEmpty()) {
           intent = intent.with(balancer, memberships);
         }

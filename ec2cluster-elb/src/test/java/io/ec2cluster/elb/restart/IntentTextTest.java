@@ -34,18 +34,15 @@ class IntentTextTest {
     assertThat(IntentText.parse("k", text)).isEqualTo(intent);
   }
 
-  /** Earlier versions know no agent, and take the last that is said of a load balancer. */
   @Test
-  void earlierVersionsReadAServerWithoutItsAgent() {
+  void ofTwoStoredEntriesForALoadBalancerTheFirstCounts() {
     BalancerId web = BalancerId.parse("haproxy/web@/s");
     Intent intent = Intent.NOTHING.with(web, List.of(server("ready, weight 10, agent")));
-    Intent earlier = Intent.NOTHING.with(web, List.of(server("ready, weight 10")));
+    Intent plain = Intent.NOTHING.with(web, List.of(server("ready, weight 10")));
 
-    String text = IntentText.of(intent);
+    String text = IntentText.of(intent) + IntentText.of(plain).substring("1".length());
 
-    assertThat(text).endsWith(IntentText.of(earlier).substring("1".length()));
     assertThat(IntentText.parse("k", text)).isEqualTo(intent);
-    assertThat(IntentText.parse("k", IntentText.of(earlier))).isEqualTo(earlier);
   }
 
   private static Membership server(String detail) {

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.snapshot;
 
+import io.ec2cluster.aws.S3SnapshotStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,20 +82,20 @@ class S3PlaceIT {
     return cloud;
   }
 
-  private S3Place place(AwsCloud cloud, String prefix) {
-    S3Client client = S3Place.client(cloud);
-    return new S3Place(() -> client, cloud.retry(), bucket, prefix);
+  private SnapshotPlace place(AwsCloud cloud, String prefix) {
+    S3Client client = S3SnapshotStore.client(cloud);
+    return SnapshotPlace.inBucket(new S3SnapshotStore(() -> client, cloud.retry(), bucket, prefix));
   }
 
   @Test
   void objectsAreKeptWithWhatIsKnownOfThemListedFetchedAndRemoved() throws IOException {
     AwsCloud cloud = cloud(moto.environment("eu-west-1"));
-    S3Place.client(cloud)
+    S3SnapshotStore.client(cloud)
         .createBucket(
             r ->
                 r.bucket(bucket).createBucketConfiguration(c -> c.locationConstraint("eu-west-1")));
-    S3Place place = place(cloud, "etcd/prod/");
-    S3Place deeper = place(cloud, "etcd/prod/deeper/");
+    SnapshotPlace place = place(cloud, "etcd/prod/");
+    SnapshotPlace deeper = place(cloud, "etcd/prod/deeper/");
 
     place.keep("one", file, facts);
     deeper.keep("two", file, facts);
@@ -117,7 +118,7 @@ class S3PlaceIT {
 
   @Test
   void fileTooLargeForOneUploadIsRefusedBeforeItIsSent() {
-    S3Place place = place(cloud(moto.environment("eu-west-1")), "");
+    SnapshotPlace place = place(cloud(moto.environment("eu-west-1")), "");
     SnapshotFacts large =
         new SnapshotFacts(facts.sha256(), (5L << 30) + 1, 1, 1, "cafe", "3.4.23", facts.time());
 
@@ -127,7 +128,7 @@ class S3PlaceIT {
   }
 
   /** Answers by a script: a status, or nothing. */
-  private S3Place scripted(Deque<Integer> statuses, List<String> calls) throws IOException {
+  private SnapshotPlace scripted(Deque<Integer> statuses, List<String> calls) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -188,7 +189,7 @@ class S3PlaceIT {
   @Test
   void aPutThatConflictsWithAnotherIsRepeated() throws IOException {
     List<String> calls = new ArrayList<>();
-    S3Place place = scripted(new ArrayDeque<>(List.of(409, 200)), calls);
+    SnapshotPlace place = scripted(new ArrayDeque<>(List.of(409, 200)), calls);
 
     place.keep("one", file, facts);
 
@@ -198,7 +199,7 @@ class S3PlaceIT {
   @Test
   void aPutWhoseAnswerWasLostIsKnownByItsHash() throws IOException {
     List<String> calls = new ArrayList<>();
-    S3Place place = scripted(new ArrayDeque<>(List.of(0, 412, 200)), calls);
+    SnapshotPlace place = scripted(new ArrayDeque<>(List.of(0, 412, 200)), calls);
 
     place.keep("one", file, facts);
 
@@ -211,7 +212,7 @@ class S3PlaceIT {
     scripted(new ArrayDeque<>(List.of(503, 503, 200)), calls).keep("one", file, facts);
     assertThat(calls).containsExactly("PUT", "PUT", "PUT");
 
-    S3Place denied = scripted(new ArrayDeque<>(List.of(403)), new ArrayList<>());
+    SnapshotPlace denied = scripted(new ArrayDeque<>(List.of(403)), new ArrayList<>());
     assertThatThrownBy(() -> denied.keep("one", file, facts))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("s3:PutObject");

@@ -138,7 +138,7 @@ class SnapshotFileTest {
   @Test
   void aDirectoryKeepsWholeFilesAndOverwritesNothing(@TempDir Path directory) throws IOException {
     Files.write(file, snapshot());
-    DirectoryPlace place = new DirectoryPlace(directory.resolve("new"));
+    SnapshotPlace place = SnapshotPlace.inDirectory(directory.resolve("new"));
     SnapshotFacts facts = new SnapshotFacts("ab", 1, 2, 3, "cd", "3.4.23", Instant.EPOCH);
 
     place.keep("one", file, facts);

@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.snapshot;
 
+import io.ec2cluster.aws.S3SnapshotStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +45,7 @@ class SnapshotPolicyIT {
   SnapshotPolicyIT(MotoServer moto, @TempDir Path directory) throws IOException {
     this.directory = directory;
     try (AwsCloud admin = cloud(moto.environment(REGION))) {
-      S3Place.client(admin)
+      S3SnapshotStore.client(admin)
           .createBucket(
               r -> r.bucket(bucket).createBucketConfiguration(c -> c.locationConstraint(REGION)));
     }
@@ -74,8 +75,8 @@ class SnapshotPolicyIT {
 
   /** One snapshot from its upload to its removal. */
   private void work(String prefix) throws IOException {
-    S3Client client = S3Place.client(cloud);
-    S3Place place = new S3Place(() -> client, cloud.retry(), bucket, prefix);
+    S3Client client = S3SnapshotStore.client(cloud);
+    SnapshotPlace place = SnapshotPlace.inBucket(new S3SnapshotStore(() -> client, cloud.retry(), bucket, prefix));
     Path file = Files.writeString(directory.resolve("snapshot"), CONTENT);
     place.keep(
         "one",

@@ -38,8 +38,7 @@ import java.util.function.Function;
  * @param settings a short hash of each value, since a value may hold a secret
  * @param pending what waits for a restart
  * @param primaryFirst whether this primary has to restart in place
- * @param slots the replication slots that a handover would leave behind; empty from the agent of an
- *     earlier release
+ * @param slots the replication slots that a handover would leave behind
  * @param unapplied the other settings in which the server differs from its configuration
  * @param overridden the settings of its configuration that something else sets too
  * @param shared empty without {@code cluster-config}
@@ -51,7 +50,7 @@ public record MemberFacts(
     Map<String, String> settings,
     List<String> pending,
     boolean primaryFirst,
-    Optional<List<String>> slots,
+    List<String> slots,
     List<String> unapplied,
     List<String> overridden,
     Optional<Shared> shared,
@@ -141,7 +140,7 @@ public record MemberFacts(
         state.primaryFirst()
             || !slots.isEmpty()
             || losses.stream().anyMatch(Maintenance.Loss::survivesRestart),
-        Optional.of(slots),
+        slots,
         node.maintenance().stream()
             .flatMap(engine -> Interruptible.ask(engine::unapplied).stream())
             .filter(name -> !pending.contains(name))
@@ -211,7 +210,7 @@ public record MemberFacts(
         QueryString.parse(fields.getOrDefault("settings", "")),
         QueryString.words(fields, "pending"),
         Boolean.parseBoolean(fields.get("primary-first")),
-        Optional.ofNullable(fields.get("slots")).map(any -> QueryString.words(fields, "slots")),
+        QueryString.words(fields, "slots"),
         QueryString.words(fields, "unapplied"),
         QueryString.words(fields, "overridden"),
         Optional.ofNullable(fields.get("config"))
@@ -242,7 +241,7 @@ public record MemberFacts(
     if (!certificate.trusted().isEmpty()) {
       fields.put("tls-trusted", String.join(" ", certificate.trusted()));
     }
-    slots.ifPresent(names -> fields.put("slots", String.join(" ", names)));
+    fields.put("slots", String.join(" ", slots));
     program.ifPresent(own -> fields.put("program", own));
     if (!losses.isEmpty()) {
       fields.put("losses", String.join("\n", losses));

@@ -54,7 +54,7 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
   /** Whether there are slots, or neither the server nor its agent's report rules that out. */
   boolean mayExist(Optional<MemberFacts> report) {
     return ask(Optional.empty())
-        .or(() -> report.flatMap(MemberFacts::slots))
+        .or(() -> report.map(MemberFacts::slots))
         .map(names -> !names.isEmpty())
         .orElseGet(this::engineHasSlots);
   }
@@ -91,16 +91,7 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
 
   private Optional<String> notice(Optional<MemberFacts> report, Optional<String> to) {
     String id = primary.instanceId();
-    Optional<List<String>> names = ask(to);
-    if (names.isEmpty()) {
-      names = report.flatMap(MemberFacts::slots);
-      if (report.isPresent() && names.isEmpty() && engineHasSlots()) {
-        return Optional.of(
-            "a handover may leave replication slots behind on %s: its agent is too old to report them, and this machine cannot ask the server"
-                .formatted(id));
-      }
-    }
-    return names
+    return ask(to).or(() -> report.map(MemberFacts::slots))
         .filter(found -> !found.isEmpty())
         .map(found -> String.join(", ", found))
         .map(found -> "a handover leaves these replication slots behind on " + id + ": " + found);

@@ -124,7 +124,7 @@ final class MemberFindings {
     return List.of(
         HealthCheck.NOT_CHECKED.saying(
             agent
-                + " is too old or too slow to report its node's checks: run 'ec2cluster status' there"));
+                + " is too slow to report its node's checks: run 'ec2cluster status' there"));
   }
 
   private List<HealthFinding> disks(MemberStatus member, List<Volume> volumes) {

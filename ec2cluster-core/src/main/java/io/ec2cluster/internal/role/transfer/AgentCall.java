@@ -99,7 +99,7 @@ final class AgentCall implements CandidateCall {
     boolean failed = reply.verdict() == Status.NO || now - answered > LONGEST_ABSENCE.toNanos();
     failure = failed ? reply.whyNot() : Optional.empty();
     ended = failed || reply.verdict() == Status.YES;
-    checksItself |= reply.verdict() == Status.YES && reply.reason().endsWith(RoleOffer.ACCEPTED);
+    checksItself |= reply.verdict() == Status.YES;
   }
 
   @Override

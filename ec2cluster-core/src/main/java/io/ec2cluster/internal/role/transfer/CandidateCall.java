@@ -7,7 +7,7 @@ interface CandidateCall {
   /** What happens on the candidate, in a sentence. */
   String described();
 
-  /** Whether the candidate has said that it takes the role only with the final position. */
+  /** Whether the candidate's agent has accepted: it takes the role only with the final position. */
   default boolean checksItself() {
     return false;
   }

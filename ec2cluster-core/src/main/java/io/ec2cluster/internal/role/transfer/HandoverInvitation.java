@@ -144,7 +144,7 @@ final class HandoverInvitation {
         accepted = Optional.of(now);
       } else if (limit.isOver()) {
         throw new DeadlineException(
-            "no replica was ready to take over within %s: nothing was stopped, and this node goes on as the primary. Run %s on %s, and repeat this command while that one waits. An older ec2cluster there cannot answer"
+            "no replica was ready to take over within %s: nothing was stopped, and this node goes on as the primary. Run %s on %s, and repeat this command while that one waits"
                 .formatted(TimeLimit.rounded(options.deadline()), candidates.waiting(), whom()));
       } else {
         step.progress(limit.words("waiting for " + whom() + " to get ready to take over"));

@@ -16,12 +16,6 @@ import java.util.function.Consumer;
 /** A handover as its candidate sees it in the role record: the invitation, and then the offer. */
 public final class RoleOffer {
   /**
-   * An agent's answer to an invitation. An agent that answers otherwise is of an older release, and
-   * would take the role even if its own position is unknown.
-   */
-  public static final String ACCEPTED = "has accepted, and will check the final position";
-
-  /**
    * The pause between readings of the record. It is short, because the cluster has no primary
    * between the offer and its acceptance. Route 53 allows ten requests/s, and the two nodes take
    * turns in waiting for each other.

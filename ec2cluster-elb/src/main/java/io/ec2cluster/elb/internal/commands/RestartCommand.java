@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * what was taken out is put back.
  */
 public final class RestartCommand {
-  // A roll recognises these beginnings of messages, also those of earlier versions.
+  // A roll recognises these beginnings of messages.
   static final String NOT_BACK = "it is registered again, and not in service in ";
   static final String HELD = "nothing was done: the flag file ";
 

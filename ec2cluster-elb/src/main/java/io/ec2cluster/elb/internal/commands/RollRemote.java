@@ -91,7 +91,7 @@ final class RollRemote {
       context
           .progress()
           .note(
-              "Warning: only the load balancers watch %s, which has an earlier ec2cluster or no elb.health"
+              "Warning: only the load balancers watch %s, which has no elb.health"
                   .formatted(instance));
     } else {
       node.require(result, HEALTH);
@@ -111,11 +111,6 @@ final class RollRemote {
     CommandResult result = node.run(command, timeout);
     if (serviceFailed(result)) {
       broken.add(instance);
-    }
-    if (result.exitCode() == Outcome.BAD_USAGE.exitCode() && says(result, "'--roll'")) {
-      throw new UsageException(
-          "elb.rollback: found an earlier ec2cluster on %s, expected one that can roll back. Nothing was restarted there: upgrade it, or roll without elb.rollback"
-              .formatted(instance));
     }
     node.require(result, command);
     return result;

@@ -1,10 +1,9 @@
 package io.ec2cluster.etcd.internal.settings;
 
+import io.ec2cluster.aws.S3SnapshotStore;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.etcd.snapshot.DirectoryPlace;
-import io.ec2cluster.etcd.snapshot.S3Place;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
@@ -59,22 +58,8 @@ public final class SnapshotFactory {
 
   /** The place that an address names. */
   public SnapshotPlace place(SnapshotAddress address) {
-    if (address.bucket().isEmpty()) {
-      return new DirectoryPlace(Path.of(address.folder()));
-    }
-    AwsCloud aws =
-        context
-            .cloud()
-            .as(AwsCloud.class)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "%s: found with cloud: %s; expected cloud: aws, or a file"
-                            .formatted(address, context.cloud().id())));
-    return new S3Place(
-        Suppliers.memoize(() -> S3Place.client(aws)),
-        aws.retry(),
-        address.bucket().get(),
-        address.folder());
+    return address.bucket().isEmpty()
+        ? SnapshotPlace.inDirectory(Path.of(address.folder()))
+        : SnapshotPlace.inBucket(S3SnapshotStore.of(context.cloud(), address.bucket().get(), address.folder()));
   }
 }
