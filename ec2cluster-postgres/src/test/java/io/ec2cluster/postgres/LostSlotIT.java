@@ -74,6 +74,18 @@ class LostSlotIT {
   }
 
   @Test
+  void initOfSuchAReplicaSaysThatItNeedsAFreshCopy() {
+    cluster.stop(replica, "immediate");
+    writeMuch();
+    cluster.awaitSql(primary, "SELECT wal_status FROM pg_replication_slots;", "lost");
+
+    Report report = cluster.init(replica);
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.REFUSED);
+    assertThat(report.message()).contains("does not have the WAL any more", "rejoin --reclone");
+  }
+
+  @Test
   void promotionMakesLostSlotsAnew() {
     cluster.sql(replica, "SELECT pg_create_physical_replication_slot('i_13', true);");
     writeMuch();

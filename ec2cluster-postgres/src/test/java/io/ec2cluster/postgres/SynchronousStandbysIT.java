@@ -48,6 +48,19 @@ class SynchronousStandbysIT {
     assertThat(synchronise().message()).contains("already so");
   }
 
+  /** Without new WAL no replica reports, and waiting commits are not judged by the new list. */
+  @Test
+  void aNewListIsFollowedByACommit() {
+    cluster.configure(Synchronous.of(1, false));
+    assertThat(cluster.init(primary).outcome()).isEqualTo(Outcome.DONE);
+    String next = "SELECT txid_snapshot_xmax(txid_current_snapshot())";
+    String before = cluster.sql(primary, next + ";");
+
+    synchronise();
+
+    assertThat(cluster.sql(primary, next + " > " + before + ";")).isEqualTo("t");
+  }
+
   private void reloaded(String expected) {
     cluster.sql(primary, "SELECT pg_reload_conf();");
     cluster.awaitSql(primary, "SHOW synchronous_standby_names;", expected);
