@@ -1,6 +1,5 @@
 package io.ec2cluster;
 
-import io.ec2cluster.internal.role.stack.StackQueries;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -40,6 +39,7 @@ import io.ec2cluster.internal.role.MemberGuard;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.config.ConfigOperations;
 import io.ec2cluster.internal.role.config.ConfigQueries;
+import io.ec2cluster.internal.role.stack.StackQueries;
 import io.ec2cluster.internal.role.status.MovePlan;
 import io.ec2cluster.internal.role.status.ReclaimPlan;
 import io.ec2cluster.internal.shared.Caller;

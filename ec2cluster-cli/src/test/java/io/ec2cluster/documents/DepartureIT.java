@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The program {@code deploy/systemd/ec2cluster-departure}, over a stand-in of the metadata. */
 @Tag("ci")
@@ -156,7 +155,14 @@ class DepartureIT {
 
     assertThat(log)
         .content()
-        .containsSubsequence("heartbeat", "leave --allow-empty", "heartbeat", "--begun", "leave --allow-empty", "CONTINUE", "CONTINUE")
+        .containsSubsequence(
+            "heartbeat",
+            "leave --allow-empty",
+            "heartbeat",
+            "--begun",
+            "leave --allow-empty",
+            "CONTINUE",
+            "CONTINUE")
         .containsOnlyOnce("node copy-of")
         .doesNotContain("create-tags");
   }

@@ -56,7 +56,13 @@ class ArrivalIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 40, empty", "0, 100, failed", "11, 40, failed", "13, 40, failed", "5, 40, failed"})
+  @CsvSource({
+    "0, 40, empty",
+    "0, 100, failed",
+    "11, 40, failed",
+    "13, 40, failed",
+    "5, 40, failed"
+  })
   void volumeIsGivenUpOnlyIfItIsEmptyAndAnotherNodeIsThePrimary(
       int found, int megabytes, String word, @TempDir Path folder) throws Exception {
     StandInPrograms machine = new StandInPrograms(folder, Map.of());

@@ -1,14 +1,11 @@
 package io.ec2cluster.shipped;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.collect.ImmutableMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class HealthReportIT {
   private static final String PROGRAM =
       Path.of("deploy/systemd/ec2cluster-health").toAbsolutePath().toString();
-  private static final String PROBLEM = "problem-slot-lost\tproblem slot-lost\t\"a\" $(b)\\nc\\\\n\n";
+  private static final String PROBLEM =
+      "problem-slot-lost\tproblem slot-lost\t\"a\" $(b)\\nc\\\\n\n";
   private static final String TAKEOVER = "takeover-4\ti-1 has taken over\ttext\n";
 
   private final Path answer;
@@ -72,6 +70,9 @@ class HealthReportIT {
       machine.succeed(PROGRAM);
     }
 
-    assertThat(messages).content().containsSubsequence("slot-lost", "slot-lost").containsOnlyOnce("taken over");
+    assertThat(messages)
+        .content()
+        .containsSubsequence("slot-lost", "slot-lost")
+        .containsOnlyOnce("taken over");
   }
 }

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +43,12 @@ class SetUpIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1 2, joins", "10, 2 2, have other settings", "3, 2 2, joins", "3, 1 2, are not known"})
+  @CsvSource({
+    "0, 1 2, joins",
+    "10, 2 2, have other settings",
+    "3, 2 2, joins",
+    "3, 1 2, are not known"
+  })
   void aNodeWithOtherSettingsThanItsClusterIsRefused(
       int compared, String launched, String verdict, @TempDir Path folder) throws Exception {
     StandInPrograms machine = machine(folder, "require_same_settings; trap - EXIT; echo joins");

@@ -1,7 +1,7 @@
 package io.ec2cluster.doctor;
 
-import java.util.Optional;
 import io.ec2cluster.internal.shared.KebabCase;
+import java.util.Optional;
 
 /** The health checks of a cluster with a primary. Their ids are stable, and more may be added. */
 public enum HealthCheck {

@@ -1,8 +1,8 @@
 package io.ec2cluster.doctor;
 
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A health check that has failed.
@@ -14,7 +14,11 @@ import java.util.List;
  * @param instance the replica that a check of replicas has failed for
  */
 public record HealthFinding(
-    String check, HealthCheck.Severity severity, String message, String remedy, Optional<String> instance) {
+    String check,
+    HealthCheck.Severity severity,
+    String message,
+    String remedy,
+    Optional<String> instance) {
 
   /** Names the results of an inspection by their verdicts, and leaves out those that are fine. */
   public static List<HealthFinding> of(

@@ -1,11 +1,9 @@
 package io.ec2cluster.role;
 
-import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The answer of the query {@code status}: the value of its {@link io.ec2cluster.spi.Query.Answer}.

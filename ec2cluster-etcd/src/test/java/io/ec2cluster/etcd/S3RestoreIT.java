@@ -1,10 +1,10 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.aws.S3SnapshotStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.aws.S3SnapshotStore;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;

@@ -2,8 +2,8 @@ package io.ec2cluster.e2e.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
+import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("ci")
 @Timeout(300)
 class StackQueriesIT {
-  private static final String SETTINGS = "failover: automatic\npostgres:\n  settings: {work_mem: 5MB}\n";
+  private static final String SETTINGS =
+      "failover: automatic\npostgres:\n  settings: {work_mem: 5MB}\n";
 
   @Test
   void nodesArriveAndLeave() throws IOException {

@@ -123,7 +123,8 @@ record ClusterStores(
     if (loss.isEmpty()) {
       throw new UsageException(found + ": set coordination.table to that");
     }
-    throw new LostTableException(true,
+    throw new LostTableException(
+        true,
         "%s (%s). If that table is lost, as after its stack was deleted, run 'ec2cluster lease move --to zone --force'"
             .formatted(found, loss.get()));
   }

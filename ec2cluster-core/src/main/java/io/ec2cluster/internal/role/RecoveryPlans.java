@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.role;
 
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.EnginePresence;

@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd.snapshot;
 
-import io.ec2cluster.aws.S3SnapshotStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.aws.S3SnapshotStore;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.IamPolicy;
@@ -76,7 +76,8 @@ class SnapshotPolicyIT {
   /** One snapshot from its upload to its removal. */
   private void work(String prefix) throws IOException {
     S3Client client = S3SnapshotStore.client(cloud);
-    SnapshotPlace place = SnapshotPlace.inBucket(new S3SnapshotStore(() -> client, cloud.retry(), bucket, prefix));
+    SnapshotPlace place =
+        SnapshotPlace.inBucket(new S3SnapshotStore(() -> client, cloud.retry(), bucket, prefix));
     Path file = Files.writeString(directory.resolve("snapshot"), CONTENT);
     place.keep(
         "one",

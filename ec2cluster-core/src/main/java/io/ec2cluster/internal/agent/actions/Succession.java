@@ -100,7 +100,11 @@ public final class Succession {
       last = Map.of(nonce, Health.no("has failed: " + report.message()));
       return Result.FAILED;
     }
-    last = Map.of(nonce, Health.yes(invited ? "has accepted, and will check the final position" : "is the primary"));
+    last =
+        Map.of(
+            nonce,
+            Health.yes(
+                invited ? "has accepted, and will check the final position" : "is the primary"));
     if (invited) {
       readPool();
     }

@@ -2,11 +2,11 @@ package io.ec2cluster.internal.agent.http;
 
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import io.ec2cluster.Time;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.failover.TakeoverHistory;
 import io.ec2cluster.internal.role.status.MemberResponse;
-import io.ec2cluster.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -136,7 +136,8 @@ final class Alarms {
     Set<String> problems = Sets.difference(lasting, Set.of(HealthCheck.FAILOVER_UNAVAILABLE.id()));
     String metrics =
         primary
-            ? "NoCandidate=%s Problems=%s".formatted(lasting.size() - problems.size(), problems.size())
+            ? "NoCandidate=%s Problems=%s"
+                .formatted(lasting.size() - problems.size(), problems.size())
             : "";
     return Stream.concat(
             problems.stream().map(id -> message("problem-" + id, "problem " + id, status)),

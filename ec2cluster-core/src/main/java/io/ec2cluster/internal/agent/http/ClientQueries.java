@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent.http;
 
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.doctor.HealthFinding;
@@ -10,6 +9,7 @@ import io.ec2cluster.internal.disk.DiskReport;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.role.status.MemberResponse;
 import io.ec2cluster.internal.role.status.NodeChecks;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.StatusReport;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ec2cluster.internal.role.config;
 
-import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.clusterconfig.ConfigVersion;

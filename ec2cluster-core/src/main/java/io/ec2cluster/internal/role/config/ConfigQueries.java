@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.config;
 
-import java.util.Set;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -19,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The queries {@code config get}, {@code config history} and {@code config compare}. */
 public final class ConfigQueries {
@@ -55,7 +55,10 @@ public final class ConfigQueries {
 
   /** Version 0; without keys if nobody knows it. */
   public static ConfigVersion initial(OperationContext context, SharedConfig config) {
-    return config.initial().or(() -> findOfCluster(context, config)).orElseGet(() -> ConfigVersion.initial(""));
+    return config
+        .initial()
+        .or(() -> findOfCluster(context, config))
+        .orElseGet(() -> ConfigVersion.initial(""));
   }
 
   /** Version 0 for a person to edit or go back to, who must not take "unknown" for "empty". */
@@ -102,7 +105,8 @@ public final class ConfigQueries {
    */
   private static Optional<ConfigVersion> findOfCluster(
       OperationContext context, SharedConfig config) {
-    return ofPrimary(context).map(ConfigVersion::initial)
+    return ofPrimary(context)
+        .map(ConfigVersion::initial)
         .or(() -> config.store().within(SharedConfig.BRIEFLY).find(0));
   }
 
@@ -156,7 +160,9 @@ public final class ConfigQueries {
     return keys.isEmpty()
         ? new Query.Answer(new Difference(keys), "this node gets the cluster's settings\n", 0)
         : new Query.Answer(
-            new Difference(keys), "these keys differ: " + String.join(", ", keys) + "\n", DIFFERENT);
+            new Difference(keys),
+            "these keys differ: " + String.join(", ", keys) + "\n",
+            DIFFERENT);
   }
 
   /** A version to go back to. If the pointer is lost, nothing says which have failed. */

@@ -91,7 +91,8 @@ record PrimarySlots(OperationContext context, RoleEngine engine, Member primary)
 
   private Optional<String> notice(Optional<MemberFacts> report, Optional<String> to) {
     String id = primary.instanceId();
-    return ask(to).or(() -> report.map(MemberFacts::slots))
+    return ask(to)
+        .or(() -> report.map(MemberFacts::slots))
         .filter(found -> !found.isEmpty())
         .map(found -> String.join(", ", found))
         .map(found -> "a handover leaves these replication slots behind on " + id + ": " + found);

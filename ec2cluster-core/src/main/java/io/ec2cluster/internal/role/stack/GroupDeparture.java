@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whether a node whose Auto Scaling group ends its instance may go, and what its volume is worth. */
+/**
+ * Whether a node whose Auto Scaling group ends its instance may go, and what its volume is worth.
+ */
 public final class GroupDeparture {
   private static final int AS_REPLICA = 0;
   private static final int NO = 10;
@@ -35,7 +37,8 @@ public final class GroupDeparture {
 
   /** The options of {@code node may-leave}. */
   public record Options(
-      @Setting("how many instances the group is to have; 0 holds nobody") Optional<Integer> capacity,
+      @Setting("how many instances the group is to have; 0 holds nobody")
+          Optional<Integer> capacity,
       @Setting("another instance that the group ends") List<String> leaving,
       @Setting(value = "this replica has begun to leave, and goes on", defaultValue = "false")
           boolean begun) {}

@@ -2,8 +2,8 @@ package io.ec2cluster.internal.role.stack;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.role.StatusReport.MemberStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -123,8 +123,7 @@ final class MemberFindings {
     }
     return List.of(
         HealthCheck.NOT_CHECKED.saying(
-            agent
-                + " is too slow to report its node's checks: run 'ec2cluster status' there"));
+            agent + " is too slow to report its node's checks: run 'ec2cluster status' there"));
   }
 
   private List<HealthFinding> disks(MemberStatus member, List<Volume> volumes) {

@@ -193,16 +193,20 @@ final class StatusFindings {
                     .formatted(member.instance())));
       } else if (!follows(member)) {
         found.add(
-            HealthCheck.REPLICA_DETACHED.saying(
-                "%s runs as a replica and does not follow the published primary %s: run 'ec2cluster %s' there"
-                    .formatted(
-                        member.instance(),
-                        view.record().orElseThrow().owner().instanceId(),
-                        follow)).about(member.instance()));
+            HealthCheck.REPLICA_DETACHED
+                .saying(
+                    "%s runs as a replica and does not follow the published primary %s: run 'ec2cluster %s' there"
+                        .formatted(
+                            member.instance(),
+                            view.record().orElseThrow().owner().instanceId(),
+                            follow))
+                .about(member.instance()));
       }
       HealthCheck hindered =
           runsAsReplica(member) ? HealthCheck.REPLICA_UNFIT : HealthCheck.WRITES_REFUSED;
-      hindrance(member).map(why -> hindered.saying(why).about(member.instance())).ifPresent(found::add);
+      hindrance(member)
+          .map(why -> hindered.saying(why).about(member.instance()))
+          .ifPresent(found::add);
     }
     return found;
   }

@@ -93,22 +93,56 @@ class AlarmsTest {
 
   private void status(String text, HealthCheck... failed) {
     LeaseReport record =
-        new LeaseReport("", false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), "", List.of(), Optional.empty());
+        new LeaseReport(
+            "",
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            "",
+            List.of(),
+            Optional.empty());
     StatusReport report =
-        new StatusReport("maindb", "i-1", record, List.of(),
+        new StatusReport(
+            "maindb",
+            "i-1",
+            record,
+            List.of(),
             new StatusReport.Node("yes", Optional.empty(), "", Optional.empty(), ""),
-            List.of(), List.of(), List.of(), "", Optional.empty(), List.of(), Optional.empty(),
+            List.of(),
+            List.of(),
+            List.of(),
+            "",
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
             Stream.of(failed).map(check -> check.saying("")).toList());
     answer(MemberResponse.STATUS, text, Optional.of(report), Optional.empty());
   }
 
   private void takeovers(Entry... past) {
     FailoverReport report =
-        new FailoverReport("automatic", Optional.empty(), Optional.empty(), Optional.empty(), List.of(), List.of(past), "", List.of());
+        new FailoverReport(
+            "automatic",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(past),
+            "",
+            List.of());
     answer(MemberResponse.FAILOVER, "table", Optional.empty(), Optional.of(report));
   }
 
-  private void answer(String path, String text, Optional<StatusReport> status, Optional<FailoverReport> failover) {
+  private void answer(
+      String path, String text, Optional<StatusReport> status, Optional<FailoverReport> failover) {
     answers.put(path, new MemberResponse("maindb", "i-1", 0, text, status, failover));
   }
 

@@ -26,7 +26,10 @@ class StackQueriesTest {
   @CsvSource({"0, 3, true", "1, 3, true", "2, 3, false", "2, 2, true", "2, , false"})
   void asManyStayAsCommitsWaitForUnlessTheGroupIsSmaller(
       int synchronous, @Nullable Integer capacity, boolean enough) {
-    assertThat(among(PRIMARY, SELF, OTHER).shortfall(Set.of(), synchronous, Optional.ofNullable(capacity)).isEmpty())
+    assertThat(
+            among(PRIMARY, SELF, OTHER)
+                .shortfall(Set.of(), synchronous, Optional.ofNullable(capacity))
+                .isEmpty())
         .isEqualTo(enough);
   }
 
@@ -49,8 +52,10 @@ class StackQueriesTest {
   @ParameterizedTest
   @EnumSource(names = {"REPLICA_DETACHED", "REPLICA_UNFIT", "PLATFORM_DIFFERS"})
   void aFailedCheckCountsAgainstItsOwnReplica(HealthCheck check) {
-    assertThat(with(check.saying("i-1").about("i-3")).shortfall(Set.of(), 0, Optional.empty())).isPresent();
-    assertThat(with(check.saying("i-3").about("i-1")).shortfall(Set.of(), 0, Optional.empty())).isEmpty();
+    assertThat(with(check.saying("i-1").about("i-3")).shortfall(Set.of(), 0, Optional.empty()))
+        .isPresent();
+    assertThat(with(check.saying("i-3").about("i-1")).shortfall(Set.of(), 0, Optional.empty()))
+        .isEmpty();
   }
 
   @Test
@@ -70,9 +75,15 @@ class StackQueriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"yes, unknown, true", "denied, running, true", "no, terminated, false", "untold, unknown, false"})
+  @CsvSource({
+    "yes, unknown, true",
+    "denied, running, true",
+    "no, terminated, false",
+    "untold, unknown, false"
+  })
   void aPrimaryCountsIfItAnswersOrItsInstanceRuns(String answers, String state, boolean found) {
-    assertThat(PrimarySearch.runningOwner(List.of(primary(answers, state), OTHER)).isPresent()).isEqualTo(found);
+    assertThat(PrimarySearch.runningOwner(List.of(primary(answers, state), OTHER)).isPresent())
+        .isEqualTo(found);
   }
 
   /** The records were claimed at second 0. */
@@ -80,8 +91,10 @@ class StackQueriesTest {
   void aRestoreIsDueUntilANodeOfTheStackHasHadTheRole() {
     FirstRestore.Options begun = new FirstRestore.Options(0, true);
 
-    assertThat(FirstRestore.isDue(publishedBy("i-2", 1), "i-1", new FirstRestore.Options(1, false))).isTrue();
-    assertThat(FirstRestore.isDue(claimedBy("i-1", 2), "i-1", new FirstRestore.Options(0, false))).isFalse();
+    assertThat(FirstRestore.isDue(publishedBy("i-2", 1), "i-1", new FirstRestore.Options(1, false)))
+        .isTrue();
+    assertThat(FirstRestore.isDue(claimedBy("i-1", 2), "i-1", new FirstRestore.Options(0, false)))
+        .isFalse();
     assertThat(FirstRestore.isDue(claimedBy("i-1", 2), "i-1", begun)).isTrue();
     assertThat(FirstRestore.isDue(claimedBy("i-2", 2), "i-1", begun)).isFalse();
     assertThat(FirstRestore.isDue(publishedBy("i-1", 2), "i-1", begun)).isFalse();
@@ -103,7 +116,20 @@ class StackQueriesTest {
     return member(id, "replica", "running", answers, inPool);
   }
 
-  private static MemberStatus member(String id, String role, String state, String answers, boolean inPool) {
-    return new MemberStatus(id, Optional.empty(), Optional.of(role), Optional.of(state), answers, Optional.empty(), Optional.empty(), Optional.empty(), inPool, role.equals("primary"), "", Optional.empty());
+  private static MemberStatus member(
+      String id, String role, String state, String answers, boolean inPool) {
+    return new MemberStatus(
+        id,
+        Optional.empty(),
+        Optional.of(role),
+        Optional.of(state),
+        answers,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        inPool,
+        role.equals("primary"),
+        "",
+        Optional.empty());
   }
 }

@@ -1,7 +1,6 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Outcome;
-import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;

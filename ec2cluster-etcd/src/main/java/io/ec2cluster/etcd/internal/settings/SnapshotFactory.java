@@ -1,9 +1,7 @@
 package io.ec2cluster.etcd.internal.settings;
 
-import io.ec2cluster.aws.S3SnapshotStore;
-import com.google.common.base.Suppliers;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.aws.S3SnapshotStore;
 import io.ec2cluster.etcd.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.snapshot.SnapshotTool;
@@ -60,6 +58,7 @@ public final class SnapshotFactory {
   public SnapshotPlace place(SnapshotAddress address) {
     return address.bucket().isEmpty()
         ? SnapshotPlace.inDirectory(Path.of(address.folder()))
-        : SnapshotPlace.inBucket(S3SnapshotStore.of(context.cloud(), address.bucket().get(), address.folder()));
+        : SnapshotPlace.inBucket(
+            S3SnapshotStore.of(context.cloud(), address.bucket().get(), address.folder()));
   }
 }

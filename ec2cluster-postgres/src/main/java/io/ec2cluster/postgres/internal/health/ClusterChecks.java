@@ -71,8 +71,11 @@ public final class ClusterChecks {
                               () -> new IndexCollations(server).difference(own, libraries)))
                   .map(
                       difference ->
-                          HealthCheck.PLATFORM_DIFFERS.found(
-                              "on %s %s, so queries there may miss rows".formatted(id, difference)).about(id))
+                          HealthCheck.PLATFORM_DIFFERS
+                              .found(
+                                  "on %s %s, so queries there may miss rows"
+                                      .formatted(id, difference))
+                              .about(id))
                   .stream(),
               new ForeignSlots(server)
                   .unread(connection).stream()
