@@ -399,7 +399,7 @@ class ShownCommandsIT {
       two.type(STORAGE, "ec2cluster lease move --to zone --force --dry-run");
       assertThat(nodes.zone()).contains("v=2");
       two.type(STORAGE, "ec2cluster lease move --to zone --force");
-      two.type(STORAGE, "ec2cluster promote");
+      two.type(STORAGE, "ec2cluster promote --accept-data-loss");
       two.type(STORAGE, "ec2cluster lease move --to zone --force");
       assertThat(nodes.zone()).contains("v=1", "owner=" + second.id());
     }
