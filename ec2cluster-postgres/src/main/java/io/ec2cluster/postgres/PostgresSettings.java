@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code postgres} section of the configuration. Defaults come from the layout of the machine
- * where possible. An embedding application starts from {@link #builder()}. The constructor throws
+ * where possible. The constructor throws
  * an {@link IllegalArgumentException} that holds the offending value.
  */
 public record PostgresSettings(
