@@ -11,7 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -58,29 +57,6 @@ public final class TextFile {
           file.toString(), null, "it is larger than " + largest + " bytes");
     }
     return bytes;
-  }
-
-  /**
-   * The text of a file that is also read by other programs that do not support a byte order mark or
-   * UTF-16, such as a PEM file.
-   *
-   * @throws IOException as {@link #read} does, and if the file has a byte order mark or is UTF-16
-   */
-  public static String readPlain(Path file, int largest) throws IOException {
-    byte[] bytes = bytes(file, largest);
-    String text = decode(bytes);
-    boolean marked =
-        bytes.length > 1
-            && (bytes[0] == (byte) 0xef
-                || !encoding(Arrays.copyOf(bytes, 2)).equals(StandardCharsets.UTF_8));
-    if (marked) {
-      throw new FileSystemException(
-          file.toString(),
-          null,
-          "it begins with a byte order mark or is UTF-16, which other programs do not read: save it"
-              + " as UTF-8 without a mark");
-    }
-    return text;
   }
 
   /**

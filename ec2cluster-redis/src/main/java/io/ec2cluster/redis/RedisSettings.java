@@ -71,7 +71,7 @@ public record RedisSettings(
         Optional<Path> tlsCaFile,
     @Setting("PEM file of this node's certificate; by default what config-file says")
         Optional<Path> tlsCertFile,
-    @Setting("PEM file of its private key (PKCS #8); by default what config-file says")
+    @Setting("PEM file of its private key; by default what config-file says")
         Optional<Path> tlsKeyFile,
     @Setting(value = "how long an answer of a server is waited for", defaultValue = "4s")
         Duration connectTimeout,

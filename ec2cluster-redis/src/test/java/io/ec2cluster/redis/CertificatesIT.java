@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code doctor} finds of certificates that openssl has made. */
 @Tag("ci")
@@ -57,7 +59,7 @@ class CertificatesIT {
   @Test
   void goodOnesThatEndSoonAreAWarningAndLongBeforeThatTheyAreFine() throws Exception {
     Finding soon = inspect(own.authority(), own.certificate(), own.key(), Duration.ZERO);
-    Path lasting = longLived();
+    Path lasting = longLived("ec -pkeyopt ec_paramgen_curve:P-256");
 
     assertThat(soon.verdict()).isEqualTo(Verdict.WARNING);
     assertThat(soon.found()).contains(own.certificate() + " expires on", "in 1 days");
@@ -110,7 +112,7 @@ class CertificatesIT {
             inspect(own.authority(), own.certificate(), missing, Duration.ZERO),
             inspect(missing, own.certificate(), own.key(), Duration.ZERO))) {
       assertThat(finding.verdict()).isEqualTo(Verdict.PROBLEM);
-      assertThat(finding.found()).contains("NoSuchFile", missing.toString());
+      assertThat(finding.found()).contains("there is no file " + missing);
       assertThat(finding.fix()).contains("redis.tls-ca-file");
     }
     // A folder cannot be read by whichever user.
@@ -124,18 +126,33 @@ class CertificatesIT {
     assertThat(unnamed.fix()).contains("redis.tls-cert-file", "redis.tls-key-file");
   }
 
-  private Path longLived() throws IOException, InterruptedException {
+  @ParameterizedTest
+  @CsvSource({"rsa:2048, RSA", "ec -pkeyopt ec_paramgen_curve:P-256, EC"})
+  void aKeyInTheFormOfItsAlgorithmIsAccepted(String algorithm, String label) throws Exception {
+    Path certificate = longLived(algorithm);
+    Path key = root.resolve("traditional.key");
+    openssl("pkey -traditional -in %s -out %s".formatted(root.resolve("long.key"), key));
+
+    assertThat(key).content().startsWith("-----BEGIN " + label + " PRIVATE KEY");
+    assertThat(inspect(certificate, certificate, key, Duration.ZERO))
+        .isEqualTo(Finding.ok("certificates and key can be used"));
+  }
+
+  private Path longLived(String algorithm) throws IOException, InterruptedException {
     Path certificate = root.resolve("long.pem");
-    String command =
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj"
-            + " /CN=redis -keyout %s -out %s";
+    openssl(
+        "req -x509 -newkey %s -nodes -days 90 -subj /CN=redis -keyout %s -out %s"
+            .formatted(algorithm, root.resolve("long.key"), certificate));
+    return certificate;
+  }
+
+  private void openssl(String arguments) throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(command.formatted(root.resolve("long.key"), certificate).split(" ", -1))
+        new ProcessBuilder(("openssl " + arguments).split(" ", -1))
             .redirectErrorStream(true)
             .redirectOutput(root.resolve("openssl.log").toFile())
             .start();
     assertThat(process.waitFor()).isZero();
-    return certificate;
   }
 
   private RedisSettingsBuilder settings() {

@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.tls;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.shared.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.ec2cluster.etcd.tls;
 
 import io.ec2cluster.internal.shared.tls.KeyStores;
+import io.ec2cluster.internal.shared.tls.PemFile;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;

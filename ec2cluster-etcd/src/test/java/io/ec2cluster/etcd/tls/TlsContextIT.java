@@ -11,6 +11,7 @@ import io.ec2cluster.etcd.api.EtcdApi;
 import io.ec2cluster.etcd.api.EtcdGateway;
 import io.ec2cluster.etcd.api.GatewayLink;
 import io.ec2cluster.etcd.api.GatewayLogin;
+import io.ec2cluster.internal.shared.tls.PemFile;
 import io.ec2cluster.testing.FakeTime;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** A text with certificates and private keys, in any order (RFC 7468). Immutable. */
 public final class Pem {
   private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z ]{1,40})-----([^-]*+)-----END \\1-----");
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*+)-----END \\1-----");
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final String KEY = "PRIVATE KEY";
   private static final int LINE_LENGTH = 64;
@@ -46,9 +46,12 @@ public final class Pem {
     }
   }
 
-  /** The first private key in the form PKCS #8; empty if there is none that can be read. */
+  /** A private key in the form PKCS #8, PKCS #1 or SEC 1; empty if none can be read. */
   public Optional<PrivateKey> key() {
-    return blocks(KEY).stream().findFirst().flatMap(Pem::ofPkcs8);
+    return first(KEY)
+        .flatMap(Pem::ofPkcs8)
+        .or(() -> first("RSA " + KEY).flatMap(DerKey::ofPkcs1))
+        .or(() -> first("EC " + KEY).flatMap(DerKey::ofEc));
   }
 
   /** The block holds its algorithm, but the library must be told, so each one is tried. */
@@ -62,7 +65,7 @@ public final class Pem {
   }
 
   /** Decodes a key; empty if the JDK does not know such a key. */
-  public static Optional<PrivateKey> ofPkcs8(byte[] der) {
+  static Optional<PrivateKey> ofPkcs8(byte[] der) {
     return Stream.of("EC", "RSA", "EdDSA").flatMap(name -> key(name, der).stream()).findFirst();
   }
 
@@ -74,6 +77,15 @@ public final class Pem {
                 certificates().stream().map(certificate -> new CertificatePair(certificate, key)))
         .filter(CertificatePair::isOne)
         .findFirst();
+  }
+
+  /** What the blocks claim to hold, in order. */
+  List<String> labels() {
+    return BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
+  }
+
+  private Optional<byte[]> first(String label) {
+    return blocks(label).stream().findFirst();
   }
 
   private List<byte[]> blocks(String label) {

@@ -1,31 +1,21 @@
 package io.ec2cluster.redis.internal.connection;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.config.TextFile;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.tls.CertificateFolder;
 import io.ec2cluster.internal.shared.tls.ClusterAuthority;
 import io.ec2cluster.internal.shared.tls.KeyStores;
 import io.ec2cluster.internal.shared.tls.Pem;
+import io.ec2cluster.internal.shared.tls.PemFile;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,7 +37,7 @@ public final class Tls {
           + " trust the other's certificate: redis.tls-ca-file must hold the authority that signed"
           + " those of all nodes";
 
-  private static final int LARGEST = 1 << 20;
+  private static final String SETTING = "redis.tls";
 
   private final RedisSettings settings;
   private final RedisConf conf;
@@ -107,17 +97,17 @@ public final class Tls {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys(), trust(), null);
       return context;
-    } catch (IOException | GeneralSecurityException unusable) {
+    } catch (GeneralSecurityException unusable) {
       throw unusable(unusable);
     }
   }
 
-  private TrustManager[] trust() throws IOException, GeneralSecurityException {
+  private TrustManager[] trust() throws GeneralSecurityException {
     if (issued.isPresent()) {
       return KeyStores.trusting(issued.get().trusted());
     }
     if (authorities().isPresent()) {
-      return KeyStores.trusting(certificates(authorities().get()));
+      return KeyStores.trusting(read(authorities().get()));
     }
     TrustManagerFactory ofMachine =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -150,11 +140,7 @@ public final class Tls {
    * @throws UsageException if they cannot be read
    */
   public List<X509Certificate> read(Path file) {
-    try {
-      return certificates(file).stream().map(X509Certificate.class::cast).toList();
-    } catch (IOException | GeneralSecurityException unusable) {
-      throw unusable(unusable);
-    }
+    return new PemFile(SETTING, file).certificates();
   }
 
   /**
@@ -163,11 +149,7 @@ public final class Tls {
    * @throws UsageException if it cannot be read
    */
   PrivateKey readKey(Path file) {
-    try {
-      return privateKey(file);
-    } catch (IOException | GeneralSecurityException unusable) {
-      throw unusable(unusable);
-    }
+    return new PemFile(SETTING, file).key();
   }
 
   /**
@@ -186,7 +168,7 @@ public final class Tls {
       return Optional.empty();
     } catch (CertificateException untrusted) {
       return Optional.of(String.valueOf(untrusted.getMessage()));
-    } catch (IOException | GeneralSecurityException unusable) {
+    } catch (GeneralSecurityException unusable) {
       throw unusable(unusable);
     }
   }
@@ -195,8 +177,7 @@ public final class Tls {
     return new UsageException(
         "the certificates for redis.tls cannot be used: "
             + cause
-            + ". Expected PEM files in redis.tls-ca-file, tls-cert-file and tls-key-file (PKCS #8:"
-            + " 'openssl pkcs8 -topk8 -nocrypt'); found "
+            + ". Expected PEM files in redis.tls-ca-file, tls-cert-file and tls-key-file; found "
             + List.of(authorities(), certificate(), key()),
         cause);
   }
@@ -209,54 +190,11 @@ public final class Tls {
                 .map(file -> conf.rights().readable(file, directive)));
   }
 
-  private KeyManager[] keys() throws IOException, GeneralSecurityException {
+  private KeyManager[] keys() throws GeneralSecurityException {
     return issued.stream().allMatch(Issued::hasPair)
             && certificate().isPresent()
             && key().isPresent()
-        ? KeyStores.presenting(certificates(certificate().get()), privateKey(key().get()))
+        ? KeyStores.presenting(read(certificate().get()), readKey(key().get()))
         : new KeyManager[0];
-  }
-
-  private static Collection<? extends Certificate> certificates(Path file)
-      throws IOException, GeneralSecurityException {
-    // The library stumbles over a key in the same file.
-    try (InputStream in = pem(file)) {
-      Pem both = new Pem(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
-      if (both.key().isPresent() && !both.certificates().isEmpty()) {
-        return both.certificates();
-      }
-    }
-    try (InputStream in = pem(file)) {
-      Collection<? extends Certificate> found =
-          CertificateFactory.getInstance("X.509").generateCertificates(in);
-      if (found.isEmpty()) {
-        throw new CertificateException(file + " holds no certificate");
-      }
-      return found;
-    }
-  }
-
-  /** A certificate may also be in the binary form, which is not text. */
-  private static InputStream pem(Path file) throws IOException {
-    try {
-      return new ByteArrayInputStream(text(file).getBytes(StandardCharsets.UTF_8));
-    } catch (CharacterCodingException binary) {
-      return OwnedFiles.input(file);
-    }
-  }
-
-  private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    return new Pem(text(file))
-        .key()
-        .orElseThrow(
-            () -> new GeneralSecurityException(file + " holds no private key in the form PKCS #8"));
-  }
-
-  private static String text(Path file) throws IOException {
-    // A FIFO would block the reader.
-    if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
-      throw new IOException(file + " is no regular file");
-    }
-    return TextFile.readPlain(file, LARGEST);
   }
 }

@@ -1,4 +1,4 @@
-package io.ec2cluster.etcd.tls;
+package io.ec2cluster.internal.shared.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,10 +15,10 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys as people save them, of which etcd has to read the same file. */
+/** Keys as people save them, of which a server has to read the same file. */
 class PemFileTest {
   @Test
-  void fileThatEtcdWouldNotReadIsRefusedByName(@TempDir Path directory)
+  void fileThatAServerWouldNotReadIsRefusedByName(@TempDir Path directory)
       throws IOException, NoSuchAlgorithmException {
     PrivateKey key = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate();
     String pem =
@@ -35,6 +35,8 @@ class PemFileTest {
         .isInstanceOf(UsageException.class)
         .hasMessageContainingAll("etcd: tls: key", "byte order mark");
     Files.writeString(file, pem, StandardCharsets.UTF_16);
-    assertThatThrownBy(read::key).isInstanceOf(UsageException.class);
+    assertThatThrownBy(read::key).isInstanceOf(UsageException.class).hasMessageContaining("UTF-8");
+    Files.writeString(file, "  " + pem);
+    assertThatThrownBy(read::key).hasMessageContaining("at the beginning of a line");
   }
 }

@@ -1,7 +1,6 @@
-package io.ec2cluster.etcd.tls;
+package io.ec2cluster.internal.shared.tls;
 
 import com.google.common.primitives.Bytes;
-import io.ec2cluster.internal.shared.tls.Pem;
 import java.security.PrivateKey;
 import java.util.Arrays;
 import java.util.Optional;
@@ -53,7 +52,7 @@ final class DerKey {
       return at < der.length && (der[at] & BYTE) == PARAMETERS
           ? Optional.of(Arrays.copyOfRange(der, contentAt(der, at), endOf(der, at)))
           : Optional.empty();
-    } catch (ArrayIndexOutOfBoundsException cutShort) {
+    } catch (ArrayIndexOutOfBoundsException | IllegalArgumentException damaged) {
       return Optional.empty();
     }
   }
