@@ -1,34 +1,25 @@
 package io.ec2cluster.config;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.io.CharStreams;
 import io.ec2cluster.internal.file.OpenFolder;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.MalformedInputException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * Reads text files that people have written: UTF-8 or UTF-16, with or without a byte order mark, or
- * windows-1252. Lines may end with CR LF. All files that people write are read through this class.
+ * Reads text files that people have written: UTF-8, or UTF-16 with a byte order mark. Lines may end
+ * with CR LF. No other encoding is guessed.
  */
 public final class TextFile {
   private static final int FIRST_ODD = 0xa0;
-
-  /**
-   * Signs of another encoding: four accented letters in a row, five different non-ASCII characters
-   * in a row, or UTF-8 that was decoded as windows-1252.
-   */
-  private static final Pattern OTHER_ENCODING =
-      Pattern.compile(
-          "[\\u00c0-\\u00ff]{4}|(?:([^\\p{ASCII}])(?!\\1)){5}"
-              + "|[\\u00c2\\u00c3](?![\\u00c0-\\u00ff])[^\\p{ASCII}]|\\u00e2\\u20ac");
 
   private static final CharMatcher WIDE_BLANK =
       CharMatcher.anyOf("\u00a0\u202f\u205f\u3000").or(CharMatcher.inRange('\u2000', '\u200a'));
@@ -47,29 +38,30 @@ public final class TextFile {
    *     explains it in words
    */
   public static String read(Path file, int largest) throws IOException {
-    return decode(bytes(file, largest));
-  }
-
-  private static byte[] bytes(Path file, int largest) throws IOException {
     byte[] bytes = OpenFolder.read(file, largest + 1);
     if (bytes.length > largest) {
       throw new FileSystemException(
           file.toString(), null, "it is larger than " + largest + " bytes");
     }
-    return bytes;
+    return decode(bytes);
   }
 
   /**
    * Decodes bytes, with line feeds between the lines.
    *
-   * @throws CharacterCodingException if they are not text
+   * @throws CharacterCodingException if they are not text; {@link #reason} explains it in words
    */
-  public static String decode(byte[] bytes) throws CharacterCodingException {
-    String text = withoutMark(decode(bytes, encoding(bytes)));
+  public static String decode(byte[] bytes) throws IOException {
+    String text = CharStreams.toString(new UnicodeReader(new ByteArrayInputStream(bytes)));
     if (text.indexOf('\0') >= 0) {
       throw new CharacterCodingException();
     }
-    return text.indexOf('\r') < 0 ? text : text.replace("\r\n", "\n").replace('\r', '\n');
+    return withLineFeeds(text);
+  }
+
+  /** The text with a line feed for each line end. */
+  public static String withLineFeeds(String text) {
+    return text.replace("\r\n", "\n").replace('\r', '\n');
   }
 
   /**
@@ -110,62 +102,6 @@ public final class TextFile {
     return "(U+%04X)".formatted((int) text.charAt(odd.indexIn(text)));
   }
 
-  /** Whether the bytes are valid UTF-8, which includes ASCII. */
-  public static boolean isUtf8(byte[] bytes) {
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-      return true;
-    } catch (CharacterCodingException foreign) {
-      return false;
-    }
-  }
-
-  private static String decode(byte[] bytes, Charset encoding) throws CharacterCodingException {
-    try {
-      return encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException foreign) {
-      if (!encoding.equals(StandardCharsets.UTF_8)) {
-        throw foreign;
-      }
-      return western(bytes);
-    }
-  }
-
-  /**
-   * Decodes bytes that are not valid UTF-8 as windows-1252, because text in another encoding is
-   * hardly ever valid UTF-8. Refuses text that looks like another script or like a mix of two
-   * encodings, where the meaning cannot be known.
-   */
-  private static String western(byte[] bytes) throws CharacterCodingException {
-    String text =
-        Charset.forName("windows-1252").newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    if (OTHER_ENCODING.matcher(text).find()) {
-      throw new CharacterCodingException();
-    }
-    return text;
-  }
-
-  /**
-   * Recognises UTF-16 by its byte order mark, or else by the zero bytes next to ASCII characters.
-   */
-  private static Charset encoding(byte[] bytes) {
-    if (bytes.length < 2 || bytes.length % 2 != 0) {
-      return StandardCharsets.UTF_8;
-    }
-    int first = bytes[0] & 0xff;
-    int second = bytes[1] & 0xff;
-    if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return (first == 0xfe && second == 0xff) || (first == 0 && second != 0)
-        ? StandardCharsets.UTF_16BE
-        : StandardCharsets.UTF_8;
-  }
-
-  private static String withoutMark(String text) {
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
   /** Why a file cannot be read, in words. */
   public static String reason(IOException failure) {
     if (failure instanceof NoSuchFileException) {
@@ -174,8 +110,11 @@ public final class TextFile {
     if (failure instanceof AccessDeniedException) {
       return "this user may not read it";
     }
+    if (failure instanceof MalformedInputException) {
+      return "it has bytes that are not UTF-8, like a binary file or Windows-1252: save it as UTF-8";
+    }
     if (failure instanceof CharacterCodingException) {
-      return "it holds no text that can be read, or its encoding cannot be recognised: save it as UTF-8";
+      return "it has NUL characters, like a binary file or UTF-16 without a byte order mark: save it as UTF-8";
     }
     if (failure instanceof FileSystemException failed) {
       return Optional.ofNullable(failed.getReason()).orElse("reading it failed");

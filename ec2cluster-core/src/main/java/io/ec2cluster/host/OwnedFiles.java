@@ -1,18 +1,22 @@
 package io.ec2cluster.host;
 
+import com.google.common.base.Splitter;
+import com.google.common.base.Utf8;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.file.OpenFolder;
 import io.ec2cluster.internal.file.TrustedPath;
 import io.ec2cluster.internal.shared.FileAccess;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -25,6 +29,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -124,21 +129,32 @@ public final class OwnedFiles {
   }
 
   /**
-   * Replaces the content of a file that may belong to another user, keeping its owner, group,
-   * permissions and encoding. If the path is a link, the link stays and its target is replaced. If
-   * there is no file, a new one is created for the owner.
+   * Replaces the content of a file that may belong to another user, keeping its owner, group and
+   * permissions. If the path is a link, the link stays and its target is replaced. If there is no
+   * file, a new one is created for the owner. A line that is still as {@link #read} gave it keeps
+   * its bytes, whatever their encoding.
+   *
+   * @throws UsageException if the text has NUL characters, as that of a file in UTF-16 has
    */
   public void rewrite(Path path, String content) {
+    if (content.indexOf('\0') >= 0) {
+      throw new UsageException(
+          path + " has NUL characters, like a binary file or UTF-16: save it as UTF-8");
+    }
+    rewrite(path, withOriginalLines(content, readBytes(path)));
+  }
+
+  /** Like {@link #rewrite(Path, String)}, with exactly these bytes. */
+  public void rewrite(Path path, byte[] content) {
     try {
       Path real = resolve(path);
       try (OpenFolder folder = OpenFolder.of(real)) {
         Optional<PosixFileAttributes> before = replaceable(folder, real);
-        if (before.isEmpty()) {
-          replace(folder, real, content.getBytes(StandardCharsets.UTF_8), this::setOwner);
-          return;
-        }
-        byte[] bytes = content.getBytes(encoding(folder.bytes(real.getFileName()), content));
-        replace(folder, real, bytes, view -> copyAttributes(before.get(), view));
+        replace(
+            folder,
+            real,
+            content,
+            before.isEmpty() ? this::setOwner : view -> copyAttributes(before.get(), view));
       }
     } catch (IOException failure) {
       throw failed("writing", path, failure);
@@ -176,15 +192,23 @@ public final class OwnedFiles {
     return there;
   }
 
-  /** Keeps an old encoding, so that comments stay as they are; the server only reads bytes. */
-  private static Charset encoding(byte[] before, String content) {
-    if (TextFile.isUtf8(before)) {
-      return StandardCharsets.UTF_8;
+  /** Encodes a text. The lines that decoding has damaged get their bytes back, in their order. */
+  private static byte[] withOriginalLines(String content, byte[] before) {
+    ListMultimap<String, byte[]> damaged = ArrayListMultimap.create();
+    new String(before, StandardCharsets.ISO_8859_1)
+        .lines()
+        .map(line -> line.getBytes(StandardCharsets.ISO_8859_1))
+        .filter(line -> !Utf8.isWellFormed(line))
+        .forEach(line -> damaged.put(text(line), line));
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (String line : Splitter.on('\n').split(content)) {
+      bytes.writeBytes(
+          damaged.containsKey(line)
+              ? damaged.get(line).remove(0)
+              : line.getBytes(StandardCharsets.UTF_8));
+      bytes.write('\n');
     }
-    return Stream.of(Charset.forName("windows-1252"), StandardCharsets.ISO_8859_1)
-        .filter(charset -> charset.newEncoder().canEncode(content))
-        .findFirst()
-        .orElse(StandardCharsets.UTF_8);
+    return Arrays.copyOf(bytes.toByteArray(), bytes.size() - 1);
   }
 
   /** Creates an empty directory that only its owner can enter. */
@@ -258,37 +282,27 @@ public final class OwnedFiles {
   }
 
   /**
-   * The text of a file, as {@link TextFile} reads it; empty if there is none. If it is not text in
-   * any encoding, each byte becomes one character.
+   * The text of a file in UTF-8, with line feeds and without a byte order mark; empty if there is
+   * none. Servers bear other bytes in their files and logs, so those become U+FFFD.
    */
   public static String read(Path path) {
-    try {
-      return text(bytes(path));
-    } catch (NoSuchFileException absent) {
-      return "";
-    } catch (IOException failure) {
-      throw failed("reading", path, failure);
-    }
+    return text(readBytes(path));
   }
 
-  /**
-   * Like {@link #read}, but line ends and all other bytes stay, so that {@link #rewrite} writes
-   * back exactly what was not changed.
-   */
+  /** Like {@link #read}, but line ends and a byte order mark stay. */
   public static String readVerbatim(Path path) {
+    return new String(readBytes(path), StandardCharsets.UTF_8);
+  }
+
+  /** The bytes of a file; none if there is no file. */
+  public static byte[] readBytes(Path path) {
     try {
-      byte[] bytes = bytes(path);
-      return new String(
-          bytes, TextFile.isUtf8(bytes) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
+      return OpenFolder.read(source(path), Integer.MAX_VALUE);
     } catch (NoSuchFileException absent) {
-      return "";
+      return new byte[0];
     } catch (IOException failure) {
       throw failed("reading", path, failure);
     }
-  }
-
-  private static byte[] bytes(Path path) throws IOException {
-    return OpenFolder.read(source(path), Integer.MAX_VALUE);
   }
 
   /** Opens a file for reading. */
@@ -363,11 +377,8 @@ public final class OwnedFiles {
   }
 
   private static String text(byte[] bytes) {
-    try {
-      return TextFile.decode(bytes);
-    } catch (CharacterCodingException foreign) {
-      return new String(bytes, StandardCharsets.ISO_8859_1);
-    }
+    String text = TextFile.withLineFeeds(new String(bytes, StandardCharsets.UTF_8));
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
   /** The exception for a failed file operation, with advice on what to check. */

@@ -1,10 +1,12 @@
 package io.ec2cluster.local;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.spi.SharedSecret;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,6 +25,8 @@ record SecretFile(Path file) implements SharedSecret {
       return Optional.of(Secret.of(TextFile.read(file, LARGEST)));
     } catch (NoSuchFileException missing) {
       return Optional.empty();
+    } catch (CharacterCodingException foreign) {
+      throw new UsageException("cannot read " + file + ": " + TextFile.reason(foreign), foreign);
     } catch (IOException unreadable) {
       throw new EnvironmentException(
           "cannot read " + file + ": " + TextFile.reason(unreadable), unreadable);

@@ -110,7 +110,7 @@ public final class MetadataFile implements MetadataSource {
     } catch (NoSuchFileException e) {
       throw new UsageException(source + " does not exist: name an existing JSON file", e);
     } catch (CharacterCodingException e) {
-      throw new UsageException(source + " is no text: expected a JSON object in UTF-8", e);
+      throw new UsageException(source + " is no text: " + TextFile.reason(e), e);
     } catch (IOException e) {
       throw new EnvironmentException(
           source + " cannot be read (" + e + "): make it a file that this user may read", e);

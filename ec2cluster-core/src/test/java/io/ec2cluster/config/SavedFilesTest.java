@@ -141,14 +141,14 @@ class SavedFilesTest {
   @Provide
   Arbitrary<Saving> unchanged() {
     return Combinators.combine(
-            Arbitraries.of("UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"),
+            Arbitraries.of("UTF-8", "UTF-16LE", "UTF-16BE"),
             Arbitraries.of("\n", "\r\n"),
             Arbitraries.of(true, false))
         .as(SavedFilesTest::saving);
   }
 
   private static Saving saving(String charset, String lineEnd, boolean marked) {
-    boolean mark = marked && charset.startsWith("UTF");
+    boolean mark = marked || charset.startsWith("UTF-16");
     return new Saving(
         charset + (mark ? " with mark" : "") + (lineEnd.length() > 1 ? ", CR LF" : ""),
         text -> (mark ? "\uFEFF" : "") + text.replace("\n", lineEnd),

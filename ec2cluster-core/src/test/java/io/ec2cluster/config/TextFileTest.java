@@ -9,22 +9,20 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFileTest {
   private static final String TEXT = "name = Zürich\nport = 5432\n";
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252", "ISO-8859-1"})
-  void everyEncodingAndLineEndGivesTheSameText(String encoding) throws Exception {
-    Charset charset = Charset.forName(encoding);
-
-    assertThat(TextFile.decode(TEXT.getBytes(charset))).isEqualTo(TEXT);
-    assertThat(TextFile.decode(TEXT.replace("\n", "\r\n").getBytes(charset))).isEqualTo(TEXT);
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void everyLineEndGivesTheSameText(String end) throws Exception {
+    assertThat(TextFile.decode(TEXT.replace("\n", end).getBytes(StandardCharsets.UTF_8)))
+        .isEqualTo(TEXT);
   }
 
   @ParameterizedTest
@@ -34,29 +32,20 @@ class TextFileTest {
         .isEqualTo(TEXT);
   }
 
-  @Test
-  void contentThatIsNotTextIsRefused() {
-    byte[] program = {0x7f, 'E', 'L', 'F', 2, 1, 1, 0, 0, 0, 0};
+  @ParameterizedTest
+  @CsvSource({
+    "Zürich, windows-1252, not UTF-8",
+    "Орлова, windows-1251, not UTF-8",
+    "Basel, UTF-16LE, NUL characters",
+    "Basel, UTF-16BE, NUL characters"
+  })
+  void anotherEncodingIsRefusedWithItsCause(String name, String encoding, String cause) {
+    byte[] saved = ("name = " + name).getBytes(Charset.forName(encoding));
 
-    assertThatThrownBy(() -> TextFile.decode(program))
+    assertThatThrownBy(() -> TextFile.decode(saved))
         .isInstanceOfSatisfying(
             CharacterCodingException.class,
-            failure -> assertThat(TextFile.reason(failure)).contains("save it as UTF-8"));
-  }
-
-  @Test
-  void whatMayBeAnotherEncodingIsNotGuessed() throws Exception {
-    byte[] cyrillic = "name = Орлова\n".getBytes(Charset.forName("windows-1251"));
-    byte[] chinese = "name = 狙沸犯核\n".getBytes(Charset.forName("GBK"));
-    byte[] mixed = "name = Zürich, Genf\n".getBytes(StandardCharsets.UTF_8);
-    mixed[mixed.length - 2] = (byte) 0xe9;
-
-    for (byte[] bytes : List.of(cyrillic, chinese, mixed)) {
-      assertThatThrownBy(() -> TextFile.decode(bytes)).isInstanceOf(CharacterCodingException.class);
-    }
-    String western = "# „Spaß“ — créée à Besançon… ———————— «été»\n";
-    assertThat(TextFile.decode(western.getBytes(Charset.forName("windows-1252"))))
-        .isEqualTo(western);
+            failure -> assertThat(TextFile.reason(failure)).contains(cause, "save it as UTF-8"));
   }
 
   @Test

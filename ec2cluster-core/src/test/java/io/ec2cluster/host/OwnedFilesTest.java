@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.primitives.Bytes;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,16 +87,28 @@ class OwnedFilesTest {
   }
 
   @Test
-  void aCommentInAnOldEncodingStaysAsItIs() throws Exception {
+  void linesInAnOldEncodingKeepTheirBytes() throws Exception {
     Path conf = folder.resolve("redis.conf");
-    Files.write(conf, "# für alle\r\nport 1\r\n".getBytes(StandardCharsets.ISO_8859_1));
+    Files.writeString(conf, "# für\r\nport 1\r\n# för\r\n", StandardCharsets.ISO_8859_1);
 
-    String text = OwnedFiles.read(conf);
-    files.rewrite(conf, text + "include x\n");
+    files.rewrite(conf, OwnedFiles.read(conf).replace("port 1", "port 2") + "dir /é\n");
 
-    assertThat(text).isEqualTo("# für alle\nport 1\n");
-    assertThat(Files.readString(conf, StandardCharsets.ISO_8859_1))
-        .isEqualTo("# für alle\nport 1\ninclude x\n");
+    assertThat(conf)
+        .hasBinaryContent(
+            Bytes.concat(
+                "# für\nport 2\n# för\n".getBytes(StandardCharsets.ISO_8859_1),
+                "dir /é\n".getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Test
+  void aFileInUtf16IsNotEdited() throws Exception {
+    byte[] saved = "port 1\r\n".getBytes(StandardCharsets.UTF_16);
+    Path conf = Files.write(folder.resolve("redis.conf"), saved);
+
+    assertThatThrownBy(() -> files.rewrite(conf, OwnedFiles.read(conf) + "include x\n"))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("redis.conf", "save it as UTF-8");
+    assertThat(conf).hasBinaryContent(saved);
   }
 
   @Test

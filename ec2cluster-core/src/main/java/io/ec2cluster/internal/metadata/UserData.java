@@ -6,7 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.config.SyntaxHint;
 import io.ec2cluster.internal.json.JsonTree;
-import java.nio.charset.CharacterCodingException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,9 @@ public record UserData(Map<String, String> members, List<String> notes) {
     if (unwrapped.fault().isPresent()) {
       return ignored(unwrapped.fault().get(), bytes.length);
     }
-    byte[] content = utf8(unwrapped.content());
+    Optional<String> decoded = findText(unwrapped.content());
+    byte[] content =
+        decoded.map(text -> text.getBytes(StandardCharsets.UTF_8)).orElse(unwrapped.content());
     if (!UserDataKind.beginsLikeObject(content)) {
       String label = unwrapped.prefix() + UserDataKind.of(content).label();
       return UserDataKind.of(content).isConfiguration() || !namesCluster(content)
@@ -59,10 +61,10 @@ public record UserData(Map<String, String> members, List<String> notes) {
               Map.of(), List.of(MEANT + label + " that names a cluster, and no JSON object"));
     }
     String object = unwrapped.prefix() + "text that begins like a JSON object";
-    if (!TextFile.isUtf8(content)) {
-      return new UserData(Map.of(), List.of(MEANT + object + " and is not UTF-8"));
+    if (decoded.isEmpty()) {
+      return new UserData(Map.of(), List.of(MEANT + object + " and is not UTF-8: save it as UTF-8"));
     }
-    String text = TextFile.typed(new String(content, StandardCharsets.UTF_8));
+    String text = TextFile.typed(decoded.get());
     JsonTree tree;
     try {
       tree = JsonTree.parse(text);
@@ -77,20 +79,12 @@ public record UserData(Map<String, String> members, List<String> notes) {
     return CLUSTER.matcher(new String(content, StandardCharsets.UTF_8)).find();
   }
 
-  /** Converts text in another encoding to UTF-8. Binary content stays as it is. */
-  private static byte[] utf8(byte[] content) {
+  private static Optional<String> findText(byte[] content) {
     try {
-      return TextFile.isUtf8(content) && !isWide(content)
-          ? content
-          : TextFile.decode(content).getBytes(StandardCharsets.UTF_8);
-    } catch (CharacterCodingException binary) {
-      return content;
+      return Optional.of(TextFile.decode(content));
+    } catch (IOException binary) {
+      return Optional.empty();
     }
-  }
-
-  /** Whether the content looks like UTF-16. ASCII text in UTF-16 is also valid UTF-8. */
-  private static boolean isWide(byte[] content) {
-    return content.length > 1 && (content[0] == 0 || content[1] == 0);
   }
 
   /**

@@ -104,8 +104,11 @@ class UserDataTest {
   void anotherEncodingIsReadOrNamed() {
     String text = "{\"cluster\": \"orders\"}";
     for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      assertThat(UserData.of(text.getBytes(charset)).members()).containsEntry("cluster", "orders");
+      assertThat(UserData.of(("\uFEFF" + text).getBytes(charset)).members())
+          .containsEntry("cluster", "orders");
     }
+    assertThat(UserData.of(text.getBytes(StandardCharsets.UTF_16LE)).notes().toString())
+        .contains(UserData.MEANT, "save it as UTF-8");
     assertThat(UserData.of(new byte[] {'{', (byte) 0xff, (byte) 0x81, '}'}).notes().toString())
         .contains("is not UTF-8");
     assertThat(UserData.of("{\"a\": 1,}".getBytes(UTF_8)).notes().toString())

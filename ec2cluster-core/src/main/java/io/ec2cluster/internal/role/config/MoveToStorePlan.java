@@ -188,7 +188,7 @@ public final class MoveToStorePlan {
             step -> {
               OwnedFiles files = new OwnedFiles(Optional.empty(), context.random());
               if (!Files.exists(kept)) {
-                files.write(kept, OwnedFiles.read(file));
+                files.rewrite(kept, OwnedFiles.readBytes(file));
               }
               // First, so that the agent does not need the store when it reads the new file.
               ConfigVersion version = stored.orElseThrow();

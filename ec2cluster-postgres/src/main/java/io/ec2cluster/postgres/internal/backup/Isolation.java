@@ -55,7 +55,7 @@ final class Isolation {
   /** Takes the original's archive out of the settings that have come with stopped data. */
   static void applyToSettings(Server node, Path data, StepContext step) {
     for (String name : List.of("postgresql.conf", "postgresql.auto.conf")) {
-      Matcher archive = ARCHIVE.matcher(OwnedFiles.readVerbatim(data.resolve(name)));
+      Matcher archive = ARCHIVE.matcher(OwnedFiles.read(data.resolve(name)));
       if (archive.find()) {
         node.files().rewrite(data.resolve(name), archive.replaceAll("#$0"));
         step.note("switched off, because this is a copy: the original's archive in " + name);

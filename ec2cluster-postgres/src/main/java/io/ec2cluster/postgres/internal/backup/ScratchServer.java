@@ -236,7 +236,7 @@ final class ScratchServer implements AutoCloseable {
     if (result.succeeded()) {
       tablespaces.seal();
       // What ALTER SYSTEM has set would override the settings of this server.
-      String settings = OwnedFiles.readVerbatim(data().resolve(AUTO_CONF));
+      String settings = OwnedFiles.read(data().resolve(AUTO_CONF));
       int generated = settings.lastIndexOf(GENERATED);
       node.files()
           .rewrite(

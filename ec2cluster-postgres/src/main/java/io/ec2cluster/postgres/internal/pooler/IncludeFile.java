@@ -1,5 +1,8 @@
 package io.ec2cluster.postgres.internal.pooler;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -62,6 +65,15 @@ final class IncludeFile {
   boolean serves(String database) {
     return entries.stream()
         .anyMatch(entry -> entry.name().equals(database) || entry.name().equals(FALLBACK));
+  }
+
+  /** Edits a file as bytes, because a password in a changed line may be in any encoding. */
+  static byte[] pointedAt(byte[] file, List<String> databases, String host, int port) {
+    List<String> names =
+        databases.stream().map(name -> new String(name.getBytes(UTF_8), ISO_8859_1)).toList();
+    return new IncludeFile(new String(file, ISO_8859_1))
+        .pointedAt(names, host, port)
+        .getBytes(ISO_8859_1);
   }
 
   /**

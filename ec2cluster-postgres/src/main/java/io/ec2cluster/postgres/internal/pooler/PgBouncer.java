@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -518,13 +519,13 @@ public final class PgBouncer implements Pooler {
     if (builtIn.isPresent()) {
       return builtIn.get().pointAt(primary);
     }
-    String before = OwnedFiles.readVerbatim(file);
-    String text =
-        new IncludeFile(before).pointedAt(settings.databases(), primary.host(), primary.port());
-    if (text.equals(before)) {
+    byte[] before = OwnedFiles.readBytes(file);
+    byte[] after =
+        IncludeFile.pointedAt(before, settings.databases(), primary.host(), primary.port());
+    if (Arrays.equals(after, before)) {
       return false;
     }
-    server.files().rewrite(file, text);
+    server.files().rewrite(file, after);
     return true;
   }
 

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,7 +143,7 @@ public final class DataDirectory {
   /** Empty if the file cannot be read, which pg_controldata then explains. */
   private static String controlBytes(Path data) {
     try {
-      return OwnedFiles.readVerbatim(data.resolve("global/pg_control"));
+      return HexFormat.of().formatHex(OwnedFiles.readBytes(data.resolve("global/pg_control")));
     } catch (Ec2ClusterException unreadable) {
       return "";
     }

@@ -94,7 +94,9 @@ class IncludeFileTest {
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 
       new OwnedFiles(Optional.empty(), new Random(1))
-          .rewrite(file, pointed(OwnedFiles.readVerbatim(file)));
+          .rewrite(
+              file,
+              IncludeFile.pointedAt(OwnedFiles.readBytes(file), List.of("shop"), "10.0.0.2", 5433));
 
       assertThat(file).hasBinaryContent(text.formatted("10.0.0.2 port=5433").getBytes(charset));
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
