@@ -55,6 +55,10 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.jr</groupId>
+      <artifactId>jackson-jr-objects</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -142,7 +146,7 @@
                     <include>io/ec2cluster/spi/Member.class</include>
                     <include>io/ec2cluster/internal/view/*</include>
                     <include>io/ec2cluster/internal/shared/DaemonThreads*</include>
-                    <include>io/ec2cluster/internal/json/JsonTree*</include>
+                    <include>io/ec2cluster/internal/shared/JsonTree*</include>
                     <include>io/ec2cluster/internal/json/JsonRecordReader*</include>
                     <include>io/ec2cluster/internal/shared/RecordShape*</include>
                     <include>io/ec2cluster/internal/failover/Topology*</include>

@@ -7,7 +7,7 @@ import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.role.Role;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,7 +114,7 @@ class JsonTextTest {
   void anyTextIsReadBackAsItWas(@ForAll String text) {
     JsonTree tree = JsonTree.parse(JsonText.of(new Step(text, Duration.ZERO, Optional.of(text))));
 
-    assertThat(tree.find("name")).contains(new JsonTree.Text(text));
-    assertThat(tree.find("detail")).contains(new JsonTree.Text(text));
+    assertThat(tree.find("name")).contains(new JsonTree(text));
+    assertThat(tree.find("detail")).contains(new JsonTree(text));
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ class DoctorTest {
     JsonTree answer = json.find("answer").orElseThrow();
     assertThat(text(answer, "problems")).isEqualTo("1");
     assertThat(text(answer, "warnings")).isEqualTo("0");
-    List<JsonTree> findings = ((JsonTree.Items) answer.find("findings").orElseThrow()).items();
+    List<JsonTree> findings = answer.at("findings").items();
     assertThat(findings)
         .allSatisfy(
             finding -> assertThat(text(finding, "verdict")).isIn("ok", "problem", "not-checked"));

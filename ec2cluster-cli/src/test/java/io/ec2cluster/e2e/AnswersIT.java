@@ -7,7 +7,7 @@ import io.ec2cluster.e2e.script.ScriptNodes;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -130,21 +130,21 @@ class AnswersIT {
   }
 
   private void note(String path, JsonTree tree) {
-    if (tree instanceof JsonTree.Items items) {
+    if (tree.isArray()) {
       answers.add(path + "[]");
-      items.items().forEach(item -> note(path + "[]", item));
-    } else if (tree instanceof JsonTree.Members members) {
-      members.members().forEach((key, value) -> note(path + "." + key, value));
+      tree.items().forEach(item -> note(path + "[]", item));
+    } else if (tree.isObject()) {
+      tree.members().forEach((key, value) -> note(path + "." + key, value));
     } else {
       answers.add(path);
-      if (!(tree instanceof JsonTree.Nothing)) {
+      if (!tree.isNull()) {
         answers.add(path + " " + kind(tree));
       }
     }
   }
 
   private static String kind(JsonTree value) {
-    if (value instanceof JsonTree.Text) {
+    if (value.isString()) {
       return "Text";
     }
     return List.of("true", "false").contains(value.scalar().orElse("")) ? "Truth" : "Numeral";

@@ -1,7 +1,7 @@
 package io.ec2cluster.demo;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.spi.CommandResult;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,9 +4,9 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.file.AtomicFile;
-import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.JsonMaps;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -100,17 +100,13 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   }
 
   private static Map<String, String> read(Path file) throws IOException {
-    Map<String, String> facts = new HashMap<>();
     String text = OwnedFiles.read(file);
     try {
       // A crash can leave the file empty.
-      if (!text.isBlank() && JsonTree.parse(text) instanceof JsonTree.Members object) {
-        object.members().forEach((key, value) -> value.scalar().ifPresent(v -> facts.put(key, v)));
-      }
+      return text.isBlank() ? Map.of() : JsonTree.parse(text).textsByKey();
     } catch (UsageException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
     }
-    return facts;
   }
 
   @Override

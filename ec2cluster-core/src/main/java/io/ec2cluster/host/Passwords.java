@@ -5,7 +5,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.internal.config.text.SafeText;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.internal.shared.Sha256;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.spi.OperationContext;
@@ -247,7 +247,7 @@ public final class Passwords {
 
   private static Optional<JsonTree> object(String text) {
     try {
-      return Optional.of(JsonTree.parse(text)).filter(JsonTree.Members.class::isInstance);
+      return Optional.of(JsonTree.parse(text)).filter(JsonTree::isObject);
     } catch (UsageException plainText) {
       return Optional.empty();
     }

@@ -2,8 +2,8 @@ package io.ec2cluster.local;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.shared.JsonMaps;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.local.ProcessTable.Epoch;
 import io.ec2cluster.local.ProcessTable.ProcessIdentity;
 import java.net.URLDecoder;
@@ -83,7 +83,8 @@ final class NodeStateFile {
 
   private NodeState parsed(String text) {
     try {
-      if (!(JsonTree.parse(text) instanceof JsonTree.Members object)) {
+      JsonTree object = JsonTree.parse(text);
+      if (!object.isObject()) {
         throw new IllegalArgumentException("expected a JSON object");
       }
       Map<String, JsonTree> members = object.members();

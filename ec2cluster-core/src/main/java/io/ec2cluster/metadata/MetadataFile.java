@@ -7,9 +7,9 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PathText;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.config.SyntaxHint;
-import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.metadata.MetadataText;
 import io.ec2cluster.internal.metadata.UserData;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +76,7 @@ public final class MetadataFile implements MetadataSource {
    */
   @Override
   public InstanceMetadata read() {
-    JsonTree.Members file = members();
+    JsonTree file = members();
     UserData userData = file.find(USER_DATA).map(this::userData).orElseGet(UserData::none);
     Map<String, String> tags = file.find(TAGS).map(this::tags).orElseGet(Map::of);
     ImmutableMap.Builder<String, String> keys = ImmutableMap.builder();
@@ -92,10 +92,11 @@ public final class MetadataFile implements MetadataSource {
     return new InstanceMetadata(known, tags, userData.members(), userData.notes());
   }
 
-  private JsonTree.Members members() {
+  private JsonTree members() {
     String text = text();
     try {
-      if (JsonTree.parseWithComments(text) instanceof JsonTree.Members members) {
+      JsonTree members = JsonTree.parseWithComments(text);
+      if (members.isObject()) {
         return members;
       }
       throw new UsageException("no JSON object: expected {\"instance-id\": …}");
@@ -118,44 +119,43 @@ public final class MetadataFile implements MetadataSource {
   }
 
   private UserData userData(JsonTree given) {
-    if (given instanceof JsonTree.Members object) {
-      return UserData.of(object);
+    if (given.isObject()) {
+      return UserData.of(given);
     }
-    if (given instanceof JsonTree.Text asGiven) {
-      return UserData.of(asGiven.text().getBytes(StandardCharsets.UTF_8));
+    if (given.isString()) {
+      return UserData.of(given.text().getBytes(StandardCharsets.UTF_8));
     }
     throw wrongType(USER_DATA, given, "an object or text");
   }
 
   private Map<String, String> tags(JsonTree given) {
-    if (!(given instanceof JsonTree.Members object)) {
+    if (!given.isObject()) {
       throw wrongType(TAGS, given, "an object");
     }
     ImmutableMap.Builder<String, String> tags = ImmutableMap.builder();
-    object
+    given
         .members()
         .forEach(
             (name, value) -> {
               String key = MetadataText.key(source, name);
-              if (!(value instanceof JsonTree.Nothing)) {
+              if (!value.isNull()) {
                 tags.put(key, text(TAGS + "/" + key, value));
               }
             });
     return tags.buildOrThrow();
   }
 
-  private void flatten(
-      String prefix, JsonTree.Members object, ImmutableMap.Builder<String, String> keys) {
+  private void flatten(String prefix, JsonTree object, ImmutableMap.Builder<String, String> keys) {
     object
         .members()
         .forEach(
             (name, value) -> {
               String key = prefix + MetadataText.key(source, name);
-              if (value instanceof JsonTree.Nothing || OTHERS.contains(key)) {
+              if (value.isNull() || OTHERS.contains(key)) {
                 return;
               }
-              if (value instanceof JsonTree.Members nested) {
-                flatten(key + "/", nested, keys);
+              if (value.isObject()) {
+                flatten(key + "/", value, keys);
               } else {
                 keys.put(key, text(key, value));
               }
@@ -170,10 +170,7 @@ public final class MetadataFile implements MetadataSource {
   }
 
   private UsageException wrongType(String key, JsonTree value, String expected) {
-    String found =
-        value instanceof JsonTree.Members
-            ? "an object"
-            : value instanceof JsonTree.Items ? "a list" : "a single value";
+    String found = value.isObject() ? "an object" : value.isArray() ? "a list" : "a single value";
     return new UsageException(
         "'" + key + "' in " + source + " is " + found + ": expected " + expected);
   }

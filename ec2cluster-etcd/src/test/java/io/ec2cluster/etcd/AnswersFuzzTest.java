@@ -1,11 +1,11 @@
 package io.ec2cluster.etcd;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecordJson;
 import io.ec2cluster.etcd.internal.cluster.GroupStamp;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +22,7 @@ class AnswersFuzzTest {
             "{\"header\":{\"cluster_id\":\"14841639068965178418\",\"member_id\":\"10276657743932975437\",\"raft_term\":\"2\"},\"members\":[{\"ID\":\"10276657743932975437\",\"name\":\"i-1\",\"peerURLs\":[\"http://10.0.0.1:2380\"],\"clientURLs\":[],\"isLearner\":true}]}",
             "{\"error\":\"etcdserver: unhealthy cluster\",\"code\":14, \"x\": [1.5, null, false]}"),
         IOException.class,
-        JsonObject::parse);
+        JsonTree::parseObject);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.ec2cluster.AgentView;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.postgres.TestCluster.Node;
@@ -415,7 +416,7 @@ class DriverIT {
   }
 
   @Test
-  void theClientJarNeedsOnlyThreeSmallLibraries() throws Exception {
+  void theClientJarNeedsOnlyFourSmallLibraries() throws Exception {
     List<URL> jars = new ArrayList<>();
     try (Stream<Path> built = Files.list(Path.of("target"))) {
       jars.add(
@@ -426,7 +427,7 @@ class DriverIT {
               .toUri()
               .toURL());
     }
-    Stream.of(PGConnection.class, JsonFactory.class, Logger.class)
+    Stream.of(PGConnection.class, JsonFactory.class, JSON.class, Logger.class)
         .forEach(type -> jars.add(type.getProtectionDomain().getCodeSource().getLocation()));
     long size = 0;
     for (URL jar : jars) {

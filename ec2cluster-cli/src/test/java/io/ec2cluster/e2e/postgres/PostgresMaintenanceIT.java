@@ -14,7 +14,7 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
@@ -632,7 +632,7 @@ class PostgresMaintenanceIT {
     JsonTree answer =
         JsonTree.parse(nodes.run(node, "status").output()).find("answer").orElseThrow();
     return Stream.of("problems", "contradictions")
-        .flatMap(key -> ((JsonTree.Items) answer.find(key).orElseThrow()).items().stream())
+        .flatMap(key -> answer.find(key).filter(JsonTree::isArray).orElseThrow().items().stream())
         .map(line -> line.scalar().orElseThrow())
         .toList();
   }

@@ -2,7 +2,7 @@ package io.ec2cluster.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.util.List;
 
 /** How a command ended and what it said. */
@@ -42,7 +42,8 @@ public record ToolResult(int exitCode, String output, String errors) {
   private List<JsonTree> items() {
     return report()
         .find("steps")
-        .map(steps -> ((JsonTree.Items) steps).items())
+        .filter(JsonTree::isArray)
+        .map(JsonTree::items)
         .orElseThrow(() -> new AssertionError("no steps: " + this));
   }
 

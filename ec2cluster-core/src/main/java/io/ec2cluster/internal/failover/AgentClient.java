@@ -4,9 +4,9 @@ import com.google.common.net.HostAndPort;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.json.JsonRecordReader;
-import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.shared.HttpBodies;
 import io.ec2cluster.internal.shared.IpAddresses;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
@@ -206,7 +206,7 @@ public final class AgentClient {
   }
 
   private boolean isMeant(JsonTree answer) {
-    return text(answer, "instance").equals(instanceId) && text(answer, "cluster").equals(cluster);
+    return answer.text("instance").equals(instanceId) && answer.text("cluster").equals(cluster);
   }
 
   private CallResult reply(int status, String body) {
@@ -223,11 +223,7 @@ public final class AgentClient {
           case HttpURLConnection.HTTP_ACCEPTED -> Status.NOT_YET;
           default -> Status.NO;
         };
-    return new CallResult(verdict, this + " " + text(answer, "reason"));
-  }
-
-  private static String text(JsonTree answer, String key) {
-    return answer.find(key).flatMap(JsonTree::scalar).orElse("");
+    return new CallResult(verdict, this + " " + answer.text("reason"));
   }
 
   private CallResult absent(String why) {

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.json;
 
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.internal.shared.KebabCase;
 import io.ec2cluster.internal.shared.RecordShape;
 import java.lang.reflect.ParameterizedType;
@@ -18,13 +19,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads what {@link JsonRecordWriter} has written, perhaps in another version: unknown members are
+ * Reads what {@link JsonRecordText} has written, perhaps in another version: unknown members are
  * ignored, and optional ones and collections may be missing. The client jar has it too, and has no
  * Guava.
  */
 public final class JsonRecordReader {
-  private static final JsonTree NOTHING = new JsonTree.Nothing();
-
   private JsonRecordReader() {}
 
   /**
@@ -43,7 +42,7 @@ public final class JsonRecordReader {
           .constructor()
           .newInstance(
               shape.components().stream()
-                  .map(one -> value(tree.find(one.getName()).orElse(NOTHING), one.getGenericType()))
+                  .map(one -> value(tree.at(one.getName()), one.getGenericType()))
                   .toArray());
     } catch (ReflectiveOperationException | DateTimeException wrong) {
       throw new IllegalArgumentException("no " + type.getSimpleName(), wrong);
@@ -66,19 +65,14 @@ public final class JsonRecordReader {
   private static Object container(JsonTree tree, Type type, Type[] arguments) {
     Type item = arguments[arguments.length - 1];
     if (type == Optional.class) {
-      return tree instanceof JsonTree.Nothing ? Optional.empty() : Optional.of(value(tree, item));
+      return tree.isNull() ? Optional.empty() : Optional.of(value(tree, item));
     }
     if (type == Map.class) {
       Map<String, Object> members = new LinkedHashMap<>();
-      if (tree instanceof JsonTree.Members object) {
-        object.members().forEach((key, one) -> members.put(key, value(one, item)));
-      }
+      tree.members().forEach((key, one) -> members.put(key, value(one, item)));
       return Collections.unmodifiableMap(members);
     }
-    List<Object> items =
-        tree instanceof JsonTree.Items list
-            ? list.items().stream().map(one -> value(one, item)).toList()
-            : List.of();
+    List<Object> items = tree.items().stream().map(one -> value(one, item)).toList();
     return type == Set.class ? Collections.unmodifiableSet(new LinkedHashSet<>(items)) : items;
   }
 

@@ -1,6 +1,4 @@
-/**
- * Reads and writes JSON without data binding: a small tree for reading, and records for writing.
- */
+/** The JSON form of records, as in answers and stored files. */
 @NullMarked
 package io.ec2cluster.internal.json;
 

@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.TextFile;
 import io.ec2cluster.internal.config.SyntaxHint;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -62,7 +62,8 @@ public record UserData(Map<String, String> members, List<String> notes) {
     }
     String object = unwrapped.prefix() + "text that begins like a JSON object";
     if (decoded.isEmpty()) {
-      return new UserData(Map.of(), List.of(MEANT + object + " and is not UTF-8: save it as UTF-8"));
+      return new UserData(
+          Map.of(), List.of(MEANT + object + " and is not UTF-8: save it as UTF-8"));
     }
     String text = TextFile.typed(decoded.get());
     JsonTree tree;
@@ -72,7 +73,7 @@ public record UserData(Map<String, String> members, List<String> notes) {
       String problem = object + " and is " + e.getMessage() + SyntaxHint.behindJson(text);
       return new UserData(Map.of(), List.of(MEANT + problem));
     }
-    return tree instanceof JsonTree.Members members ? of(members) : ignored(object, bytes.length);
+    return tree.isObject() ? of(tree) : ignored(object, bytes.length);
   }
 
   private static boolean namesCluster(byte[] content) {
@@ -93,7 +94,7 @@ public record UserData(Map<String, String> members, List<String> notes) {
    *
    * @throws UsageException if a name, or the cluster's, contains a control character
    */
-  public static UserData of(JsonTree.Members object) {
+  public static UserData of(JsonTree object) {
     ImmutableMap.Builder<String, String> members = ImmutableMap.builder();
     ImmutableList.Builder<String> notes = ImmutableList.builder();
     object
@@ -110,7 +111,7 @@ public record UserData(Map<String, String> members, List<String> notes) {
                     "user data: member '" + key + "' is not one line of text, and was ignored");
               } else if (scalar.isPresent()) {
                 members.put(key, MetadataText.value(SOURCE, key, scalar.get()));
-              } else if (!(value instanceof JsonTree.Nothing)) {
+              } else if (!value.isNull()) {
                 notes.add(
                     (key.equals("cluster") ? MEANT + "a JSON object whose" : "user data:")
                         + " member '"

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.view;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.json.JsonRecordReader;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.api;
 import com.google.common.primitives.Doubles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.spi.Reply;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -73,7 +74,7 @@ public final class EtcdGateway implements EtcdApi {
   private Reply<EtcdStatus> reply(GatewayCall call, CompletableFuture<HttpResponse<String>> asked)
       throws InterruptedException {
     try {
-      JsonObject answer = exchange.end(call, asked);
+      JsonTree answer = exchange.end(call, asked);
       return new Reply.Answer<>(read(call, () -> statusOf(answer)));
     } catch (EnvironmentException failure) {
       return EtcdApi.failed(failure);
@@ -83,13 +84,13 @@ public final class EtcdGateway implements EtcdApi {
   @Override
   public EtcdStatus status() throws InterruptedException {
     GatewayCall call = GatewayCall.status();
-    JsonObject answer = ask(call);
+    JsonTree answer = ask(call);
     return read(call, () -> statusOf(answer));
   }
 
   /** Every answer of etcd names its cluster (etcd, rpc.proto: ResponseHeader). */
-  private static EtcdStatus statusOf(JsonObject answer) {
-    JsonObject header = answer.object("header");
+  private static EtcdStatus statusOf(JsonTree answer) {
+    JsonTree header = answer.at("header");
     if (header.number("cluster_id") == 0) {
       throw new IllegalArgumentException("this is no answer of etcd's: it names no cluster");
     }
@@ -107,35 +108,35 @@ public final class EtcdGateway implements EtcdApi {
   @Override
   public MemberList members() throws InterruptedException {
     GatewayCall call = GatewayCall.members();
-    JsonObject answer = ask(call);
+    JsonTree answer = ask(call);
     return read(call, () -> listOf(answer));
   }
 
-  private static MemberList listOf(JsonObject answer) {
-    JsonObject header = answer.object("header");
+  private static MemberList listOf(JsonTree answer) {
+    JsonTree header = answer.at("header");
     return new MemberList(
         new EtcdId(header.number("cluster_id")),
         new EtcdId(header.number("member_id")),
-        answer.objects("members").stream().map(EtcdGateway::memberOf).toList());
+        answer.at("members").items().stream().map(EtcdGateway::memberOf).toList());
   }
 
-  private static ClusterMember memberOf(JsonObject member) {
+  private static ClusterMember memberOf(JsonTree member) {
     return new ClusterMember(
         new EtcdId(member.number("ID")),
         member.text("name"),
-        member.texts("peerURLs"),
-        member.texts("clientURLs"),
+        member.at("peerURLs").texts(),
+        member.at("clientURLs").texts(),
         member.text("isLearner").equals("true"));
   }
 
   @Override
   public List<Alarm> alarms() throws InterruptedException {
     GatewayCall call = GatewayCall.alarms();
-    JsonObject answer = ask(call);
+    JsonTree answer = ask(call);
     return read(
         call,
         () ->
-            answer.objects("alarms").stream()
+            answer.at("alarms").items().stream()
                 .map(alarm -> new Alarm(new EtcdId(alarm.number("memberID")), alarm.text("alarm")))
                 .toList());
   }
@@ -148,11 +149,11 @@ public final class EtcdGateway implements EtcdApi {
   @Override
   public Optional<String> get(String key) throws InterruptedException {
     GatewayCall call = GatewayCall.range(key);
-    JsonObject answer = ask(call);
+    JsonTree answer = ask(call);
     return read(
         call,
         () ->
-            answer.objects("kvs").stream()
+            answer.at("kvs").items().stream()
                 .findFirst()
                 .map(found -> Base64.getDecoder().decode(found.text("value")))
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8)));
@@ -172,7 +173,7 @@ public final class EtcdGateway implements EtcdApi {
   public MemberList addLearner(String peerUrl) throws InterruptedException {
     GatewayCall call = GatewayCall.addLearner(peerUrl);
     try {
-      JsonObject answer = ask(call);
+      JsonTree answer = ask(call);
       return read(call, () -> listOf(answer));
     } catch (EtcdSilence lost) {
       // The member may have been added all the same. The list shows it, once a quorum has confirmed
@@ -226,7 +227,7 @@ public final class EtcdGateway implements EtcdApi {
     ask(GatewayCall.moveLeader(successor));
   }
 
-  private JsonObject ask(GatewayCall call) throws InterruptedException {
+  private JsonTree ask(GatewayCall call) throws InterruptedException {
     return exchange.ask(call);
   }
 

@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.internal.http.SingleRequest;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -48,7 +49,7 @@ final class GatewayExchange {
     return member;
   }
 
-  JsonObject ask(GatewayCall call) throws InterruptedException {
+  JsonTree ask(GatewayCall call) throws InterruptedException {
     try {
       return send(call);
     } catch (EtcdSilence silence) {
@@ -65,7 +66,7 @@ final class GatewayExchange {
     return send(call);
   }
 
-  private JsonObject send(GatewayCall call) throws InterruptedException {
+  private JsonTree send(GatewayCall call) throws InterruptedException {
     Optional<String> token = login.token();
     try {
       return sendOrLogIn(token, call);
@@ -76,7 +77,7 @@ final class GatewayExchange {
   }
 
   /** etcd does nothing for a request without a valid login. So even a change may be sent again. */
-  private JsonObject sendOrLogIn(Optional<String> token, GatewayCall call)
+  private JsonTree sendOrLogIn(Optional<String> token, GatewayCall call)
       throws InterruptedException {
     try {
       return sendAs(token, call);
@@ -109,7 +110,8 @@ final class GatewayExchange {
     GatewayCall call = GatewayCall.authenticate(user.name(), user.password().reveal());
     try {
       return sendOnce(Optional.empty(), call)
-          .find("token")
+          .at("token")
+          .scalar()
           .orElseThrow(() -> new EtcdSilence(member, call.path(), "the answer holds no token"));
     } catch (EtcdRefusal denied) {
       if (!GatewayLogin.isOfLearner(denied)) {
@@ -119,9 +121,9 @@ final class GatewayExchange {
     }
   }
 
-  private JsonObject sendAs(Optional<String> token, GatewayCall call) throws InterruptedException {
+  private JsonTree sendAs(Optional<String> token, GatewayCall call) throws InterruptedException {
     try {
-      JsonObject answer = sendOnce(token, call);
+      JsonTree answer = sendOnce(token, call);
       if (call.needsUser()) {
         login.onAnswered(token);
       }
@@ -142,7 +144,7 @@ final class GatewayExchange {
   }
 
   /** Waits for the answer to {@link #begin}. Sends the call again if etcd requires a login. */
-  JsonObject end(GatewayCall call, Future<HttpResponse<String>> sent) throws InterruptedException {
+  JsonTree end(GatewayCall call, Future<HttpResponse<String>> sent) throws InterruptedException {
     try {
       HttpResponse<String> response = sent.get();
       return read(call, response.statusCode(), response.body());
@@ -187,8 +189,7 @@ final class GatewayExchange {
     }
   }
 
-  private JsonObject sendOnce(Optional<String> token, GatewayCall call)
-      throws InterruptedException {
+  private JsonTree sendOnce(Optional<String> token, GatewayCall call) throws InterruptedException {
     if (!link.allows(member)) {
       throw plain(call);
     }
@@ -204,7 +205,7 @@ final class GatewayExchange {
   }
 
   /** Reads are frequent, and share connections. One whose refusal was unreadable is sent again. */
-  private JsonObject sendPooled(HttpRequest request, GatewayCall call)
+  private JsonTree sendPooled(HttpRequest request, GatewayCall call)
       throws IOException, InterruptedException {
     try {
       HttpResponse<String> response = link.client().send(request, TEXT);
@@ -217,7 +218,7 @@ final class GatewayExchange {
     }
   }
 
-  private JsonObject sendSingly(HttpRequest request, GatewayCall call) throws IOException {
+  private JsonTree sendSingly(HttpRequest request, GatewayCall call) throws IOException {
     byte[] body = call.body().getBytes(StandardCharsets.UTF_8);
     try (SingleRequest sent = SingleRequest.send(request, body, link.context())) {
       return read(call, sent.status(), sent.text());
@@ -268,9 +269,9 @@ final class GatewayExchange {
     return request.build();
   }
 
-  private JsonObject read(GatewayCall call, int status, String body) throws IOException {
+  private JsonTree read(GatewayCall call, int status, String body) throws IOException {
     try {
-      JsonObject answer = JsonObject.parse(body);
+      JsonTree answer = JsonTree.parseObject(body);
       if (status != OK) {
         throw refusal(call, answer, status);
       }
@@ -290,9 +291,10 @@ final class GatewayExchange {
    * ended, after a time-out of its own or the loss of its leader (gRPC's Unavailable or
    * DeadlineExceeded).
    */
-  private RuntimeException refusal(GatewayCall call, JsonObject answer, int httpStatus) {
-    String reason = answer.find("error").or(() -> answer.find("message")).orElse("no reason");
-    int code = answer.find("code").map(Ints::tryParse).orElse(-httpStatus);
+  private RuntimeException refusal(GatewayCall call, JsonTree answer, int httpStatus) {
+    String reason =
+        answer.at("error").scalar().or(() -> answer.at("message").scalar()).orElse("no reason");
+    int code = answer.at("code").scalar().map(Ints::tryParse).orElse(-httpStatus);
     boolean unknown = code == 14 || code == 4 || code == 1 || code == 2;
     return unknown && call.needsOthers() && !EtcdRefusal.protectsQuorum(reason)
         ? new EtcdSilence(member, call.path(), reason)

@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.snapshot;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.etcd.api.JsonObject;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -55,15 +55,19 @@ public record SnapshotTool(Path program, Commands commands) {
    */
   public record Member(String name, String peerUrl, String token) {}
 
-  /** What the program reports about a snapshot: revision and number of keys. */
-  public JsonObject status(Path snapshot) throws InterruptedException {
+  /** What the program reports about a snapshot. */
+  public record Status(long revision, long keys) {}
+
+  /** Asks the program about a snapshot. */
+  public Status status(Path snapshot) throws InterruptedException {
     CommandResult result =
         run(
             List.of(
                 program.toString(), "snapshot", "status", snapshot.toString(), "--write-out=json"));
     try {
-      return JsonObject.parse(result.output().strip());
-    } catch (IOException unreadable) {
+      JsonTree status = JsonTree.parseObject(result.output());
+      return new Status(status.number("revision"), status.number("totalKey"));
+    } catch (IOException | NumberFormatException unreadable) {
       throw new EnvironmentException(
           "%s snapshot status answered '%s', expected JSON".formatted(program, result.lastWords(3)),
           unreadable);

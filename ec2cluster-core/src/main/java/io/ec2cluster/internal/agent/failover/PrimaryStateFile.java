@@ -9,7 +9,7 @@ import io.ec2cluster.internal.failover.PrimaryState;
 import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.internal.json.JsonRecordReader;
 import io.ec2cluster.internal.json.JsonRecordText;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;

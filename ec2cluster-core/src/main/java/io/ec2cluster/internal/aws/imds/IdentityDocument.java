@@ -3,7 +3,7 @@ package io.ec2cluster.internal.aws.imds;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.json.JsonTree;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.metadata.InstanceMetadata;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import com.google.common.base.Ascii;
 import io.ec2cluster.internal.shared.JsonMaps;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a tree as a file that gives the same settings. Comments and layout are not kept. */
 public final class TreeText {
@@ -22,19 +23,19 @@ public final class TreeText {
             values(tree), YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR, String::valueOf);
   }
 
-  private static Map<String, Object> values(ConfigNode.Mapping section) {
-    Map<String, Object> values = new LinkedHashMap<>();
+  private static Map<String, @Nullable Object> values(ConfigNode.Mapping section) {
+    Map<String, @Nullable Object> values = new LinkedHashMap<>();
     section.entries().forEach((key, entry) -> values.put(key, value(entry.value())));
     return values;
   }
 
-  private static Object value(ConfigNode node) {
+  private static @Nullable Object value(ConfigNode node) {
     if (node instanceof ConfigNode.Mapping section) {
       return values(section);
     }
     if (node instanceof ConfigNode.Sequence list) {
       return list.items().stream().map(TreeText::value).toList();
     }
-    return ConfigNode.isNull(node) ? JsonMaps.NULL : ((ConfigNode.Scalar) node).text();
+    return ConfigNode.isNull(node) ? null : ((ConfigNode.Scalar) node).text();
   }
 }

@@ -2,9 +2,13 @@ package io.ec2cluster.internal.config.text;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.ec2cluster.internal.shared.JsonMaps;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Writes nested maps and lists as YAML. */
 public final class YamlWriter {
@@ -25,6 +29,29 @@ public final class YamlWriter {
             .disable(YAMLGenerator.Feature.SPLIT_LINES)
             .enable(style)
             .build();
-    return JsonMaps.text(factory, false, values, asText);
+    JSON yaml = JSON.builder(factory).enable(JSON.Feature.WRITE_NULL_PROPERTIES).build();
+    return JsonMaps.text(yaml, members(values, asText));
+  }
+
+  private static Map<Object, @Nullable Object> members(
+      Map<?, ?> map, Function<Object, String> asText) {
+    Map<Object, @Nullable Object> members = new LinkedHashMap<>();
+    map.forEach((key, member) -> members.put(key, plain(member, asText)));
+    return members;
+  }
+
+  private static @Nullable Object plain(@Nullable Object value, Function<Object, String> asText) {
+    if (value instanceof Map<?, ?> map) {
+      return members(map, asText);
+    }
+    if (value instanceof List<?> list) {
+      return list.stream().map(item -> plain(item, asText)).toList();
+    }
+    return value == null
+            || value instanceof Integer
+            || value instanceof Long
+            || value instanceof Boolean
+        ? value
+        : asText.apply(value);
   }
 }

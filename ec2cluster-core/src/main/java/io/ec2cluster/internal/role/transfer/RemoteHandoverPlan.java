@@ -7,10 +7,10 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
-import io.ec2cluster.internal.json.JsonTree;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.internal.shared.Warnings;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.HandoverOptions;
@@ -194,8 +194,9 @@ public final class RemoteHandoverPlan {
   }
 
   private static List<String> notes(JsonTree report) {
-    if (report.find("notes").orElse(report) instanceof JsonTree.Items notes) {
-      return notes.items().stream().flatMap(note -> note.scalar().stream()).toList();
+    JsonTree notes = report.find("notes").orElse(report);
+    if (notes.isArray()) {
+      return notes.texts();
     }
     throw new EnvironmentException("the output of its dry run is no report");
   }

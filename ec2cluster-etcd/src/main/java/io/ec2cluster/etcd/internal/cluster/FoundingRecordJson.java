@@ -4,8 +4,8 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.internal.shared.JsonMaps;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -57,8 +57,9 @@ public final class FoundingRecordJson {
         "heartbeat", recovery.heartbeat());
   }
 
-  private static Optional<Recovery> recovery(JsonObject json) {
-    return json.find("phase")
+  private static Optional<Recovery> recovery(JsonTree json) {
+    return json.at("phase")
+        .scalar()
         .map(
             phase ->
                 new Recovery(
@@ -68,9 +69,10 @@ public final class FoundingRecordJson {
                     json.number("heartbeat")));
   }
 
-  private static Optional<AbandonmentNote> note(JsonObject json) {
-    JsonObject note = json.object("note");
-    return note.find("kind")
+  private static Optional<AbandonmentNote> note(JsonTree json) {
+    JsonTree note = json.at("note");
+    return note.at("kind")
+        .scalar()
         .map(
             kind ->
                 new AbandonmentNote(
@@ -87,7 +89,7 @@ public final class FoundingRecordJson {
    */
   public static StampedRecord parse(String where, String text) {
     try {
-      JsonObject json = JsonObject.parse(text);
+      JsonTree json = JsonTree.parseObject(text);
       if (json.number("format") != FORMAT) {
         throw new IOException("format " + json.text("format") + ", expected " + FORMAT);
       }
@@ -97,13 +99,13 @@ public final class FoundingRecordJson {
               json.text("token"),
               FoundingRecord.State.valueOf(Ascii.toUpperCase(json.text("state"))),
               EtcdId.ofHex(json.text("cluster")),
-              json.object("founders").texts(),
-              json.texts("started"),
-              json.texts("earlier").stream().map(EtcdId::ofHex).toList(),
+              json.at("founders").textsByKey(),
+              json.at("started").texts(),
+              json.at("earlier").texts().stream().map(EtcdId::ofHex).toList(),
               note(json),
-              recovery(json.object("recovery")));
-      boolean certified = json.find("clients").filter(CERTIFIED::equals).isPresent();
-      return new StampedRecord(record, new GroupStamp(json.texts("group"), certified));
+              recovery(json.at("recovery")));
+      boolean certified = json.at("clients").scalar().filter(CERTIFIED::equals).isPresent();
+      return new StampedRecord(record, new GroupStamp(json.at("group").texts(), certified));
     } catch (IOException | IllegalArgumentException | DateTimeException damaged) {
       throw new EnvironmentException(
           "the cluster's record %s cannot be read: %s. It was written by hand or by a newer ec2cluster; no cluster is created or joined until it can be read"

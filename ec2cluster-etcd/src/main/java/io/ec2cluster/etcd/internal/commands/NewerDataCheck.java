@@ -46,7 +46,7 @@ record NewerDataCheck(LostCluster lost, EtcdDirectory data, SnapshotTool tool, O
     database.copyAsSnapshot(copy);
     files.give(copy);
     try {
-      long revision = tool.status(copy).number("revision");
+      long revision = tool.status(copy).revision();
       return isUnwritten(revision) ? 0 : revision;
     } catch (EnvironmentException damaged) {
       throw new RefusedException(

@@ -183,7 +183,7 @@ public final class RestoreCommand {
   private void restore(StepContext step, Options options) throws InterruptedException {
     if (!options.acceptDataLoss()) {
       new NewerDataCheck(lost, data, restoration.tool(), owner.files(random))
-          .check(restoration.tool().status(file()).number("revision"), scratch.resolve("own"));
+          .check(restoration.tool().status(file()).revision(), scratch.resolve("own"));
     }
     restoration.restore(file(), lost.self(), lost.next(token, note), lost.time());
     step.note("the revision jumps ahead: watches end with an error, so that clients read again");

@@ -2,7 +2,6 @@ package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.api.EtcdStatus;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.snapshot.SnapshotFile;
@@ -42,7 +41,7 @@ record SnapshotTaker(MemberAccess.Clients clients, SnapshotTool tool, Time time,
       Instant now = time.now().truncatedTo(ChronoUnit.SECONDS);
       clients.snapshots().write(clientUrl, file);
       SnapshotFile whole = SnapshotFile.check("what " + clientUrl + " gave", file);
-      JsonObject reported = tool.status(file);
+      SnapshotTool.Status reported = tool.status(file);
       tool.restore(
           file,
           scratch.resolve("restored"),
@@ -52,8 +51,8 @@ record SnapshotTaker(MemberAccess.Clients clients, SnapshotTool tool, Time time,
           new SnapshotFacts(
               whole.sha256(),
               whole.size(),
-              reported.number("revision"),
-              reported.number("totalKey"),
+              reported.revision(),
+              reported.keys(),
               status.clusterId().hex(),
               status.version(),
               now));

@@ -2,13 +2,13 @@ package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.http.RepeatedPost;
 import io.ec2cluster.etcd.internal.http.SingleRequest;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
 import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -102,7 +102,7 @@ public final class RaftRelay implements AutoCloseable {
     if (serves) {
       return;
     }
-    Sender sender = new Sender(data, JsonObject.parse(get("/version")).text("etcdserver"));
+    Sender sender = new Sender(data, JsonTree.parseObject(get("/version")).text("etcdserver"));
     Map<GroupMember, SingleRequest> streams = new HashMap<>();
     for (GroupMember other : node.group().read().running()) {
       if (!other.peerUrl().equals(node.self().peerUrl()) && !links.containsKey(other)) {
@@ -200,13 +200,16 @@ public final class RaftRelay implements AutoCloseable {
 
   /** The members as this node's data lists them. The peer port answers without a quorum. */
   private List<ClusterMember> members() throws IOException {
-    return JsonObject.parse("{\"members\":" + get("/members") + "}").objects("members").stream()
+    return JsonTree.parseObject("{\"members\":" + get("/members") + "}")
+        .at("members")
+        .items()
+        .stream()
         .map(
             member ->
                 new ClusterMember(
                     new EtcdId(member.number("id")),
                     member.text("name"),
-                    member.texts("peerURLs"),
+                    member.at("peerURLs").texts(),
                     List.of(),
                     false))
         .toList();

@@ -2,14 +2,15 @@ package io.ec2cluster.etcd.internal.recovery;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.coordination.StoredRecord;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.etcd.internal.cluster.Recovery;
 import io.ec2cluster.etcd.internal.storage.LogPosition;
 import io.ec2cluster.internal.shared.JsonMaps;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.internal.shared.Sha256;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -21,8 +22,8 @@ import java.util.Optional;
  * other.
  */
 record NodeReports(RecordStore store, String cluster) {
-  private static final JsonFactory JSON =
-      JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+  private static final JSON ASCII =
+      JSON.builder(JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build()).build();
 
   void write(String node, Recovery recovery, NodeReport report) throws InterruptedException {
     String text = text(recovery, report);
@@ -37,9 +38,12 @@ record NodeReports(RecordStore store, String cluster) {
   /** Empty until the node has answered this recovery in its present phase. */
   Optional<NodeReport> find(String node, Recovery recovery) {
     try {
-      JsonObject json =
-          JsonObject.parse(store.read(key(node)).map(StoredRecord::value).orElse("{}"));
-      return json.find("question").filter(recovery.question()::equals).map(same -> parsed(json));
+      JsonTree json =
+          JsonTree.parseObject(store.read(key(node)).map(StoredRecord::value).orElse("{}"));
+      return json.at("question")
+          .scalar()
+          .filter(recovery.question()::equals)
+          .map(same -> parsed(json));
     } catch (IOException | IllegalArgumentException damaged) {
       throw new EnvironmentException(
           "record %s cannot be read: %s".formatted(key(node), damaged.getMessage()), damaged);
@@ -51,13 +55,13 @@ record NodeReports(RecordStore store, String cluster) {
     return RecordKey.of("etcd", cluster, "report-" + Sha256.prefix(node, 16));
   }
 
-  private static NodeReport parsed(JsonObject json) {
+  private static NodeReport parsed(JsonTree json) {
     return new NodeReport(
         NodeReport.State.valueOf(json.text("state")),
         new LogPosition(json.number("term"), json.number("index")),
         json.text("member"),
         (int) json.number("voters"),
-        json.object("remaining").texts(),
+        json.at("remaining").textsByKey(),
         json.text("problem"));
   }
 
@@ -71,6 +75,6 @@ record NodeReports(RecordStore store, String cluster) {
     json.put("voters", report.voters());
     json.put("problem", report.problem());
     json.put("remaining", report.remaining());
-    return JsonMaps.text(JSON, false, json, String::valueOf);
+    return JsonMaps.text(ASCII, json);
   }
 }

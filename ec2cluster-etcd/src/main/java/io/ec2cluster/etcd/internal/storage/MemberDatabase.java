@@ -7,9 +7,9 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.JsonObject;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.shared.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -63,14 +63,15 @@ public record MemberDatabase(Path file) {
     try {
       List<ClusterMember> members = new ArrayList<>();
       for (Map.Entry<String, BoltFile.Value> entry : BoltFile.bucket(file, "members").entrySet()) {
-        JsonObject json =
-            JsonObject.parse(StandardCharsets.UTF_8.decode(entry.getValue().bytes()).toString());
+        JsonTree json =
+            JsonTree.parseObject(
+                StandardCharsets.UTF_8.decode(entry.getValue().bytes()).toString());
         members.add(
             new ClusterMember(
                 EtcdId.ofHex(entry.getKey()),
                 json.text("name"),
-                json.texts("peerURLs"),
-                json.texts("clientURLs"),
+                json.at("peerURLs").texts(),
+                json.at("clientURLs").texts(),
                 json.text("isLearner").equals("true")));
       }
       return members;

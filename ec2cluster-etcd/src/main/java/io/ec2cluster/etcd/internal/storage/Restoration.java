@@ -81,7 +81,7 @@ public record Restoration(SnapshotTool tool, Path etcd, OwnedFiles files, Path f
     Path data = dataIn(folder);
     try {
       disarmAlarms(snapshot);
-      long ofKeys = tool.status(snapshot).number("revision");
+      long ofKeys = tool.status(snapshot).revision();
       long revision = Math.max(ofKeys, new MemberDatabase(snapshot).compactedRevision());
       long raised = revision + RevisionBump.of(revision, next.generation());
       if (!tool.restoreWithBump(snapshot, data, member, raised - ofKeys)) {

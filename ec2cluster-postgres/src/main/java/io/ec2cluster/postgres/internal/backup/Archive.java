@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
@@ -68,7 +69,7 @@ final class Archive {
   private final boolean exact;
   private final Stanza stanza;
   private final String path;
-  private final Map<String, PgBackRestJson> top = new HashMap<>();
+  private final Map<String, JsonTree> top = new HashMap<>();
 
   /** The small files that this look has read. */
   private final Map<String, String> fetched = new ConcurrentHashMap<>();
@@ -80,9 +81,8 @@ final class Archive {
    * Lists the top folder. Lists every folder too if the look is {@code exact}, or if the archive is
    * so short that this is quicker than a call for each of the newest.
    */
-  Archive(Stanza stanza, String path, PgBackRestJson extent, boolean exact)
-      throws InterruptedException {
-    boolean whole = exact || isShort(extent.at("min").text(), extent.at("max").text());
+  Archive(Stanza stanza, String path, JsonTree extent, boolean exact) throws InterruptedException {
+    boolean whole = exact || isShort(extent.text("min"), extent.text("max"));
     this.exact = exact;
     this.stanza = stanza;
     this.path = path;
@@ -168,16 +168,17 @@ final class Archive {
             if (!segment.find()) {
               return;
             }
-            if (damaged.contains(segment.group(1) + " " + file.at("time").text())) {
+            if (damaged.contains(segment.group(1) + " " + file.text("time"))) {
               log.addDamaged(segment.group(1));
             } else {
-              log.addSegment(segment.group(1), file.at("time").time());
+              log.addSegment(segment.group(1), PgBackRestJson.time(file, "time"));
             }
           });
     }
     for (String name : histories) {
       int timeline = ArchivedLog.timeline(name);
-      log.addHistoryTime(timeline, Objects.requireNonNull(top.get(name)).at("time").time());
+      log.addHistoryTime(
+          timeline, PgBackRestJson.time(Objects.requireNonNull(top.get(name)), "time"));
       if (log.history(timeline).forks().isEmpty()) {
         String known = answers.get(name);
         addHistory(log, name, known == null ? get(name) : known);
@@ -198,7 +199,7 @@ final class Archive {
           (name, file) -> {
             Matcher segment = SEGMENT.matcher(name);
             if (segment.find() && missing.remove(segment.group(1))) {
-              log.addSegment(segment.group(1), file.at("time").time());
+              log.addSegment(segment.group(1), PgBackRestJson.time(file, "time"));
             }
           });
     }
@@ -233,7 +234,7 @@ final class Archive {
             "--filter=^" + segment + "-",
             "repo-ls",
             path + "/" + folderOf(segment)),
-        (name, file) -> lines.add(segment + " " + file.at("time").text()));
+        (name, file) -> lines.add(segment + " " + file.text("time")));
     write(server, DAMAGED, String.join("\n", lines) + "\n");
   }
 
@@ -255,12 +256,12 @@ final class Archive {
   }
 
   private String get(String file) throws InterruptedException {
-    PgBackRestJson listed = Objects.requireNonNull(top.get(file));
+    JsonTree listed = Objects.requireNonNull(top.get(file));
     List<String> key =
-        List.of(stanza.location(), path, file, listed.at("size").text(), listed.at("time").text());
+        List.of(stanza.location(), path, file, listed.text("size"), listed.text("time"));
     String content = exact ? fetched.get(file) : CONTENTS.getIfPresent(key);
     if (content == null) {
-      boolean settled = listed.at("time").time().plus(SETTLED).isBefore(stanza.now());
+      boolean settled = PgBackRestJson.time(listed, "time").plus(SETTLED).isBefore(stanza.now());
       content = stanza.ask("repo-get", path + "/" + file);
       fetched.put(file, content);
       if (settled) {

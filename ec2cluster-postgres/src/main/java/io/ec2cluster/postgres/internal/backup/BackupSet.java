@@ -1,6 +1,7 @@
 package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.base.Splitter;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.spi.Backups.Backup;
@@ -15,19 +16,19 @@ import java.time.Instant;
  */
 record BackupSet(Backup backup, int timeline, Lsn start, Lsn stop, boolean hasDamagedPages) {
   /** From an entry of {@code pgbackrest info}. */
-  static BackupSet of(PgBackRestJson entry) {
+  static BackupSet of(JsonTree entry) {
     // The end is reported in whole seconds, so only the next second is sure to follow it.
     return new BackupSet(
         new Backup(
-            entry.at("label").text(),
-            entry.at("type").text(),
-            entry.at("timestamp", "start").time(),
-            entry.at("timestamp", "stop").time().plusSeconds(1),
-            entry.at("info", "size").number()),
-        ArchivedLog.timeline(entry.at("archive", "stop").text()),
-        Lsn.parse(entry.at("lsn", "start").text()),
-        Lsn.parse(entry.at("lsn", "stop").text()),
-        entry.at("error").text().equals("true"));
+            entry.text("label"),
+            entry.text("type"),
+            PgBackRestJson.time(entry, "timestamp", "start"),
+            PgBackRestJson.time(entry, "timestamp", "stop").plusSeconds(1),
+            Long.parseLong(entry.text("info", "size"))),
+        ArchivedLog.timeline(entry.text("archive", "stop")),
+        Lsn.parse(entry.text("lsn", "start")),
+        Lsn.parse(entry.text("lsn", "stop")),
+        entry.text("error").equals("true"));
   }
 
   /** A time up to which it has every commit. Later ones of that second may be in later log. */

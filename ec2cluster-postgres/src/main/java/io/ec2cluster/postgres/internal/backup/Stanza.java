@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -29,14 +29,14 @@ final class Stanza {
 
   private final Server server;
   private final String location;
-  private final PgBackRestJson info;
+  private final JsonTree info;
   private final List<BackupSet> backups;
 
-  private Stanza(Server server, String location, PgBackRestJson info) {
+  private Stanza(Server server, String location, JsonTree info) {
     this.server = server;
     this.location = location;
     this.info = info;
-    this.backups = info.at("backup").all().stream().map(BackupSet::of).toList();
+    this.backups = info.at("backup").items().stream().map(BackupSet::of).toList();
   }
 
   /** Reads a location. Refuses one that is unreadable, or that this cluster must not write to. */
@@ -48,33 +48,33 @@ final class Stanza {
           "the folder %s of the backups is missing: mount it, or make it for the user '%s'"
               .formatted(location, server.layout().user()));
     }
-    List<PgBackRestJson> all =
+    List<JsonTree> all =
         PgBackRestJson.parse(
-                withoutReferences(ask(server, location, TIMEOUT, "--output=json", "info")))
-            .all();
-    for (PgBackRestJson stanza : all) {
-      String code = stanza.at("status", "code").text();
+            withoutReferences(ask(server, location, TIMEOUT, "--output=json", "info")));
+    for (JsonTree stanza : all) {
+      String code = stanza.text("status", "code");
       if (!READABLE.contains(code)
           && !(code.equals(NO_INFO)
-              && files(server, location, "backup/" + stanza.at("name").text(), "^[^.]")
-                  .all()
-                  .isEmpty())) {
+              && files(server, location, "backup/" + stanza.text("name"), "^[^.]").isEmpty())) {
         throw new EnvironmentException(
-            "the backups in %s cannot be read: %s"
-                .formatted(
-                    location,
-                    stanza.at("repo", "0", "status", "message").text().replaceAll("\\s+", " ")));
+            "the backups in %s cannot be read: %s".formatted(location, problemOf(stanza)));
       }
     }
-    List<String> names = all.stream().map(stanza -> stanza.at("name").text()).toList();
+    List<String> names = all.stream().map(stanza -> stanza.text("name")).toList();
     boolean own = location.equals(program.to());
     if (names.size() > 1 || (own && !Set.of(program.stanza()).containsAll(names))) {
       throw new RefusedException(
           "%s holds the backups of %s, and this cluster is '%s': give each cluster a location of its own. A new cluster starts from another's with backup.from; nothing overrides this"
               .formatted(location, names, program.stanza()));
     }
-    return new Stanza(
-        server, location, all.stream().findFirst().orElse(new PgBackRestJson("", Map.of())));
+    return new Stanza(server, location, all.stream().findFirst().orElse(new JsonTree(null)));
+  }
+
+  private static String problemOf(JsonTree stanza) {
+    return stanza.at("repo").items().stream()
+        .findFirst()
+        .map(repository -> repository.text("status", "message").replaceAll("\\s+", " "))
+        .orElse("");
   }
 
   /** Each backup lists the labels of all that it builds on, which makes up most of the answer. */
@@ -108,21 +108,21 @@ final class Stanza {
   }
 
   String name() {
-    return info.at("name").text();
+    return info.text("name");
   }
 
   /** The system identifier of the data that it takes; empty if it was never created. */
   Optional<String> identity() {
-    return last(info.at("db")).map(data -> data.at("system-id").text());
+    return last(info.at("db")).map(data -> data.text("system-id"));
   }
 
   /** The major version of that data. */
   Optional<String> version() {
-    return last(info.at("db")).map(data -> data.at("version").text());
+    return last(info.at("db")).map(data -> data.text("version"));
   }
 
-  private static Optional<PgBackRestJson> last(PgBackRestJson list) {
-    return list.all().stream().reduce((earlier, later) -> later);
+  private static Optional<JsonTree> last(JsonTree list) {
+    return list.items().stream().reduce((earlier, later) -> later);
   }
 
   List<BackupSet> backups() {
@@ -131,9 +131,8 @@ final class Stanza {
 
   /** The archive of the data that it takes. */
   Archive archive(boolean exact) throws InterruptedException {
-    PgBackRestJson extent = last(info.at("archive")).orElseThrow();
-    return new Archive(
-        this, "archive/%s/%s".formatted(name(), extent.at("id").text()), extent, exact);
+    JsonTree extent = last(info.at("archive")).orElseThrow();
+    return new Archive(this, "archive/%s/%s".formatted(name(), extent.text("id")), extent, exact);
   }
 
   Instant now() {
@@ -149,19 +148,18 @@ final class Stanza {
             LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
         .filter(
             size ->
-                info.at("backup").all().stream()
-                    .skip(Math.max(0, info.at("backup").members().size() - 2))
+                info.at("backup").items().stream()
+                    .skip(Math.max(0, backups.size() - 2))
                     .allMatch(one -> fits(one, new ArchivedLog(size))))
         .findFirst()
         .orElse(ArchivedLog.USUAL_SIZE);
   }
 
-  private static boolean fits(PgBackRestJson backup, ArchivedLog log) {
-    String name = backup.at("archive", "start").text();
+  private static boolean fits(JsonTree backup, ArchivedLog log) {
+    String name = backup.text("archive", "start");
     return name.equals(
         log.name(
-            ArchivedLog.timeline(name),
-            log.segmentOf(Lsn.parse(backup.at("lsn", "start").text()))));
+            ArchivedLog.timeline(name), log.segmentOf(Lsn.parse(backup.text("lsn", "start")))));
   }
 
   /** The files below a folder whose paths match. */
@@ -172,7 +170,7 @@ final class Stanza {
         .toList();
   }
 
-  private static PgBackRestJson files(Server server, String location, String folder, String filter)
+  private static List<JsonTree> files(Server server, String location, String folder, String filter)
       throws InterruptedException {
     return PgBackRestJson.parse(
         ask(server, location, TIMEOUT, "--output=json", "--filter=" + filter, "repo-ls", folder));

@@ -1,4 +1,4 @@
-package io.ec2cluster.internal.json;
+package io.ec2cluster.internal.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,11 +13,10 @@ class JsonTreeTest {
   void valuesKeepTheirOrderAndTheirDigits() {
     JsonTree tree = JsonTree.parse("{\"b\": 1.50, \"a\": [true, null, \"x\\n\"], \"n\": null}");
 
-    assertThat(((JsonTree.Members) tree).members().keySet()).containsExactly("b", "a", "n");
+    assertThat(tree.members().keySet()).containsExactly("b", "a", "n");
     assertThat(tree.find("b").flatMap(JsonTree::scalar)).contains("1.50");
-    assertThat(((JsonTree.Items) tree.find("a").orElseThrow()).items())
-        .containsExactly(
-            new JsonTree.Literal("true"), new JsonTree.Nothing(), new JsonTree.Text("x\n"));
+    assertThat(tree.at("a").items())
+        .containsExactly(new JsonTree(true), new JsonTree(null), new JsonTree("x\n"));
     assertThat(tree.find("n")).isEmpty();
     assertThat(tree.find("absent")).isEmpty();
   }
@@ -37,7 +36,8 @@ class JsonTreeTest {
         "{'secret': 1}",
         "NaN",
         "{/* secret */}",
-        "[01]"
+        "[01]",
+        "[1e99999999999]"
       })
   void invalidJsonIsRefusedWithoutShowingItsContent(String text) {
     assertThatThrownBy(() -> JsonTree.parse(text))
@@ -68,7 +68,7 @@ class JsonTreeTest {
     String deepest = "[".repeat(64) + "]".repeat(64);
     String huge = "\"" + "x".repeat(1 << 20) + "\"";
 
-    assertThat(JsonTree.parse(deepest)).isInstanceOf(JsonTree.Items.class);
+    assertThat(JsonTree.parse(deepest).isArray()).isTrue();
     assertThatThrownBy(() -> JsonTree.parse(deep)).isInstanceOf(UsageException.class);
     assertThatThrownBy(() -> JsonTree.parse(huge))
         .isInstanceOf(UsageException.class)
