@@ -133,7 +133,7 @@ record DefaultRds(Ec2Cluster cluster, String name, boolean dry) implements Rds {
   }
 
   /** The command takes an upper limit, and would quietly make fewer than are asked for. */
-  private Plan plan(OperationContext context, int replicas) {
+  private Plan plan(OperationContext context, int replicas) throws InterruptedException {
     RdsSettings settings = context.settings(RdsSettings.class);
     int listed = ConfiguredClusters.of(settings, Optional.empty()).get(name).replicas().size();
     if (replicas < 0 || replicas > listed) {

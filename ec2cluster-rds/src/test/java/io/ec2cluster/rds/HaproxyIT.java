@@ -169,7 +169,7 @@ class HaproxyIT {
 
       assertThat(report.message()).startsWith("done");
       assertThat(servers(file)).containsExactly("s1", "s2", "m1");
-      assertThat(reloads()).hasSize(1);
+      assertThat(reloads()).containsExactly(List.of("s1", "m1"), List.of("s1", "s2", "m1"));
       assertThat(fixture.create("cluster1").message()).startsWith("already so");
     }
   }

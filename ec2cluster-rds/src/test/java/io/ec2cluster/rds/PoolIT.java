@@ -81,6 +81,7 @@ class PoolIT {
       assertThat(pools).containsExactly(List.of("s1"));
       List<Call> deletions = fixture.rds().calls("DeleteDBInstance");
       assertThat(deletions).hasSize(2);
+      assertThat(fixture.rds().calls("AddTagsToResource")).isEmpty();
       assertThat(deletions.get(0).at()).isBetween(MEMORY, MEMORY.plusSeconds(30));
       assertThat(deletions.get(1).at()).isLessThan(MEMORY.plusSeconds(60));
       assertThat(fixture.pool(NAME)).containsExactly("s1");
@@ -127,8 +128,7 @@ class PoolIT {
       Report report = fixture.create("c");
 
       assertThat(report.outcome()).isEqualTo(Outcome.DONE);
-      assertThat(report.notes())
-          .anyMatch(note -> note.startsWith("the master m1 is in the reader pool"));
+      assertThat(report.notes()).anyMatch(note -> note.endsWith(NAME + " to the master m1"));
       assertThat(pools).containsExactly(List.of("m1:fallback"));
       assertThat(fixture.rds().calls("ModifyDBInstance").get(0).at())
           .isGreaterThanOrEqualTo(MEMORY);
@@ -174,6 +174,68 @@ class PoolIT {
       modify(fixture);
 
       assertThat(fixture.pool(NAME)).containsExactly("s1", "s2");
+    }
+  }
+
+  @Test
+  void modifyInstanceGivesNoReadersToAReplicaThatAnotherCommandDrains() {
+    try (RdsFixture fixture = pooled(cluster(3), 2)) {
+      fixture.account().put(StandInInstance.replica("s3", "m1", SMALL));
+
+      assertThat(modify(fixture).outcome()).isEqualTo(Outcome.DONE);
+
+      assertThat(fixture.pool(NAME)).containsExactly("s1", "s2");
+    }
+  }
+
+  @Test
+  void classThatIsAskedForMeanwhileIsLeftToTheOtherCommand() {
+    try (RdsFixture fixture = pooled(cluster(3), 2)) {
+      fixture
+          .cloudWatch()
+          .always("ReplicaLag", "s1", 0)
+          .always("ReplicaLag", "s2", -1)
+          .always("ReplicaLag", "s3", 0);
+      fixture
+          .time()
+          .after(
+              Duration.ofMinutes(1),
+              () -> {
+                for (String id : List.of("m1", "s2")) {
+                  fixture
+                      .account()
+                      .put(
+                          fixture
+                              .account()
+                              .find(id)
+                              .orElseThrow()
+                              .withTag("ec2cluster:class", LARGE));
+                }
+                fixture.cloudWatch().always("ReplicaLag", "s2", 0);
+              });
+
+      assertThat(fixture.create("c").outcome()).isEqualTo(Outcome.DONE);
+
+      assertThat(fixture.rds().calls("ModifyDBInstance")).isEmpty();
+      assertThat(fixture.pool(NAME)).containsExactly("s1", "s3");
+    }
+  }
+
+  @Test
+  void readersAreBackOnTheReplicasAfterTheMasterHasChangedItsClass() {
+    try (RdsFixture fixture = pooled(cluster(1), 1)) {
+      fixture.account().put(MASTER.withTag("ec2cluster:class", LARGE));
+      fixture.cloudWatch().always("ReplicaLag", "s1", 0);
+      fixture
+          .time()
+          .after(Duration.ofMinutes(2), () -> fixture.cloudWatch().set("ReplicaLag", "s1", -1));
+      fixture
+          .time()
+          .after(Duration.ofMinutes(7), () -> fixture.cloudWatch().set("ReplicaLag", "s1", 0));
+
+      assertThat(fixture.create("c").outcome()).isEqualTo(Outcome.DONE);
+
+      assertThat(fixture.pool(NAME)).containsExactly("s1");
     }
   }
 
@@ -357,12 +419,8 @@ class PoolIT {
               "create-cluster", Map.of("cluster", List.of("c"), "max-replicas", List.of("1")));
 
       assertThat(report.steps().stream().map(Report.StepReport::name))
-          .containsExactly(
-              "leave the reader pool",
-              "wait until s2 is forgotten",
-              "remove s2",
-              "wait until removed replicas are gone",
-              "look again");
+          .containsExactly("remove s2", "look again");
+      assertThat(report.steps().get(0).description()).contains("readers are led away first");
       assertThat(fixture.route53().requests(Route53Action.CHANGE_RECORD_SETS)).isEqualTo(before);
     }
   }

@@ -112,6 +112,10 @@ public record DbInstance(
     return !deletionProtected && replicas.isEmpty();
   }
 
+  public boolean mayHaveClients() {
+    return endpoint.isPresent() && !isInTrouble() && !isBeingDeleted();
+  }
+
   public boolean isBeingDeleted() {
     return GOING.contains(state);
   }
@@ -161,5 +165,26 @@ public record DbInstance(
             instanceClass,
             source.map(of -> "a replica of " + of).orElse("a replica of nothing"),
             ended.map(why -> ", which it does not follow any more: " + why).orElse(""));
+  }
+
+  public DbInstance withTags(Map<String, String> other) {
+    return new DbInstance(
+        id,
+        arn,
+        instanceClass,
+        pendingClass,
+        state,
+        engine,
+        source,
+        replicas,
+        zone,
+        endpoint,
+        other,
+        backupDays,
+        deletionProtected,
+        ended,
+        securityGroups,
+        isPublic,
+        pending);
   }
 }

@@ -1,6 +1,5 @@
 package io.ec2cluster.rds.internal.api;
 
-import io.ec2cluster.rds.internal.settings.MasterSettings;
 import java.util.List;
 
 /** Who can reach a master, and so its new replicas. */
@@ -11,10 +10,5 @@ public record Exposure(List<String> securityGroups, boolean isPublic) {
 
   public static Exposure of(DbInstance master) {
     return new Exposure(master.securityGroups(), master.isPublic());
-  }
-
-  /** That of a master that is yet to be restored. */
-  public static Exposure of(MasterSettings master) {
-    return new Exposure(master.securityGroups(), master.publiclyAccessible());
   }
 }

@@ -215,12 +215,7 @@ public final class RdsApi {
         () -> client.get().promoteReadReplica(request -> request.dbInstanceIdentifier(id)));
   }
 
-  /** Sets a tag on an instance, and replaces one of the same name. */
-  public void tag(DbInstance instance, String name, String value) {
-    tag(instance, Map.of(name, value));
-  }
-
-  /** Sets several tags in one request. */
+  /** Sets tags on an instance, and replaces those of the same names. */
   public void tag(DbInstance instance, Map<String, String> tags) {
     retry.run(
         AwsCall.changing("tag " + instance.id(), "rds:AddTagsToResource"),

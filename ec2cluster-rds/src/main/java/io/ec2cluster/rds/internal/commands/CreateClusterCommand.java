@@ -1,30 +1,17 @@
 package io.ec2cluster.rds.internal.commands;
 
-import com.google.common.base.Suppliers;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
-import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
-import io.ec2cluster.rds.internal.fleet.Fleet;
-import io.ec2cluster.rds.internal.fleet.FleetReader;
-import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.ConnectionDrain;
-import io.ec2cluster.rds.internal.plan.FleetPlan;
-import io.ec2cluster.rds.internal.plan.FleetSteps;
-import io.ec2cluster.rds.internal.plan.PlanSource;
-import io.ec2cluster.rds.internal.plan.PoolSteps;
 import io.ec2cluster.rds.internal.plan.ScalingRequest;
-import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
-import io.ec2cluster.rds.internal.readers.LagReader;
-import io.ec2cluster.rds.internal.readers.ReaderPool;
+import io.ec2cluster.rds.internal.run.Goal;
+import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -58,40 +45,15 @@ public final class CreateClusterCommand {
     }
   }
 
-  public static Plan plan(OperationContext context, Options options) {
-    RdsSettings settings = context.settings(RdsSettings.class);
-    TimeLimit deadline = settings.waiting().begin(context.time());
+  public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     RdsClusterSettings cluster =
-        ConfiguredClusters.of(settings, options.clusters()).get(options.cluster());
-    Ownership ownership = new Ownership(options.cluster(), cluster);
-    RdsApi api = AwsClientFactory.open(context, cluster.region());
-    FleetReader reader = new FleetReader(api, cluster);
-    Optional<ReaderPool> pool = ReaderPool.find(context, ownership);
-    Fleet fleet = reader.read();
-    Optional<HaproxyReconciler> proxy = HaproxyReconciler.find(context, ownership, reader::read);
-    PlanSource source =
-        new PlanSource(
-            ownership,
-            options.demand(),
-            Suppliers.memoize(() -> new LagReader(context, cluster)),
-            pool,
-            proxy);
-    FleetPlan plan = source.plan(fleet);
-    plan.notes().forEach(context.progress()::note);
-    FleetWaiter waiter =
-        new FleetWaiter(api, reader::read, context.random(), settings.waiting().poll(), deadline);
-    Optional<PoolSteps> readers =
-        pool.map(found -> PoolSteps.of(found, ownership, api, waiter, plan.kept(), fleet));
-    readers.ifPresent(found -> found.notes().forEach(context.progress()::note));
-    proxy.ifPresent(found -> found.notes(fleet).forEach(context.progress()::note));
-    return new FleetSteps(
-            ownership,
-            api,
-            waiter,
-            source,
-            readers,
-            proxy,
-            ConnectionDrain.find(context, cluster, waiter))
-        .of(plan, fleet);
+        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
+            .get(options.cluster());
+    GoalRun run =
+        new GoalRun(
+            context,
+            new Ownership(options.cluster(), cluster),
+            new Goal.Replicas(options.demand()));
+    return run.isReached() ? Plan.empty() : new Stages(run, cluster, options.when()).all();
   }
 }

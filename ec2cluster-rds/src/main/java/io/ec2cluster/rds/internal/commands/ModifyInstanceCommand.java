@@ -8,27 +8,19 @@ import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
-import io.ec2cluster.rds.internal.fleet.Fleet;
-import io.ec2cluster.rds.internal.fleet.FleetReader;
-import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.ClassChange;
-import io.ec2cluster.rds.internal.plan.PoolSteps;
-import io.ec2cluster.rds.internal.plan.WaitConditions;
-import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
-import io.ec2cluster.rds.internal.readers.ReaderPool;
+import io.ec2cluster.rds.internal.run.Goal;
+import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
+import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Plans {@code modify-instance}. The tag is written first. Whatever happens afterwards,
@@ -37,7 +29,7 @@ import java.util.function.Supplier;
 public final class ModifyInstanceCommand {
   private final Options options;
   private final OperationContext context;
-  private final RdsSettings settings;
+
   private final Optional<Ownership> listing;
   private final RdsApi api;
 
@@ -76,80 +68,44 @@ public final class ModifyInstanceCommand {
   private ModifyInstanceCommand(OperationContext context, Options options) {
     this.context = context;
     this.options = options;
-    this.settings = context.settings(RdsSettings.class);
-    this.listing = ConfiguredClusters.of(settings, options.clusters()).listing(options.id());
+
+    this.listing =
+        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
+            .listing(options.id());
     this.api =
         AwsClientFactory.open(context, listing.flatMap(ownership -> ownership.settings().region()));
   }
 
-  public static Plan plan(OperationContext context, Options options) {
+  public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     return new ModifyInstanceCommand(context, options).plan();
   }
 
-  private Plan plan() {
-    TimeLimit deadline = settings.waiting().begin(context.time());
+  private Plan plan() throws InterruptedException {
     String wanted = options.instanceClass().orElseGet(this::configuredClass);
     DbInstance instance = api.get(options.id());
+    Ownership cluster = cluster();
+    GoalRun run =
+        new GoalRun(
+            context, cluster, new Goal.InstanceClass(instance.id(), wanted, options.when()));
     Plan.Builder plan = Plan.builder();
     plan.step(options.asConfigured() ? unmark(instance) : mark(instance, wanted));
-    boolean reached =
-        WaitConditions.instanceClass(wanted, options.when()).isReached(Optional.of(instance));
-    Optional<Ownership> pooled =
-        listing.filter(
-            cluster ->
-                cluster.settings().pool().isPresent()
-                    && cluster.isListed(options.id())
-                    && options.when() == ClassChangeTime.IMMEDIATELY);
-    FleetWaiter waiter =
-        new FleetWaiter(
-            api, fleetReader(pooled), context.random(), settings.waiting().poll(), deadline);
-    Optional<PoolSteps> readers = pooled.map(cluster -> readers(cluster, waiter));
-    Optional<HaproxyReconciler> proxy = proxy();
-    if (!reached) {
-      ClassChange.checkAlone(instance, options.when());
-      Step change =
-          new ClassChange(api, waiter, instance.id(), wanted, options.when())
-              .step(instance.instanceClass());
-      List<Step> steps =
-          readers
-              .map(pool -> pool.whileOutOfPool(instance.id(), change))
-              .orElseGet(() -> List.of(change));
-      plan.steps(
-          proxy.map(there -> there.whileUnlisted(instance.id(), steps, waiter)).orElse(steps));
-    } else {
-      // An earlier run may have ended between the change and this step.
-      readers.ifPresent(pool -> plan.steps(pool.rejoinSteps(instance)));
-      proxy.ifPresent(there -> plan.steps(there.relistSteps(instance.id(), waiter)));
+    if (!run.isReached()) {
+      plan.add(new Stages(run, cluster.settings(), options.when()).all());
     }
     return plan.build();
   }
 
-  private Optional<HaproxyReconciler> proxy() {
+  /** Only a replica that changes at once has readers to lead away. Any other is taken by itself. */
+  private Ownership cluster() {
     return listing
         .filter(
-            cluster ->
-                cluster.isListed(options.id()) && options.when() == ClassChangeTime.IMMEDIATELY)
-        .flatMap(
-            cluster ->
-                HaproxyReconciler.find(
-                    context, cluster, new FleetReader(api, cluster.settings())::read));
-  }
-
-  private PoolSteps readers(Ownership cluster, FleetWaiter waiter) {
-    ReaderPool pool = ReaderPool.find(context, cluster).orElseThrow();
-    return PoolSteps.of(pool, cluster, api, waiter, List.of(options.id()), waiter.poll());
-  }
-
-  /** Reads the whole cluster if its readers are led by a pool. */
-  private Supplier<Fleet> fleetReader(Optional<Ownership> pooled) {
-    return pooled
-        .<Supplier<Fleet>>map(cluster -> new FleetReader(api, cluster.settings())::read)
-        .orElse(this::readInstance);
-  }
-
-  /** Reads the instance alone, whatever it is. */
-  private Fleet readInstance() {
-    return new Fleet(api.find(options.id()), Map.of());
+            found -> found.isListed(options.id()) && options.when() == ClassChangeTime.IMMEDIATELY)
+        .orElseGet(
+            () ->
+                new Ownership(
+                    options.id(),
+                    RdsClusterSettings.of(
+                        listing.flatMap(found -> found.settings().region()), options.id())));
   }
 
   private Step mark(DbInstance instance, String wanted) {
@@ -159,7 +115,7 @@ public final class ModifyInstanceCommand {
             "Tag %s %s=%s: create-cluster leaves that class alone"
                 .formatted(instance.id(), Ownership.CLASS_TAG, wanted))
         .check(step -> isMarked ? Check.State.DONE : Check.State.NEEDED)
-        .action(step -> api.tag(instance, Ownership.CLASS_TAG, wanted));
+        .action(step -> api.tag(instance, Map.of(Ownership.CLASS_TAG, wanted)));
   }
 
   private Step unmark(DbInstance instance) {

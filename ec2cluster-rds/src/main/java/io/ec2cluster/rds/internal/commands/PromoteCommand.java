@@ -5,26 +5,19 @@ import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.DbInstance;
-import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.fleet.Fleet;
-import io.ec2cluster.rds.internal.fleet.FleetReader;
-import io.ec2cluster.rds.internal.fleet.FleetWaiter;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.PoolSteps;
-import io.ec2cluster.rds.internal.plan.ReplicaPromotion;
-import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
-import io.ec2cluster.rds.internal.readers.ReaderPool;
+import io.ec2cluster.rds.internal.run.Goal;
+import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -32,7 +25,7 @@ import java.util.stream.Stream;
 public final class PromoteCommand {
   private final OperationContext context;
   private final Options options;
-  private final RdsSettings settings;
+
   private final ConfiguredClusters clusters;
 
   /** Options of {@code promote}. */
@@ -51,91 +44,42 @@ public final class PromoteCommand {
   private PromoteCommand(OperationContext context, Options options) {
     this.context = context;
     this.options = options;
-    this.settings = context.settings(RdsSettings.class);
-    this.clusters = ConfiguredClusters.of(settings, options.clusters());
+
+    this.clusters = ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
   }
 
-  public static Plan plan(OperationContext context, Options options) {
+  public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     return new PromoteCommand(context, options).plan();
   }
 
-  private Plan plan() {
-    TimeLimit deadline = settings.waiting().begin(context.time());
+  private Plan plan() throws InterruptedException {
     Optional<Ownership> listing = clusters.listing(options.id());
     listing.ifPresent(this::checkNoMaster);
-    RdsApi api =
-        AwsClientFactory.open(context, listing.flatMap(found -> found.settings().region()));
-    DbInstance replica = api.get(options.id());
+    DbInstance replica =
+        AwsClientFactory.open(context, listing.flatMap(found -> found.settings().region()))
+            .get(options.id());
     Ownership ownership = listing.or(() -> marked(replica)).orElseThrow(() -> foreign(replica));
-    FleetReader reader = new FleetReader(api, ownership.settings());
-    FleetWaiter waiter =
-        new FleetWaiter(api, reader::read, context.random(), settings.waiting().poll(), deadline);
-    Optional<ReaderPool> pool = ReaderPool.find(context, ownership);
-    Fleet fleet = reader.read();
-    List<String> siblings = siblings(ownership, fleet);
-    Optional<PoolSteps> readers =
-        pool.map(found -> PoolSteps.of(found, ownership, api, waiter, siblings, fleet));
-    Optional<HaproxyReconciler> proxy = HaproxyReconciler.find(context, ownership, reader::read);
-    ReplicaPromotion promotion =
-        new ReplicaPromotion(api, promotionWatch(api, deadline), replica.id());
-    return replica.source().isEmpty()
-        ? finished(replica, promotion, readers, ownership, siblings)
-        : begun(replica, promotion, readers, proxy, ownership, siblings);
-  }
-
-  /** Watches the instance alone, because it may no longer belong to a cluster. */
-  private FleetWaiter promotionWatch(RdsApi api, TimeLimit deadline) {
-    return new FleetWaiter(
-        api,
-        () -> new Fleet(api.find(options.id()), Map.of()),
-        context.random(),
-        settings.waiting().poll(),
-        deadline);
-  }
-
-  private Plan begun(
-      DbInstance replica,
-      ReplicaPromotion promotion,
-      Optional<PoolSteps> readers,
-      Optional<HaproxyReconciler> proxy,
-      Ownership ownership,
-      List<String> siblings) {
-    if (!isOurs(replica, ownership)) {
-      throw foreign(replica);
-    }
     Plan.Builder plan = Plan.builder();
-    if (!options.yes()) {
+    if (replica.source().isEmpty()) {
+      context
+          .progress()
+          .note(
+              "%s follows nobody: it has been promoted already (%s)"
+                  .formatted(replica.id(), replica.state()));
+    } else if (!isOurs(replica, ownership)) {
+      throw foreign(replica);
+    } else if (!options.yes()) {
       plan.step(unconfirmed(replica));
     }
-    proxy.ifPresent(there -> plan.step(there.without(replica.id())));
-    readers.ifPresent(pool -> plan.step(pool.beforePromotion(replica.id())));
-    plan.step(promotion.promote(replica)).step(promotion.await());
-    readers.ifPresent(pool -> plan.step(pool.afterPromotion(replica.id())));
-    return plan.step(siblingsNotice(ownership, siblings)).build();
-  }
-
-  /** The replica was promoted before. Only what an interrupted run has left is done. */
-  private Plan finished(
-      DbInstance replica,
-      ReplicaPromotion promotion,
-      Optional<PoolSteps> readers,
-      Ownership ownership,
-      List<String> siblings) {
-    context
-        .progress()
-        .note(
-            "%s follows nobody: it has been promoted already (%s)"
-                .formatted(replica.id(), replica.state()));
-    Plan.Builder plan = Plan.builder();
-    if (!replica.isAvailable()) {
-      plan.step(promotion.await());
+    GoalRun run = new GoalRun(context, ownership, new Goal.Promotion(replica.id()));
+    if (!run.isReached()) {
+      plan.step(
+              run.toTheEnd(
+                  "promote " + replica.id(),
+                  "Lead the readers away from %s, and make it an instance of its own, which no longer follows %s: this cannot be undone"
+                      .formatted(replica.id(), ownership.settings().master().instanceId())))
+          .step(siblingsNotice(ownership, siblings(ownership, run.first().fleet())));
     }
-    readers
-        .filter(pool -> pool.names(replica.id()))
-        .ifPresent(
-            pool ->
-                plan.step(pool.afterPromotion(replica.id()))
-                    .step(siblingsNotice(ownership, siblings)));
     return plan.build();
   }
 

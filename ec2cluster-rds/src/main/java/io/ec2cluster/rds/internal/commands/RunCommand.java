@@ -2,6 +2,7 @@ package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.Time;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.host.ServiceNotice;
@@ -57,18 +58,21 @@ public final class RunCommand {
     if (options.once()) {
       once(context, options, context.progress()::progress);
     } else {
-      Controller controller =
-          new Controller(open(context, options), context.time(), context.progress()::progress);
+      List<Controller> controllers = controllers(context, options, context.progress()::progress);
       new ServiceNotice(environment, context.commands(), context.progress()::note).ready();
-      controller.run(options.interval());
+      Time time = context.time();
+      while (true) {
+        long next = time.nanos() + options.interval().toNanos();
+        pass(controllers);
+        time.sleep(Duration.ofNanos(Math.max(1, next - time.nanos())));
+      }
     }
   }
 
   /** Makes a whole pass, and then throws its first failure. */
   public static void once(OperationContext context, Options options, Consumer<String> log)
       throws InterruptedException {
-    List<Ec2ClusterException> failures =
-        new Controller(open(context, options), context.time(), log).pass();
+    List<Ec2ClusterException> failures = pass(controllers(context, options, log));
     if (!failures.isEmpty()) {
       throw failures.get(0);
     }
@@ -98,6 +102,28 @@ public final class RunCommand {
       throw refusals.get(0);
     }
     return plan.build();
+  }
+
+  /** A failure does not stop the other clusters. */
+  private static List<Ec2ClusterException> pass(List<Controller> controllers)
+      throws InterruptedException {
+    List<Ec2ClusterException> failures = new ArrayList<>();
+    for (Controller controller : controllers) {
+      failures.addAll(controller.pass());
+    }
+    return failures;
+  }
+
+  private static List<Controller> controllers(
+      OperationContext context, Options options, Consumer<String> log) {
+    return open(context, options).entrySet().stream()
+        .map(
+            cluster ->
+                new Controller(
+                    cluster.getValue(),
+                    context.time(),
+                    line -> log.accept(cluster.getKey() + ": " + line)))
+        .toList();
   }
 
   private static Map<String, FleetAccess> open(OperationContext context, Options options) {

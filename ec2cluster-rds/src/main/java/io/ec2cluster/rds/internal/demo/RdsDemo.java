@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -46,8 +45,7 @@ public final class RdsDemo {
         new SimulatedFleet(SimulatedFleet.settings(LISTED, target), 3, new Random(1));
     List<String> events = new ArrayList<>();
     Controller controller =
-        new Controller(
-            Map.of("shop", fleet), fleet.time(), line -> event(line).ifPresent(events::add));
+        new Controller(fleet, fleet.time(), line -> event(line).ifPresent(events::add));
     out.accept("time   %-21s  %-10s  CPU".formatted("load", "replicas"));
     for (int minute = 0; minute < DAY; minute++) {
       controller.pass();

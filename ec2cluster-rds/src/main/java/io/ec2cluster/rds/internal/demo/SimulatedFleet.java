@@ -6,12 +6,13 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
+import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
+import io.ec2cluster.rds.internal.plan.ConnectionCount;
 import io.ec2cluster.rds.internal.run.FleetAccess;
 import io.ec2cluster.rds.internal.run.Snapshot;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
@@ -210,24 +211,22 @@ public final class SimulatedFleet implements FleetAccess {
 
   @Override
   public Snapshot read() {
-    Map<String, Count> clients = new HashMap<>();
+    Map<String, ConnectionCount> clients = new HashMap<>();
     history(Metric.CONNECTIONS)
         .forEach(
             (id, points) ->
                 points.stream()
                     .findFirst()
-                    .ifPresent(
-                        point ->
-                            clients.put(
-                                id,
-                                new Count(Math.round(point.value()), point.at(), Duration.ZERO))));
+                    .ifPresent(point -> clients.put(id, ConnectionCount.of(point))));
     return new Snapshot(
         time.now(),
         ownership.settings().timeZone().map(ZoneId::of).orElse(ZoneId.of("UTC")),
         ownership,
         new Fleet(Optional.of(describe(master)), Maps.toMap(replicas(), this::describe)),
         Maps.toMap(List.of(Metric.values()), this::history),
-        List.of(new Snapshot.Route("the pool", pool, true, Duration.ofMinutes(DNS_DELAY))),
+        List.of(
+            new Snapshot.Route(
+                "the pool", pool, true, Duration.ofMinutes(DNS_DELAY), Set.of(), List.of())),
         clients,
         List.of());
   }
@@ -285,7 +284,7 @@ public final class SimulatedFleet implements FleetAccess {
   }
 
   @Override
-  public boolean changeClass(DbInstance instance, String to) {
+  public boolean changeClass(DbInstance instance, String to, ClassChangeTime when) {
     if (!instance.isAvailable() || !describe(instance.id()).equals(instance)) {
       return false;
     }
@@ -301,6 +300,16 @@ public final class SimulatedFleet implements FleetAccess {
     }
     setState(replica.id(), "deleting", OptionalInt.of(DELETION));
     return true;
+  }
+
+  @Override
+  public boolean restore(String snapshot) {
+    throw new UnsupportedOperationException("the model always has a master");
+  }
+
+  @Override
+  public boolean promote(DbInstance replica) {
+    throw new UnsupportedOperationException("the model has one master");
   }
 
   private Instance get(String id) {

@@ -29,6 +29,11 @@ public final class FleetReader {
     this.known = new LinkedHashSet<>(settings.instanceIds());
   }
 
+  /** Reads an instance too that is not listed, and may no longer follow the master. */
+  public void include(String id) {
+    known.add(id);
+  }
+
   /**
    * Reads the fleet. If the description lacks the master, it is requested by its id: only RDS's own
    * "not found" means that there is none.

@@ -1,4 +1,4 @@
-/** Reads a fleet, and waits for it. */
+/** Reads a fleet, and decides what belongs to it. */
 @NullMarked
 package io.ec2cluster.rds.internal.fleet;
 

@@ -39,7 +39,7 @@ public sealed interface FleetAction {
         this.description = description;
       }
 
-      String description() {
+      public String description() {
         return description;
       }
     }

@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.plan;
 
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,13 +34,39 @@ public record FleetPlan(
     notes = List.copyOf(notes);
   }
 
-  /** Whether there is nothing to do and nothing to wait for. */
-  boolean isEmpty() {
-    return actions().isEmpty() && departing.isEmpty();
+  /** A plan for one instance, which leaves all others alone. */
+  public static FleetPlan keeping(String id, List<FleetAction.ChangeClass> classChanges) {
+    return new FleetPlan(
+        List.of(), List.of(), List.of(id), classChanges, List.of(), List.of(), List.of());
+  }
+
+  /** Whether it gives the same instance the same class. */
+  public boolean includes(FleetAction.ChangeClass change) {
+    return actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof FleetAction.ChangeClass own
+                    && own.instance().equals(change.instance())
+                    && own.to().equals(change.to()));
+  }
+
+  /** A copy with only some of its class changes. */
+  public FleetPlan withClassChanges(Predicate<FleetAction.ChangeClass> which) {
+    return new FleetPlan(
+        master.stream()
+            .filter(
+                action -> !(action instanceof FleetAction.ChangeClass change) || which.test(change))
+            .toList(),
+        creations,
+        kept,
+        classChanges.stream().filter(which).toList(),
+        removals,
+        departing,
+        notes);
   }
 
   /** All actions in order. */
-  List<FleetAction> actions() {
+  public List<FleetAction> actions() {
     return Stream.of(master, creations, classChanges, removals)
         .<FleetAction>flatMap(List::stream)
         .toList();

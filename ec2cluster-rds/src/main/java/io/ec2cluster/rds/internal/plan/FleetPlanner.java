@@ -1,6 +1,7 @@
 package io.ec2cluster.rds.internal.plan;
 
 import com.google.common.collect.Lists;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -71,7 +72,7 @@ public final class FleetPlanner {
   }
 
   /** Whether the plan can depend on the lags: some replicas are wanted, and others are not. */
-  static boolean needsLags(Ownership ownership, Fleet fleet, ScalingRequest demand) {
+  public static boolean needsLags(Ownership ownership, Fleet fleet, ScalingRequest demand) {
     FleetPlanner planner =
         new FleetPlanner(ownership, fleet, demand, ownership.settings().replicas());
     planner.planUnlisted();
@@ -208,16 +209,26 @@ public final class FleetPlanner {
 
   private Optional<ChangeClass> classChange(DbInstance instance) {
     Optional<String> wantedClass = ownership.wantedClass(instance);
-    if (wantedClass.isEmpty()) {
-      return Optional.empty();
-    }
-    String to = wantedClass.get();
-    noteKeptClass(instance, to);
+    wantedClass.ifPresent(to -> noteKeptClass(instance, to));
+    return wantedClass.flatMap(to -> classChange(instance, to, demand.when()));
+  }
+
+  /**
+   * The change that gives an instance a class, unless it has it. For the maintenance window it is
+   * enough that the change is queued.
+   *
+   * @throws RefusedException if the change would take the instance's pending modifications along
+   */
+  public static Optional<ChangeClass> classChange(
+      DbInstance instance, String to, ClassChangeTime when) {
     boolean queued = instance.pendingClass().equals(Optional.of(to));
-    if (instance.hasClass(to) || (queued && demand.when() == ClassChangeTime.MAINTENANCE_WINDOW)) {
+    if (instance.hasClass(to) || (queued && when == ClassChangeTime.MAINTENANCE_WINDOW)) {
       return Optional.empty();
     }
-    ClassChange.checkAlone(instance, demand.when());
+    Optional<String> objection = instance.againstClassChange();
+    if (when == ClassChangeTime.IMMEDIATELY && objection.isPresent()) {
+      throw new RefusedException(objection.get());
+    }
     return Optional.of(new ChangeClass(instance.id(), instance.instanceClass(), to));
   }
 

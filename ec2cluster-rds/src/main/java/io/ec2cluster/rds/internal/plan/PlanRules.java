@@ -115,13 +115,14 @@ record PlanRules(Ownership ownership, Fleet fleet) {
   }
 
   /** Refuses a master of which RDS can never make replicas, whatever its state. */
-  static void checkCanBeSource(DbInstance master) {
+  private static void checkCanBeSource(DbInstance master) {
     if (master.engine().startsWith("aurora")) {
       throw new RefusedException(
           "%s is an instance of Aurora, whose replicas belong to its own cluster: use Aurora Auto Scaling"
               .formatted(master.id()));
     }
-    if (master.backupDays() == 0) {
+    // A master that is being restored is judged once it is there.
+    if (master.backupDays() == 0 && !master.state().equals("creating")) {
       throw new RefusedException(
           "%s keeps no backups, without which RDS makes no replicas of it. Give it a backup retention period of a day or more first (aws rds modify-db-instance --db-instance-identifier %s --backup-retention-period 1 --apply-immediately)"
               .formatted(master.id(), master.id()));
@@ -129,7 +130,7 @@ record PlanRules(Ownership ownership, Fleet fleet) {
   }
 
   /** Refuses to remove a replica if something would be lost, or if RDS would refuse it later. */
-  static void checkRemovable(DbInstance replica) {
+  private static void checkRemovable(DbInstance replica) {
     if (!replica.replicas().isEmpty()) {
       throw new RefusedException(
           "%s cannot be removed: %s would lose their source. Remove or promote them first"

@@ -4,14 +4,12 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
-import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
 import io.ec2cluster.rds.internal.settings.DrainSettings.Account;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.postgresql.Driver;
@@ -24,7 +22,7 @@ import org.postgresql.PGProperty;
  * @param account the account that asks
  * @param time pauses between attempts
  */
-public record SqlConnectionCounter(Account account, Time time) implements ConnectionCounter {
+public record SqlConnectionCounter(Account account, Time time) {
   private static final String APPLICATION = "ec2cluster-drain";
 
   /** The database that every instance has. */
@@ -67,12 +65,16 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
    */
   private static final Set<String> LASTING = Set.of("28", "3D", "42");
 
-  @Override
-  public Optional<Count> count(DbInstance instance) throws InterruptedException {
+  /**
+   * Counts the clients.
+   *
+   * @throws EnvironmentException if the number cannot be found out; it is never guessed
+   */
+  public ConnectionCount count(DbInstance instance) throws InterruptedException {
     Endpoint endpoint = instance.endpoint().orElseThrow();
     for (int attempt = 1; ; attempt++) {
       try {
-        return Optional.of(clients(endpoint, instance));
+        return clients(endpoint, instance);
       } catch (SQLException failure) {
         if (attempt >= ATTEMPTS || isLasting(failure)) {
           throw unreachable(instance, endpoint, failure);
@@ -82,15 +84,7 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
     }
   }
 
-  @Override
-  public String description(DbInstance instance) {
-    return "by SQL as '%s'%s"
-        .formatted(
-            account.user(),
-            instance.endpoint().map(at -> " at " + at.host() + ":" + at.port()).orElse(""));
-  }
-
-  private Count clients(Endpoint endpoint, DbInstance instance) throws SQLException {
+  private ConnectionCount clients(Endpoint endpoint, DbInstance instance) throws SQLException {
     try (Connection connection = connect(endpoint);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(QUESTION)) {
@@ -102,7 +96,7 @@ public record SqlConnectionCounter(Account account, Time time) implements Connec
             "'%s' may not see who is connected to %s. Allow it on the master: GRANT pg_monitor TO %s; %s"
                 .formatted(account.user(), instance.id(), account.user(), OTHER_WAY));
       }
-      return new Count(row.getLong(2), time.now(), Duration.ofMillis(row.getLong(3)));
+      return new ConnectionCount(row.getLong(2), time.now(), Duration.ofMillis(row.getLong(3)));
     }
   }
 

@@ -1,4 +1,4 @@
-/** Plans and makes the changes from the present fleet to the wanted one. */
+/** Plans the changes from the present fleet to the wanted one. */
 @NullMarked
 package io.ec2cluster.rds.internal.plan;
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the lags of a cluster's replicas, with one request for all. For use by one thread. */
-public final class LagReader {
+final class LagReader {
   /** RDS reports a new value only once a minute. */
   private static final Duration VALID = Duration.ofSeconds(30);
 
@@ -28,14 +28,14 @@ public final class LagReader {
   private @Nullable ReplicaLags last;
   private long readAt;
 
-  public LagReader(OperationContext context, RdsClusterSettings cluster) {
+  LagReader(OperationContext context, RdsClusterSettings cluster) {
     this.cloudWatch =
         AwsClientFactory.openCloudWatch(context, cluster.region()).retryingAtMost(RETRY_DEADLINE);
     this.limit = cluster.maxLag();
     this.time = context.time();
   }
 
-  public ReplicaLags read(Fleet fleet) {
+  ReplicaLags read(Fleet fleet) {
     if (limit.isZero() || fleet.others().isEmpty()) {
       return new ReplicaLags(limit, Map.of(), Optional.empty());
     }

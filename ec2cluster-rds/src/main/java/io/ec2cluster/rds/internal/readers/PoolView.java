@@ -7,6 +7,7 @@ import io.ec2cluster.dns.Weighted;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -26,15 +27,23 @@ public record PoolView(Ownership ownership, DnsName name, List<RecordSet> member
   }
 
   /** The instance ids of the members that are ours. */
-  public List<String> ours(Fleet fleet) {
-    return ids().filter(id -> ownership.isReplica(id, fleet)).toList();
+  private List<String> ours(Fleet fleet) {
+    return ids().filter(id -> isOurs(id, fleet)).toList();
+  }
+
+  /** The record of a promoted replica is still ours to remove. */
+  private boolean isOurs(String id, Fleet fleet) {
+    return ownership.isReplica(id, fleet)
+        || Optional.ofNullable(fleet.others().get(id))
+            .filter(found -> ownership.isMarked(found) && found.source().isEmpty())
+            .isPresent();
   }
 
   /**
    * The set identifier of the master while it stands in for the replicas. It differs from the
    * master's id, which a user's own record may have.
    */
-  String fallbackId() {
+  private String fallbackId() {
     return ownership.settings().master().instanceId() + ":fallback";
   }
 
@@ -51,21 +60,14 @@ public record PoolView(Ownership ownership, DnsName name, List<RecordSet> member
     return serving;
   }
 
-  public boolean hasFallback() {
+  private boolean hasFallback() {
     return ids().anyMatch(fallbackId()::equals);
-  }
-
-  /** Our members that no longer serve readers, as far as this poll of RDS shows. */
-  List<String> lost(Fleet fleet) {
-    return ours(fleet).stream()
-        .filter(id -> fleet.find(id).filter(found -> ownership.serves(found, fleet)).isEmpty())
-        .toList();
   }
 
   /** Notes about members that are left alone. */
   public List<String> notes(Fleet fleet) {
     return ids()
-        .filter(id -> !ownership.isReplica(id, fleet) && !id.equals(fallbackId()))
+        .filter(id -> !isOurs(id, fleet) && !id.equals(fallbackId()))
         .map(
             id ->
                 "the pool %s holds '%s', which is no replica of cluster '%s': it is left alone"

@@ -7,11 +7,9 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.rds.internal.api.DbInstance;
-import io.ec2cluster.rds.internal.api.DbInstance.Endpoint;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.settings.PoolSettings;
-import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -33,19 +30,13 @@ public final class ReaderPool {
   private final PoolSettings settings;
   private final ReplicaPool records;
   private final Duration settle;
-  private final LagReader lags;
 
   private ReaderPool(
-      Ownership ownership,
-      PoolSettings settings,
-      ReplicaPool records,
-      Duration settle,
-      LagReader lags) {
+      Ownership ownership, PoolSettings settings, ReplicaPool records, Duration settle) {
     this.ownership = ownership;
     this.settings = settings;
     this.records = records;
     this.settle = settle;
-    this.lags = lags;
   }
 
   /**
@@ -76,12 +67,7 @@ public final class ReaderPool {
             settings.weight(),
             context.time(),
             context.random());
-    return new ReaderPool(
-        ownership,
-        settings,
-        records,
-        context.settings().dns().settle(),
-        new LagReader(context, ownership.settings()));
+    return new ReaderPool(ownership, settings, records, context.settings().dns().settle());
   }
 
   private static HostedZone zone(
@@ -122,40 +108,36 @@ public final class ReaderPool {
     return new PoolView(ownership, settings.name(), records.members());
   }
 
-  /** How far the replicas are behind. */
-  ReplicaLags lags(Fleet fleet) {
-    return lags.read(fleet);
-  }
-
   /** Whether a replica is in the pool with its present endpoint. */
   public boolean holds(PoolView view, DbInstance replica) {
     return holds(view, replica.id(), replica);
   }
 
-  boolean holds(PoolView view, String id, DbInstance instance) {
+  private boolean holds(PoolView view, String id, DbInstance instance) {
     return instance
         .endpoint()
         .filter(at -> records.isMember(view.members(), id, at.host()))
         .isPresent();
   }
 
-  /** Adds members, given by their set identifiers, and takes others out in the same change. */
-  void replace(PoolView seen, Map<String, DbInstance> members, Set<String> leaving)
+  /**
+   * Makes these instances our only members, in one change. The master may be one of them.
+   *
+   * @param spared members that are left as they are
+   */
+  public void route(PoolView seen, Fleet fleet, List<String> ids, Set<String> spared)
       throws InterruptedException {
     Map<String, String> targets = new HashMap<>();
-    members.forEach((id, member) -> targets.put(id, member.endpoint().orElseThrow().host()));
-    records.replace(seen.members(), targets, leaving);
-  }
-
-  /** Makes these instances our only members. The master may be one of them. */
-  public void route(PoolView seen, Fleet fleet, List<String> ids) throws InterruptedException {
-    Map<String, DbInstance> members = new HashMap<>();
-    ids.forEach(id -> members.put(seen.setIdentifier(id), fleet.find(id).orElseThrow()));
-    replace(
-        seen,
-        members,
+    ids.forEach(
+        id ->
+            targets.put(
+                seen.setIdentifier(id),
+                fleet.find(id).flatMap(DbInstance::endpoint).orElseThrow().host()));
+    records.replace(
+        seen.members(),
+        targets,
         seen.serving(fleet).stream()
-            .filter(id -> !ids.contains(id))
+            .filter(id -> !ids.contains(id) && !spared.contains(id))
             .map(seen::setIdentifier)
             .collect(Collectors.toSet()));
   }
@@ -171,23 +153,9 @@ public final class ReaderPool {
                     .isPresent());
   }
 
-  /** Adds a member. */
-  void join(String id, Endpoint at) throws InterruptedException {
-    records.join(id, at.host());
-  }
-
-  /**
-   * Takes replicas out, unless no fit member would be left.
-   *
-   * @param fit which of the other members serve readers, by their instance ids
-   */
-  Departure.Kind leave(PoolView seen, Set<String> ids, Predicate<String> fit, boolean allowEmpty)
-      throws InterruptedException {
-    return records.leave(
-        seen.members(),
-        ids,
-        set -> set.weighted().isPresent() && fit.test(set.weighted().get().setIdentifier()),
-        allowEmpty);
+  /** Takes members out, even if none is left. */
+  public void expel(PoolView seen, Set<String> ids) throws InterruptedException {
+    records.leave(seen.members(), ids, other -> true, true);
   }
 
   /**

@@ -69,7 +69,7 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
    *
    * @param serving those that have readers now, which may include the master
    */
-  List<String> chooseOrMaster(
+  public List<String> chooseOrMaster(
       List<String> available,
       Collection<String> serving,
       Collection<String> ownWork,
@@ -103,7 +103,7 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
   }
 
   /** Whether a replica's lag is a reason for a warning: too large, or not to be found out. */
-  boolean isDoubtful(String id) {
+  private boolean isDoubtful(String id) {
     return isBehind(id) || failure.isPresent();
   }
 
@@ -112,7 +112,7 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
    *
    * @param place the pool or the proxy
    */
-  List<String> notes(List<String> available, List<String> chosen, String place) {
+  public List<String> notes(List<String> available, List<String> chosen, String place) {
     return available.stream()
         .filter(id -> isDoubtful(id) || !chosen.contains(id))
         .map(
@@ -123,10 +123,6 @@ public record ReplicaLags(Duration limit, Map<String, Datapoint> newest, Optiona
                         chosen.contains(id) ? "readers all the same" : "no readers",
                         place))
         .toList();
-  }
-
-  String describe(List<String> ids) {
-    return String.join("; ", ids.stream().map(this::describe).toList());
   }
 
   /** Describes the lag of a replica that is not known to be up to date. */

@@ -1,6 +1,9 @@
 package io.ec2cluster.rds.internal.run;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.rds.haproxy.Proxy;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
@@ -14,8 +17,7 @@ import io.ec2cluster.rds.internal.api.RequestOutcome;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
-import io.ec2cluster.rds.internal.plan.ConnectionDrain;
+import io.ec2cluster.rds.internal.plan.ConnectionCount;
 import io.ec2cluster.rds.internal.plan.SqlConnectionCounter;
 import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
 import io.ec2cluster.rds.internal.readers.PoolView;
@@ -31,6 +33,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +42,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** A cluster on AWS, with its pool and its HAProxy file. For use by one thread. */
+/**
+ * A cluster on AWS, with its pool and its HAProxy file. {@code rds run} gives up on a request soon,
+ * because its next pass tries again. A command repeats requests for as long as the settings allow,
+ * and reads only what its goal needs. For use by one thread.
+ */
 public final class AwsFleet implements FleetAccess {
 
   private static final String HAPROXY = "HAProxy";
@@ -62,6 +69,8 @@ public final class AwsFleet implements FleetAccess {
   private final OperationContext context;
   private final Ownership ownership;
   private final RdsClusterSettings settings;
+  private final Optional<Goal> goal;
+  private final OwnStamps ownStamps = new OwnStamps();
   private final Region region;
   private final Throttle dnsCalls;
   private final FleetReader reader;
@@ -71,11 +80,19 @@ public final class AwsFleet implements FleetAccess {
   private Fleet fleet = new Fleet(Optional.empty(), Map.of());
   private Optional<PoolView> view = Optional.empty();
 
+  /** The pool may get a shorter TTL when its last replica leaves. */
+  private Duration poolDelay = Duration.ZERO;
+
   private AwsFleet(
-      OperationContext context, Ownership ownership, Region region, Throttle dnsCalls) {
+      OperationContext context,
+      Ownership ownership,
+      Optional<Goal> goal,
+      Region region,
+      Throttle dnsCalls) {
     this.context = context;
     this.ownership = ownership;
     this.settings = ownership.settings();
+    this.goal = goal;
     this.region = region;
     this.dnsCalls = dnsCalls;
     this.reader = new FleetReader(region.rds, settings);
@@ -83,7 +100,10 @@ public final class AwsFleet implements FleetAccess {
         ReaderPool.find(
             context,
             ownership,
-            zone -> zone.answeringWithin(Throttle.RETRY_DEADLINE.multipliedBy(2)));
+            zone ->
+                goal.isPresent()
+                    ? zone
+                    : zone.answeringWithin(Throttle.RETRY_DEADLINE.multipliedBy(2)));
     this.proxy = HaproxyReconciler.find(context, ownership, reader::read);
   }
 
@@ -100,33 +120,60 @@ public final class AwsFleet implements FleetAccess {
                 new AwsFleet(
                     context,
                     new Ownership(name, settings),
+                    Optional.empty(),
                     regions.computeIfAbsent(
                         settings.region(), region -> Region.open(context, region)),
                     dnsCalls)));
     return opened;
   }
 
+  /** Opens a cluster for a command. */
+  static AwsFleet open(OperationContext context, Ownership ownership, Goal goal) {
+    Optional<String> name = ownership.settings().region();
+    Throttle none = Throttle.none(context.time());
+    Region region =
+        new Region(
+            AwsClientFactory.open(context, name),
+            none,
+            AwsClientFactory.openCloudWatch(context, name),
+            none);
+    AwsFleet opened = new AwsFleet(context, ownership, Optional.of(goal), region, none);
+    if (goal instanceof Goal.Promotion promotion) {
+      opened.reader.include(promotion.id());
+    }
+    return opened;
+  }
+
+  /** A command can do without the lags, but without nothing else. */
   @Override
   public Snapshot read() throws InterruptedException {
     readAt = context.time().now();
     fleet = region.rdsCalls.call(reader::read);
+    Fleet stamped = goal.isPresent() ? ownStamps.on(fleet) : fleet;
     List<Ec2ClusterException> failures = new ArrayList<>();
+    Consumer<Ec2ClusterException> failed =
+        failure -> {
+          if (goal.isPresent()) {
+            throw failure;
+          }
+          failures.add(failure);
+        };
     Map<Metric, Map<String, List<Datapoint>>> metrics =
         Attempt.run(() -> region.cloudWatchCalls.call(this::metrics), failures::add)
             .orElse(Map.of());
-    Map<String, Count> clients = clients(failures::add);
+    Map<String, ConnectionCount> clients = clients(stamped, failed);
     List<Route> routes = new ArrayList<>();
     if (proxy.isPresent()) {
-      Attempt.run(() -> readProxy(proxy.get()), failures::add).ifPresent(routes::add);
+      Attempt.run(() -> readProxy(proxy.get()), failed).ifPresent(routes::add);
     }
     if (pool.isPresent()) {
-      Attempt.run(() -> readPool(pool.get()), failures::add).ifPresent(routes::add);
+      Attempt.run(() -> readPool(pool.get()), failed).ifPresent(routes::add);
     }
     return new Snapshot(
         readAt,
         settings.timeZone().map(ZoneId::of).orElseGet(ZoneId::systemDefault),
         ownership,
-        fleet,
+        stamped,
         metrics,
         routes,
         clients,
@@ -134,9 +181,17 @@ public final class AwsFleet implements FleetAccess {
   }
 
   private Map<Metric, Map<String, List<Datapoint>>> metrics() {
+    List<String> replicas = needsLags() ? List.copyOf(fleet.others().keySet()) : List.of();
+    if (goal.isPresent()) {
+      return Map.of(
+          Metric.LAG,
+          region
+              .cloudWatch
+              .retryingAtMost(Throttle.RETRY_DEADLINE)
+              .history(Metric.LAG, replicas, CloudWatchApi.MAX_DATAPOINT_AGE));
+    }
     Map<Metric, List<String>> asked = new EnumMap<>(Metric.class);
-    asked.put(
-        Metric.LAG, settings.maxLag().isZero() ? List.of() : List.copyOf(fleet.others().keySet()));
+    asked.put(Metric.LAG, replicas);
     LoadTarget.of(settings).keySet().forEach(metric -> asked.put(metric, settings.instanceIds()));
     if (settings.autoscale().isEmpty()) {
       // Only to notice a replica that has fallen silent.
@@ -151,13 +206,25 @@ public final class AwsFleet implements FleetAccess {
     return found;
   }
 
-  private Map<String, Count> clients(Consumer<Ec2ClusterException> failures)
+  private boolean needsLags() {
+    return !settings.maxLag().isZero()
+        && (pool.isPresent()
+            || proxy.isPresent()
+            || goal.map(given -> given.needsLags(ownership, fleet)).orElse(true));
+  }
+
+  private Map<String, ConnectionCount> clients(Fleet stamped, Consumer<Ec2ClusterException> failed)
       throws InterruptedException {
-    Map<String, Count> clients = new HashMap<>();
-    for (DbInstance replica : fleet.others().values()) {
-      if (ownership.isReadable(replica.id(), fleet)
+    Map<String, ConnectionCount> clients = new HashMap<>();
+    if (goal.isPresent() && settings.drain().isEmpty()) {
+      return clients;
+    }
+    for (DbInstance replica : stamped.others().values()) {
+      if ((goal.isPresent() ? replica.mayHaveClients() : ownership.isReadable(replica.id(), fleet))
           && Departures.since(replica, Stamp.REMOVE).isPresent()) {
-        Attempt.run(() -> count(replica), failures)
+        Attempt.run(
+                () -> count(replica),
+                goal.isPresent() ? failure -> notDeleted(replica, failure) : failed)
             .flatMap(count -> count)
             .ifPresent(count -> clients.put(replica.id(), count));
       }
@@ -165,19 +232,36 @@ public final class AwsFleet implements FleetAccess {
     return clients;
   }
 
-  private Optional<Count> count(DbInstance replica) throws InterruptedException {
+  private static void notDeleted(DbInstance replica, Ec2ClusterException failure) {
+    throw new EnvironmentException(
+        "%s. %s was not deleted, and the same command continues when it is run again"
+            .formatted(failure.getMessage(), replica.id()),
+        failure);
+  }
+
+  private Optional<ConnectionCount> count(DbInstance replica) throws InterruptedException {
     Optional<DrainSettings.Account> account = settings.drain().flatMap(DrainSettings::connections);
-    return account.isPresent() && replica.isPostgres()
-        ? new SqlConnectionCounter(account.get(), context.time()).count(replica)
-        : region.cloudWatchCalls.call(
-            () -> new ConnectionDrain.CloudWatchConnections(region.cloudWatch).count(replica));
+    if (account.isPresent() && replica.isPostgres()) {
+      return Optional.of(new SqlConnectionCounter(account.get(), context.time()).count(replica));
+    }
+    Map<String, Datapoint> newest =
+        region.cloudWatchCalls.call(
+            () -> region.cloudWatch.newest(Metric.CONNECTIONS, List.of(replica.id())));
+    return Optional.ofNullable(newest.get(replica.id())).map(ConnectionCount::of);
   }
 
   private Route readPool(ReaderPool found) throws InterruptedException {
     PoolView seen = dnsCalls.call(found::view).checked();
     view = Optional.of(seen);
+    poolDelay = Comparators.max(poolDelay, found.memory(seen));
+    Set<String> members = seen.serving(fleet);
     return new Route(
-        found.toString(), seen.serving(fleet), found.isCurrent(seen, fleet), found.memory(seen));
+        found.toString(),
+        members,
+        found.isCurrent(seen, fleet),
+        poolDelay,
+        Sets.difference(fleet.others().keySet(), members),
+        seen.notes(fleet));
   }
 
   /** The master is always in the file, but gets readers only while no replica is. */
@@ -190,38 +274,76 @@ public final class AwsFleet implements FleetAccess {
         HAPROXY,
         members,
         found.proxyOf(fleet, members, Set.of()).filter(found.file()::isCurrent).isPresent(),
-        settings.haproxy().orElseThrow().settle());
+        settings.haproxy().orElseThrow().settle(),
+        found.file().leftOut(),
+        List.of());
   }
 
   @Override
   public boolean route(String name, List<String> members, Set<String> leftOut)
       throws InterruptedException {
     if (!name.equals(HAPROXY)) {
-      return dnsCalls.call(
-          () -> {
-            pool.orElseThrow().route(view.orElseThrow(), fleet, members);
-            return true;
-          });
+      return dnsCalls.call(() -> routePool(members, leftOut));
     }
-    Optional<Proxy> content = proxy.orElseThrow().proxyOf(fleet, members, leftOut);
+    HaproxyReconciler found = proxy.orElseThrow();
+    Optional<Proxy> content = found.proxyOf(fleet, members, leftOut);
     if (content.isPresent()) {
-      proxy.orElseThrow().file().put(context.progress(), content.get());
+      found.file().put(context.progress(), content.get());
+    } else if (goal.isPresent()) {
+      throw found.nobodyServes();
     }
     return content.isPresent();
+  }
+
+  /** A description that lacks a member may be out of date. Only "not found" for its id counts. */
+  private boolean routePool(List<String> members, Set<String> leftOut) throws InterruptedException {
+    PoolView seen = view.orElseThrow();
+    if (members.isEmpty()) {
+      pool.orElseThrow().expel(seen, leftOut);
+      return true;
+    }
+    Set<String> undescribed = new HashSet<>();
+    for (String id : seen.serving(fleet)) {
+      if (fleet.find(id).isEmpty() && region.rdsCalls.call(() -> region.rds.find(id)).isPresent()) {
+        undescribed.add(id);
+      }
+    }
+    pool.orElseThrow().route(seen, fleet, members, undescribed);
+    return true;
+  }
+
+  @Override
+  public boolean restore(String snapshot) throws InterruptedException {
+    return isUnderWay(
+        region.rdsCalls.call(
+            () -> region.rds.restore(settings.master(), snapshot, ownership.tags())));
+  }
+
+  /** RDS never creates an id twice, so one whose answer was lost is found again. */
+  private static boolean isUnderWay(RequestOutcome creation) {
+    return creation == RequestOutcome.ACCEPTED || creation == RequestOutcome.EXISTS;
+  }
+
+  @Override
+  public boolean promote(DbInstance replica) throws InterruptedException {
+    return region.rdsCalls.call(() -> region.rds.promote(replica.id())) == RequestOutcome.ACCEPTED;
   }
 
   @Override
   public boolean create(ReplicaSettings replica, Map<String, String> tags)
       throws InterruptedException {
     DbInstance master = fleet.master().orElseThrow();
-    RequestOutcome outcome =
+    return isUnderWay(
         region.rdsCalls.call(
-            () -> region.rds.create(replica, master.id(), Exposure.of(master), tags));
-    return outcome == RequestOutcome.ACCEPTED || outcome == RequestOutcome.EXISTS;
+            () -> region.rds.create(replica, master.id(), Exposure.of(master), tags)));
   }
 
   @Override
   public boolean tag(DbInstance instance, Map<String, String> tags) throws InterruptedException {
+    if (goal.isPresent()) {
+      ownStamps.put(instance, tags);
+      return true;
+    }
     return region.rdsCalls.call(
         () -> {
           region.rds.tag(instance, tags);
@@ -230,24 +352,30 @@ public final class AwsFleet implements FleetAccess {
   }
 
   @Override
-  public boolean changeClass(DbInstance instance, String to) throws InterruptedException {
+  public boolean changeClass(DbInstance instance, String to, ClassChangeTime when)
+      throws InterruptedException {
     return isUnchanged(instance)
-        && region.rdsCalls.call(
-                () -> region.rds.changeClass(instance.id(), to, ClassChangeTime.IMMEDIATELY))
+        && region.rdsCalls.call(() -> region.rds.changeClass(instance.id(), to, when))
             == RequestOutcome.ACCEPTED;
   }
 
-  /** The request is not repeated, because the replica may be called back in the meantime. */
+  /**
+   * {@code rds run} does not repeat the request, because the replica may be called back in the
+   * meantime.
+   */
   @Override
   public boolean delete(DbInstance replica) throws InterruptedException {
+    RdsApi rds = goal.isPresent() ? region.rds : region.rds.retryingAtMost(Duration.ZERO);
     return isUnchanged(replica)
-        && region.rdsCalls.call(() -> region.rds.retryingAtMost(Duration.ZERO).delete(replica.id()))
-            != RequestOutcome.NOT_NOW;
+        && region.rdsCalls.call(() -> rds.delete(replica.id())) != RequestOutcome.NOT_NOW;
   }
 
   /** A person may have promoted it, or another controller may have called it back. */
   private boolean isUnchanged(DbInstance instance) throws InterruptedException {
-    return region.rdsCalls.call(() -> region.rds.find(instance.id())).equals(Optional.of(instance))
+    return region
+            .rdsCalls
+            .call(() -> region.rds.find(instance.id()))
+            .equals(fleet.find(instance.id()))
         && context.time().now().isBefore(readAt.plus(SNAPSHOT_LIFE));
   }
 }

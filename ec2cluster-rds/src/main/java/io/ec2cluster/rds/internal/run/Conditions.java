@@ -292,13 +292,14 @@ final class Conditions {
 
   /** The replicas that answer, however old their data. */
   List<DbInstance> working() {
+    return up().stream().filter(replica -> !isSilent(replica.id())).toList();
+  }
+
+  /** The replicas that are in service according to RDS. */
+  List<DbInstance> up() {
     return byId.keySet().stream()
         .flatMap(id -> fleet.find(id).stream())
-        .filter(
-            replica ->
-                snapshot.ownership().serves(replica, fleet)
-                    && isUp(replica)
-                    && !isSilent(replica.id()))
+        .filter(replica -> snapshot.ownership().serves(replica, fleet) && isUp(replica))
         .toList();
   }
 

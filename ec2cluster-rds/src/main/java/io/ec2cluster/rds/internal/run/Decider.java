@@ -75,6 +75,8 @@ final class Decider {
     route(departures.out);
     changes.addAll(departures.afterRouting);
     notes.addAll(departures.notes);
+    departures.draining.forEach((id, state) -> notes.add(id + " is " + state));
+    notes.addAll(departures.overdue);
     for (DbInstance replica : fleet.others().values()) {
       conditions
           .news(replica)
@@ -197,30 +199,12 @@ final class Decider {
     return order;
   }
 
-  /**
-   * If nobody can serve, the routes stay as they are: a name that does not exist is cached for
-   * long.
-   */
   private void route(Set<String> out) {
     List<String> replicas = choice.serving().stream().filter(id -> !out.contains(id)).toList();
-    List<String> members =
-        replicas.isEmpty() ? conditions.master().stream().map(DbInstance::id).toList() : replicas;
-    for (Snapshot.Route route : snapshot.routes()) {
-      if (members.isEmpty()) {
-        notes.add(
-            "neither a replica nor the master can serve, so %s stays as it is"
-                .formatted(route.name()));
-      } else if (!route.current() || !route.members().equals(Set.copyOf(members))) {
-        changes.add(
-            new Change(
-                "lead %s to %s%s"
-                    .formatted(
-                        route.name(),
-                        replicas.isEmpty() ? "the master " : "",
-                        String.join(", ", members)),
-                (access, now) -> access.route(route.name(), members, out)));
-      }
-    }
+    Routing routing = new Routing(conditions);
+    snapshot.routes().forEach(route -> routing.lead(route, replicas, out));
+    changes.addAll(routing.changes);
+    notes.addAll(routing.notes);
   }
 
   /**
@@ -329,7 +313,8 @@ final class Decider {
           new Change(
               "give the master %s the scheduled class %s".formatted(master.id(), to),
               (access, now) ->
-                  (master.hasClass(to) || access.changeClass(master, to))
+                  (master.hasClass(to)
+                          || access.changeClass(master, to, ClassChangeTime.IMMEDIATELY))
                       && access.tag(master, Timetable.tags(due.get()))));
     } else if (!plan.master().isEmpty()) {
       notes.add(

@@ -1,7 +1,8 @@
 package io.ec2cluster.rds.internal.run;
 
+import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
-import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
+import io.ec2cluster.rds.internal.plan.ConnectionCount;
 import io.ec2cluster.rds.internal.plan.FleetAction;
 import io.ec2cluster.rds.internal.plan.FleetPlan;
 import io.ec2cluster.rds.internal.run.Conditions.Condition;
@@ -12,14 +13,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Decides the next step for replicas that leave their readers, to be deleted or to change their
- * class. One leaves at a time.
+ * class.
  *
  * <p>A replica is taken out of the routes, and then stamped. Each later pass decides anew whether
  * it should still go. A pass that finds it in a route again stamps it again, so the waits always
@@ -41,6 +44,12 @@ final class Departures {
   final List<Change> afterRouting = new ArrayList<>();
   final List<String> notes = new ArrayList<>();
 
+  /** What holds each replica that is being drained. */
+  final Map<String, String> draining = new LinkedHashMap<>();
+
+  /** A line for each replica that is still in use after the drain's deadline. */
+  final List<String> overdue = new ArrayList<>();
+
   private final Snapshot snapshot;
   private final Conditions conditions;
   private final List<DbInstance> replicas;
@@ -57,6 +66,7 @@ final class Departures {
             .toList();
   }
 
+  /** Decides for {@code rds run}, in which one replica leaves at a time. */
   void decide(Optional<FleetPlan> plan, Size size) {
     replicas.stream().filter(this::isResizing).forEach(replica -> out.add(replica.id()));
     if (plan.isPresent()
@@ -74,11 +84,19 @@ final class Departures {
                       && snapshot.ownership().isListed(replica.id()))
           .forEach(this::discard);
     }
-    for (DbInstance replica : replicas) {
-      if (!out.contains(replica.id()) && !replica.isBeingDeleted()) {
-        callBack(replica);
-      }
-    }
+    callBackOthers();
+    // Another controller may be deleting one of them right now. The next pass will see that.
+    replicas.stream()
+        .filter(replica -> leavingSince(replica).flatMap(this::quietSince).isPresent())
+        .filter(replica -> !replica.isBeingDeleted() && !conditions.serves(replica.id()))
+        .forEach(replica -> out.add(replica.id()));
+  }
+
+  /** Ends the departures that this pass has not asked for. */
+  void callBackOthers() {
+    replicas.stream()
+        .filter(replica -> !out.contains(replica.id()) && !replica.isBeingDeleted())
+        .forEach(this::callBack);
   }
 
   private void next(FleetPlan plan, Size size) {
@@ -89,7 +107,10 @@ final class Departures {
             .min(Comparator.comparing(replica -> since(replica, Stamp.REMOVE).isEmpty()));
     if (surplus.isPresent() && size.enough()) {
       if (replicas.stream().noneMatch(DbInstance::isBeingDeleted)) {
-        remove(surplus.get());
+        remove(
+            surplus.get(),
+            "it is not needed",
+            snapshot.settings().drain().or(() -> Optional.of(USUAL_DRAIN)));
       }
       return;
     }
@@ -113,23 +134,44 @@ final class Departures {
         .ifPresent(this::resize);
   }
 
-  private void remove(DbInstance replica) {
-    Optional<Instant> quiet = leadAway(replica, Stamp.REMOVE, "it is not needed");
+  /**
+   * Takes the next step towards a deletion.
+   *
+   * @param drain empty if connections are not waited for
+   */
+  void remove(DbInstance replica, String why, Optional<DrainSettings> drain) {
+    Optional<Instant> quiet = leadAway(replica, Stamp.REMOVE, why);
     if (quiet.isEmpty()) {
       return;
     }
-    DrainSettings drain = snapshot.settings().drain().orElse(USUAL_DRAIN);
-    Optional<Count> count = Optional.ofNullable(snapshot.clients().get(replica.id()));
+    if (drain.isEmpty()) {
+      delete(replica, why);
+    } else if (!replica.mayHaveClients()) {
+      delete(replica, "it is %s, so nobody is waited for".formatted(replica.state()));
+    } else {
+      drain(replica, drain.get(), quiet.get());
+    }
+  }
+
+  private void drain(DbInstance replica, DrainSettings drain, Instant quiet) {
+    Optional<ConnectionCount> count = Optional.ofNullable(snapshot.clients().get(replica.id()));
     String connections =
         count.map(found -> "" + found.clients()).orElse("an unknown number of") + " connections";
-    if (count.isPresent() && count.get().isZeroSince(quiet.get())) {
+    if (count.isPresent() && count.get().isZeroSince(quiet)) {
       delete(replica, "nobody is connected to it");
-    } else if (snapshot.isWithin(drain.deadline(), quiet.get())) {
-      notes.add("%s is draining, and has %s".formatted(replica.id(), connections));
-    } else if (drain.force() || (count.isPresent() && count.get().isIdle(drain))) {
+    } else if (snapshot.isWithin(drain.deadline(), quiet)) {
+      boolean early = count.filter(found -> found.at().isBefore(quiet)).isPresent();
+      draining.put(
+          replica.id(),
+          "draining, and has "
+              + connections
+              + (early ? " by a count from before this wait began" : ""));
+    } else if (count.isPresent() && count.get().isIdle(drain)) {
+      delete(replica, "the drain's deadline is over, and it has only idle connections");
+    } else if (drain.force()) {
       delete(replica, "the drain's deadline is over, so this closes " + connections);
     } else {
-      notes.add(
+      overdue.add(
           "%s has %s after drain.deadline, so the fleet cannot shrink. Close them, or set drain.force: true"
               .formatted(replica.id(), connections));
     }
@@ -155,11 +197,12 @@ final class Departures {
 
   private void resize(FleetAction.ChangeClass change) {
     DbInstance replica = instance(change.instance());
-    if (leadAway(replica, Stamp.RESIZE, "its class is to be " + change.to()).isPresent()) {
+    if (leadAwayFor(change)) {
       beforeRouting.add(
           new Change(
               "change the class of %s to %s".formatted(replica.id(), change.to()),
-              (fleet, now) -> fleet.changeClass(replica, change.to())));
+              (fleet, now) ->
+                  fleet.changeClass(replica, change.to(), ClassChangeTime.IMMEDIATELY)));
       beforeRouting.add(
           Change.stamp(
               "record that %s was asked to change".formatted(replica.id()),
@@ -167,6 +210,12 @@ final class Departures {
               Stamp.LEAVE,
               Stamp.RESIZING));
     }
+  }
+
+  /** Keeps readers away for a change of class. Returns whether no new ones can arrive. */
+  boolean leadAwayFor(FleetAction.ChangeClass change) {
+    return leadAway(instance(change.instance()), Stamp.RESIZE, "its class is to be " + change.to())
+        .isPresent();
   }
 
   /** Keeps readers away. Returns since when no new ones can arrive; empty while they can. */
@@ -188,23 +237,23 @@ final class Departures {
   }
 
   private Optional<Instant> quietSince(Instant stamped) {
-    return Optional.of(stamped.plus(snapshot.routeDelay())).filter(snapshot.now()::isAfter);
+    return Optional.of(stamped.plus(snapshot.routeDelay()))
+        .filter(quiet -> snapshot.routes().isEmpty() || snapshot.now().isAfter(quiet));
   }
 
   /** Ends a departure that is no longer wanted. */
   private void callBack(DbInstance replica) {
-    Optional<Instant> since = since(replica, Stamp.REMOVE).or(() -> since(replica, Stamp.RESIZE));
-    if (since.isPresent()
+    if (leavingSince(replica).isPresent()
         || (since(replica, Stamp.RESIZING).isPresent()
             && conditions.of(replica.id()) == Condition.SOUND
             && snapshot.ownership().wantedClass(replica).filter(replica::hasClass).isPresent())) {
       beforeRouting.add(
           Change.stamp("end the drain of " + replica.id(), replica, Stamp.LEAVE, Stamp.ENDED));
     }
-    // Another controller may be deleting it right now. The next pass will see that.
-    if (since.flatMap(this::quietSince).isPresent() && !conditions.serves(replica.id())) {
-      out.add(replica.id());
-    }
+  }
+
+  private static Optional<Instant> leavingSince(DbInstance replica) {
+    return since(replica, Stamp.REMOVE).or(() -> since(replica, Stamp.RESIZE));
   }
 
   /** RDS still says "available" for a while after it has accepted the change. */

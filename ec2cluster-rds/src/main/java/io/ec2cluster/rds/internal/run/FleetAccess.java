@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.run;
 
+import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import java.util.List;
@@ -16,7 +17,7 @@ public interface FleetAccess {
   Snapshot read() throws InterruptedException;
 
   /**
-   * Leads readers to these instances alone.
+   * Leads readers to these instances alone. Without any, it only takes out those that are left out.
    *
    * @param leftOut replicas that other commands must not add either
    */
@@ -26,7 +27,13 @@ public interface FleetAccess {
 
   boolean tag(DbInstance instance, Map<String, String> tags) throws InterruptedException;
 
-  boolean changeClass(DbInstance instance, String to) throws InterruptedException;
+  boolean changeClass(DbInstance instance, String to, ClassChangeTime when)
+      throws InterruptedException;
+
+  /** Restores the master from a snapshot. */
+  boolean restore(String snapshot) throws InterruptedException;
+
+  boolean promote(DbInstance replica) throws InterruptedException;
 
   /** Deletes a replica, unless it has changed since the snapshot. */
   boolean delete(DbInstance replica) throws InterruptedException;

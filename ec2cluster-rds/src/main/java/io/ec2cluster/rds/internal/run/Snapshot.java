@@ -7,7 +7,7 @@ import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.Ownership;
-import io.ec2cluster.rds.internal.plan.ConnectionCounter.Count;
+import io.ec2cluster.rds.internal.plan.ConnectionCount;
 import io.ec2cluster.rds.internal.settings.AutoscaleSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public record Snapshot(
     Fleet fleet,
     Map<Metric, Map<String, List<Datapoint>>> metrics,
     List<Route> routes,
-    Map<String, Count> clients,
+    Map<String, ConnectionCount> clients,
     List<Ec2ClusterException> failures) {
 
   /** CloudWatch is one or two minutes late. A value that is older than this is stale. */
@@ -53,8 +53,16 @@ public record Snapshot(
    * @param members where it leads
    * @param current whether it is in force, with the members' present endpoints
    * @param delay for how long after a change it may still lead to a former member
+   * @param leftOut the replicas that a command may be leading out of it
+   * @param notes about members that are not ours
    */
-  public record Route(String name, Set<String> members, boolean current, Duration delay) {}
+  public record Route(
+      String name,
+      Set<String> members,
+      boolean current,
+      Duration delay,
+      Set<String> leftOut,
+      List<String> notes) {}
 
   /** How far back the metrics have to reach. */
   public static Duration window(RdsClusterSettings settings) {

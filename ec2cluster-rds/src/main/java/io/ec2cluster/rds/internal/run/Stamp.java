@@ -26,6 +26,9 @@ record Stamp(String what, Instant at) {
   static final String RESIZING = "resizing";
   static final String ENDED = "ended";
 
+  /** RDS has accepted a command's request for another class or a promotion. */
+  static final String REQUESTED = "requested";
+
   /**
    * On a replica: how it was last seen, and since when. CloudWatch's silence must not make it sound
    * again.
@@ -63,6 +66,6 @@ record Stamp(String what, Instant at) {
 
   /** Has only characters that RDS allows (User Guide, "Tagging Amazon RDS resources"). */
   String text() {
-    return what + " " + at.truncatedTo(ChronoUnit.SECONDS);
+    return what + " " + at.truncatedTo(ChronoUnit.MILLIS);
   }
 }

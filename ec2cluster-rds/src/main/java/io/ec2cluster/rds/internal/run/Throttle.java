@@ -26,16 +26,30 @@ final class Throttle {
 
   private final String service;
   private final Time time;
+  private final boolean paces;
   private long lastCall;
   private int slowFailures;
 
   Throttle(String service, Time time) {
+    this(service, time, true);
+  }
+
+  /** For a command, which works on one cluster and ends at its first failure. */
+  static Throttle none(Time time) {
+    return new Throttle("", time, false);
+  }
+
+  private Throttle(String service, Time time, boolean paces) {
+    this.paces = paces;
     this.service = service;
     this.time = time;
     this.lastCall = time.nanos() - PAUSE.toNanos();
   }
 
   <T> T call(Attempt<T> attempt) throws InterruptedException {
+    if (!paces) {
+      return attempt.call();
+    }
     Duration idle = Duration.ofNanos(time.nanos() - lastCall);
     if (slowFailures >= SLOW_FAILURES && idle.compareTo(REST) < 0) {
       throw new EnvironmentException(

@@ -121,6 +121,24 @@ public record RdsClusterSettings(
     found.throwIfAny();
   }
 
+  /** A cluster of one instance, whatever that is. */
+  public static RdsClusterSettings of(Optional<String> region, String instanceId) {
+    return new RdsClusterSettings(
+        region,
+        MasterSettings.of(instanceId),
+        List.of(),
+        Optional.empty(),
+        Duration.ZERO,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        USUAL_LEAD_TIME,
+        Optional.empty());
+  }
+
   /** Whether it has settings that a crontab cannot follow. */
   public boolean needsRun() {
     return autoscale.isPresent()

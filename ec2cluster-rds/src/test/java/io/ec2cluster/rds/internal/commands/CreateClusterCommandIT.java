@@ -198,6 +198,24 @@ class CreateClusterCommandIT {
   }
 
   @Test
+  void masterThatSomebodyDeletesMeanwhileIsNotRestored() {
+    try (RdsFixture fixture =
+        new RdsFixture(
+            cluster(1, "keep-at-least: 0")
+                .replace("snapshot: snap", "snapshot: snap, restore: if-missing"))) {
+      putReplicas(fixture, 1);
+      fixture.account().snapshot("snap");
+      fixture
+          .time()
+          .after(
+              Duration.ofMinutes(1), () -> List.of("s1", "m1").forEach(fixture.account()::remove));
+
+      assertThat(fixture.create("cluster1", 0).outcome()).isEqualTo(Outcome.NOT_REACHED);
+      assertThat(fixture.account().instances()).isEmpty();
+    }
+  }
+
+  @Test
   void replicaThatSomebodyElseCreatesAgainIsNotWaitedForToTheEnd() {
     try (RdsFixture fixture = new RdsFixture(cluster(2, ""))) {
       putReplicas(fixture, 2);
@@ -210,7 +228,7 @@ class CreateClusterCommandIT {
       Report report = fixture.create("cluster1", 1);
 
       assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-      assertThat(report.message()).contains("s2 is available in 6 polls in a row");
+      assertThat(report.message()).contains("s2, which is above what is asked for here");
     }
   }
 
@@ -233,7 +251,7 @@ class CreateClusterCommandIT {
       Report report = fixture.create("cluster1", 1);
 
       assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-      assertThat(report.message()).contains("s4 was not there when the plan was made");
+      assertThat(report.message()).contains("s4, which is above what is asked for here");
       assertThat(fixture.account().deleted()).isEmpty();
     }
   }
@@ -401,7 +419,7 @@ class CreateClusterCommandIT {
       Report report = fixture.create("cluster1");
 
       assertThat(report.message()).startsWith("done");
-      assertThat(report.notes()).anyMatch(note -> note.startsWith("s1 was there already"));
+      assertThat(fixture.rds().calls("CreateDBInstanceReadReplica")).hasSizeGreaterThan(2);
       assertThat(fixture.account().instances()).containsOnlyKeys("m1", "s1", "s2");
     }
   }
@@ -642,7 +660,7 @@ class CreateClusterCommandIT {
       Report report = fixture.create("cluster1", 2);
 
       assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-      assertThat(report.message()).contains("s3").contains("somebody else changes it");
+      assertThat(report.message()).contains("s3").contains("somebody else changes the fleet");
       assertThat(fixture.create("cluster1", 2).outcome()).isEqualTo(Outcome.DONE);
     }
   }

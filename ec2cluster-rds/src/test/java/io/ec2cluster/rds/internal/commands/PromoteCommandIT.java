@@ -56,13 +56,7 @@ class PromoteCommandIT {
       assertThat(refused.message()).contains("--yes");
       assertThat(plan.outcome()).isEqualTo(Outcome.DONE);
       assertThat(plan.steps().stream().map(Report.StepReport::name))
-          .containsExactly(
-              "confirm the promotion",
-              "take s1 out of the reader pool",
-              "promote s1",
-              "wait for s1",
-              "leave the reader pool",
-              "name what stays");
+          .containsExactly("confirm the promotion", "promote s1", "name what stays");
       assertThat(fixture.rds().calls()).allMatch(call -> call.action().startsWith("Describe"));
       assertThat(fixture.pool(NAME)).containsExactly("s1", "s2");
     }
@@ -135,11 +129,9 @@ class PromoteCommandIT {
       Report report = promote(fixture, "s1");
 
       assertThat(report.message()).startsWith("done");
-      assertThat(pools).containsExactly(List.of("m1:fallback", "s2"));
+      assertThat(pools).containsExactly(List.of("m1:fallback"));
       assertThat(fixture.pool(NAME)).doesNotContain("s1");
-      assertThat(report.notes())
-          .anyMatch(note -> note.contains("the master m1 is in the reader pool"))
-          .anyMatch(note -> note.startsWith("no available replica is in the reader pool"));
+      assertThat(report.notes()).anyMatch(note -> note.endsWith(NAME + " to the master m1"));
     }
   }
 
@@ -152,6 +144,17 @@ class PromoteCommandIT {
 
       assertThat(report.message()).startsWith("done");
       assertThat(fixture.pool(NAME)).containsExactly("s2");
+    }
+  }
+
+  @Test
+  void promotedOneLeavesThePoolEvenIfNobodyElseCanServe() {
+    try (RdsFixture fixture = fixture()) {
+      fixture.account().put(StandInInstance.standalone("m1", SMALL).in("stopped"));
+      fixture.account().put(StandInInstance.replica("s2", "m1", SMALL).in("stopped"));
+
+      assertThat(promote(fixture, "s1").outcome()).isEqualTo(Outcome.DONE);
+      assertThat(fixture.pool(NAME)).doesNotContain("s1");
     }
   }
 

@@ -43,11 +43,9 @@ class ConnectionDrainIT {
       Call deletion = fixture.rds().calls("DeleteDBInstance").get(0);
       assertThat(deletion.at()).isBetween(Duration.ofMinutes(5), Duration.ofMinutes(7));
       assertThat(fixture.node().progress())
-          .anyMatch(
-              line ->
-                  line.matches(
-                      "drain s2: s2: 3 connections .* ago, .*counted by CloudWatch.* \\(0 s of 10 min; limit: drain.deadline\\)"));
-      assertThat(report.notes()).anyMatch(note -> note.startsWith("s2: 0 connections "));
+          .anyMatch(line -> line.startsWith("remove s2: s2: draining, and has 3 connections"));
+      assertThat(report.notes())
+          .anyMatch(note -> note.equals("delete s2: nobody is connected to it"));
     }
   }
 
@@ -75,9 +73,7 @@ class ConnectionDrainIT {
       Report report = fixture.create("c", 1);
 
       assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-      assertThat(report.message())
-          .contains("5 min were not enough (drain: deadline)")
-          .contains("7 connections");
+      assertThat(report.message()).contains("after drain.deadline").contains("7 connections");
       assertThat(fixture.account().deleted()).isEmpty();
       assertThat(fixture.pool(NAME)).containsExactly("s1");
       assertThat(fixture.time().elapsed()).isLessThan(Duration.ofMinutes(8));
@@ -105,7 +101,7 @@ class ConnectionDrainIT {
       Report report = fixture.create("c", 1);
 
       assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
-      assertThat(report.message()).contains("no number yet");
+      assertThat(report.message()).contains("an unknown number of connections");
       assertThat(fixture.account().deleted()).isEmpty();
     }
   }
@@ -203,7 +199,7 @@ class ConnectionDrainIT {
         fixture.plan(
             "create-cluster", Map.of("cluster", List.of("c"), "max-replicas", List.of("1")));
     return report.steps().stream()
-        .filter(step -> step.name().equals("drain s2"))
+        .filter(step -> step.name().equals("remove s2"))
         .map(Report.StepReport::description)
         .findFirst()
         .orElse("");

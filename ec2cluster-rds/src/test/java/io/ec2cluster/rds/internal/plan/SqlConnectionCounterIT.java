@@ -164,8 +164,7 @@ class SqlConnectionCounterIT {
           // The server forgets a client when it gets to it: by the test's clock that is any time.
           .isGreaterThanOrEqualTo(Duration.ofMinutes(3));
       assertThat(fixture.node().progress())
-          .anyMatch(
-              line -> line.matches("drain s2: s2: [12] connections 0 s ago, counted by SQL.*"));
+          .anyMatch(line -> line.matches("remove s2: s2: draining, and has [12] connections .*"));
       assertThat(fixture.cloudWatch().calls()).isEmpty();
     }
   }
@@ -182,7 +181,6 @@ class SqlConnectionCounterIT {
   private long count(String role) throws InterruptedException {
     return new SqlConnectionCounter(new Account(role, Secret.of(server.password())), time)
         .count(instance())
-        .orElseThrow()
         .clients();
   }
 

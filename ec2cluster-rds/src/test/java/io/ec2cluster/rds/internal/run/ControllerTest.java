@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
@@ -217,7 +218,7 @@ class ControllerTest {
     }
 
     assertThat(log).filteredOn(line -> line.contains("lead the pool to r1")).hasSize(1);
-    assertThat(log).contains("shop: create r3");
+    assertThat(log).contains("create r3");
   }
 
   @ParameterizedTest
@@ -376,7 +377,7 @@ class ControllerTest {
     assertThat(fleet.minutes())
         .allMatch(minute -> !minute.misled() && minute.serving() >= 2 && minute.paid() <= 4);
 
-    fleet.changeClass(master(), "db.r6g.8xlarge");
+    fleet.changeClass(master(), "db.r6g.8xlarge", ClassChangeTime.IMMEDIATELY);
     run(8 * 60, 10);
     assertThat(master().instanceClass()).as("a person's class").isEqualTo("db.r6g.8xlarge");
     run(60, 10);
@@ -441,7 +442,7 @@ class ControllerTest {
   /** Each pass has a new controller, as with cron. */
   private void run(int minutes, double load) throws InterruptedException {
     for (int i = 0; i < minutes; i++) {
-      assertThat(new Controller(Map.of("shop", fleet), fleet.time(), log::add).pass()).isEmpty();
+      assertThat(new Controller(fleet, fleet.time(), log::add).pass()).isEmpty();
       fleet.tick(load);
     }
   }

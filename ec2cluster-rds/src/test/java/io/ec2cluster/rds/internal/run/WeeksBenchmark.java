@@ -125,7 +125,7 @@ public final class WeeksBenchmark {
 
   Result controlled() throws InterruptedException {
     SimulatedFleet fleet = new SimulatedFleet(SETTINGS, needed(load[0]), new Random(seed));
-    Controller controller = new Controller(Map.of("shop", fleet), fleet.time(), line -> {});
+    Controller controller = new Controller(fleet, fleet.time(), line -> {});
     return live(fleet, minute -> controller.pass());
   }
 
