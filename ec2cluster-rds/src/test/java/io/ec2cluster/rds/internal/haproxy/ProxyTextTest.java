@@ -1,12 +1,12 @@
-package io.ec2cluster.rds.haproxy;
+package io.ec2cluster.rds.internal.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.rds.haproxy.HaproxySettings.HealthCheck;
-import io.ec2cluster.rds.haproxy.Proxy.Server;
+import io.ec2cluster.rds.internal.haproxy.HaproxySettings.HealthCheck;
+import io.ec2cluster.rds.internal.haproxy.Proxy.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

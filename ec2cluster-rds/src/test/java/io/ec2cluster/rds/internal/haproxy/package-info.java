@@ -1,3 +1,3 @@
 /** Tests of the HAProxy file. */
 @org.jspecify.annotations.NullMarked
-package io.ec2cluster.rds.haproxy;
+package io.ec2cluster.rds.internal.haproxy;

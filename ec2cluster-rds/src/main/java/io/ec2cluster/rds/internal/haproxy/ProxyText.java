@@ -1,9 +1,9 @@
-package io.ec2cluster.rds.haproxy;
+package io.ec2cluster.rds.internal.haproxy;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
-import io.ec2cluster.rds.haproxy.HaproxySettings.HealthCheck;
-import io.ec2cluster.rds.haproxy.Proxy.Server;
+import io.ec2cluster.rds.internal.haproxy.HaproxySettings.HealthCheck;
+import io.ec2cluster.rds.internal.haproxy.Proxy.Server;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * manual", 5.3). An endpoint without an address does not keep the others from serving ({@code
  * init-addr}).
  */
-public final class ProxyText {
+final class ProxyText {
   private static final String MARK =
       "# Written by ec2cluster for the readers of the RDS cluster '%s'";
   private static final String LEFT_OUT = "# Left out while connections end: ";

@@ -1,4 +1,4 @@
-package io.ec2cluster.rds.haproxy;
+package io.ec2cluster.rds.internal.haproxy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,4 +1,4 @@
-package io.ec2cluster.rds.haproxy;
+package io.ec2cluster.rds.internal.haproxy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
