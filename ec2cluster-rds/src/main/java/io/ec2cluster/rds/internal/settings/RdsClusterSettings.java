@@ -2,7 +2,7 @@ package io.ec2cluster.rds.internal.settings;
 
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.internal.shared.engine.SettingProblems;
-import io.ec2cluster.rds.haproxy.HaproxySettings;
+import io.ec2cluster.rds.internal.haproxy.HaproxySettings;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashSet;
@@ -119,6 +119,24 @@ public record RdsClusterSettings(
     }
     ScheduleEntry.check(schedule, floor(keepAtLeast, listed), found);
     found.throwIfAny();
+  }
+
+  /** A cluster of one instance, whatever that is. */
+  public static RdsClusterSettings of(Optional<String> region, String instanceId) {
+    return new RdsClusterSettings(
+        region,
+        MasterSettings.of(instanceId),
+        List.of(),
+        Optional.empty(),
+        Duration.ZERO,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        USUAL_LEAD_TIME,
+        Optional.empty());
   }
 
   /** Whether it has settings that a crontab cannot follow. */
