@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code redis} section of the configuration. Defaults come from the layout of the machine
- * where possible. The constructor throws
- * an {@link IllegalArgumentException} that holds the offending value.
+ * where possible. The constructor throws an {@link IllegalArgumentException} that holds the
+ * offending value.
  */
 public record RedisSettings(
     @Setting(
