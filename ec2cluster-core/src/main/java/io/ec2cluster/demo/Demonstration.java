@@ -227,8 +227,7 @@ public final class Demonstration {
 
   /** Stops and removes everything. An interruption does not stop this. */
   private Optional<Throwable> clear(DemoCluster cluster) {
-    return new UninterruptedWork(UninterruptedWork.ownThread(), CLEAN_UP_TIMEOUT)
-        .run(() -> stopAndRemove(cluster));
+    return new UninterruptedWork(CLEAN_UP_TIMEOUT).run(() -> stopAndRemove(cluster));
   }
 
   /** Stops the other nodes even if one cannot be stopped; in that case the files are kept. */

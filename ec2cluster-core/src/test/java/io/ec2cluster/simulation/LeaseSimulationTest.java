@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * Leases under seeded schedules of 2 to 4 nodes. {@code -Dec2cluster.sim.seeds=N} and {@code
- * -Dec2cluster.sim.seed=N} as in {@link ElectionSimulationTest}.
+ * Leases under seeded schedules of 2 to 4 nodes. {@code -Dec2cluster.sim.seeds=N} runs as many, and
+ * {@code -Dec2cluster.sim.seed=S} begins elsewhere.
  */
 class LeaseSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 20260101L);

@@ -1,6 +1,6 @@
 /**
- * A deterministic simulation of the role election: the real code on many nodes over a cloud that
- * fails, one step at a time, replayable from a seed or explored exhaustively.
+ * A deterministic simulation of leases and elections: the real code on several nodes over a table
+ * that fails, one step at a time, replayable from a seed.
  */
 @NullMarked
 package io.ec2cluster.simulation;

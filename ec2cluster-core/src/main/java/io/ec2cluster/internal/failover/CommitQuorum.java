@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * heartbeat therefore names the old and the new ones. Heartbeats leave the old replicas out once
  * enough of the new ones have all earlier commits.
  */
-class CommitQuorum {
+final class CommitQuorum {
   private static final Copies NONE = new Copies(Set.of(), 0);
 
   private final SynchronousCommits commits;
@@ -110,7 +110,7 @@ class CommitQuorum {
   }
 
   /** Where the commits are if some waited for the former replicas and others for the next ones. */
-  Copies either(Copies old, Copies next) {
+  private Copies either(Copies old, Copies next) {
     return new Copies(
         Sets.union(old.members(), next.members()).immutableCopy(),
         Math.min(old.count(), next.count()));

@@ -18,22 +18,16 @@ public final class FailoverNode {
   private final PrimaryProtocol primary;
   private final ReplicaProtocol replica;
 
-  FailoverNode(
-      MachineClock clock, PrimaryState state, PrimaryProtocol primary, ReplicaProtocol replica) {
-    this.clock = clock;
+  private FailoverNode(FailoverContext context, PrimaryState state) {
+    this.clock = context.clock();
     this.state = state;
-    this.primary = primary;
-    this.replica = replica;
+    this.primary = new PrimaryProtocol(context, state);
+    this.replica = new ReplicaProtocol(context, state, primary);
   }
 
   /** A node whose agent has just started. */
   public static FailoverNode of(FailoverContext context, PrimaryState state) {
-    PrimaryProtocol primary = new PrimaryProtocol(context, state);
-    return new FailoverNode(
-        context.clock(),
-        state,
-        primary,
-        new ReplicaProtocol(context, state, primary, new Takeover(context, state)));
+    return new FailoverNode(context, state);
   }
 
   /**

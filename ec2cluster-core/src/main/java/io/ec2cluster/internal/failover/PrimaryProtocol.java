@@ -17,7 +17,7 @@ import java.util.function.Function;
  * The primary's part in failover. It renews the heartbeat lease, and it accepts writes only while
  * no other node can have taken over. For use by one thread, one round at a time.
  */
-class PrimaryProtocol {
+final class PrimaryProtocol {
   private static final CompletableFuture<Boolean> NOT_DONE =
       CompletableFuture.completedFuture(false);
 
@@ -42,11 +42,7 @@ class PrimaryProtocol {
     this.context = context;
     this.state = state;
     this.writes = state.writes();
-    this.quorum = quorum(context.commits());
-  }
-
-  CommitQuorum quorum(SynchronousCommits commits) {
-    return new CommitQuorum(commits);
+    this.quorum = new CommitQuorum(context.commits());
   }
 
   /** Called when this node has taken over. */
@@ -279,7 +275,7 @@ class PrimaryProtocol {
 
   private CompletableFuture<Boolean> askWaivers() {
     waiving = true;
-    Waiver waiver = waiver(heartbeat());
+    Waiver waiver = Waiver.after(heartbeat());
     return ask(id -> context.peers().waive(id, waiver))
         .thenApply(
             agreed -> {
@@ -290,21 +286,18 @@ class PrimaryProtocol {
             });
   }
 
-  Waiver waiver(Heartbeat confirmed) {
-    return Waiver.after(confirmed);
-  }
-
   /** Whether enough candidates say yes, whichever heartbeat the store holds. */
   private CompletableFuture<Boolean> ask(Function<String, CompletableFuture<Boolean>> question) {
     // A successor is among its own candidates until its first heartbeat after the promotion.
     return Peers.agreeing(
-            Electorate.union(asked(state)),
+            state.named(),
             id ->
                 id.equals(context.self())
                     ? CompletableFuture.completedFuture(true)
                     : question.apply(id))
         .thenApply(
-            agreed -> isInTime() && asked(state).stream().allMatch(one -> areEnough(agreed, one)));
+            agreed ->
+                isInTime() && state.electorates().stream().allMatch(one -> areEnough(agreed, one)));
   }
 
   /**
@@ -315,13 +308,8 @@ class PrimaryProtocol {
     return writes.lasts(context.clock().nanos());
   }
 
-  /** The candidates to ask, for each heartbeat that may be stored, confirmed or not. */
-  Set<Electorate> asked(PrimaryState current) {
-    return current.electorates();
-  }
-
   /** Whether the candidates that have not agreed are too few to take over. */
-  boolean areEnough(Set<String> agreed, Electorate electorate) {
+  private boolean areEnough(Set<String> agreed, Electorate electorate) {
     return Sets.difference(electorate.candidates(), agreed).size()
         <= (electorate.seconded() ? 1 : 0);
   }
@@ -419,7 +407,7 @@ class PrimaryProtocol {
    * Ends the write lease, which makes the engine stop, and waits until it has stopped. This must
    * happen before the heartbeat lease is given back.
    */
-  CompletableFuture<Boolean> stopEngine(TakeoverCause cause) {
+  private CompletableFuture<Boolean> stopEngine(TakeoverCause cause) {
     writes.end();
     return context.engine().stopped(cause);
   }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * The part of a node that may not accept writes. It watches the heartbeat lease and takes over when
  * the primary is gone. One round at a time.
  */
-class ReplicaProtocol {
+final class ReplicaProtocol {
   /** How long a candidate waits for one that has more data. */
   private static final Duration PRECEDENCE = Duration.ofSeconds(3);
 
@@ -66,12 +66,11 @@ class ReplicaProtocol {
   /** Whether the role record may name this node, so that the next round has to read it. */
   private boolean mustReadRecord = true;
 
-  ReplicaProtocol(
-      FailoverContext context, PrimaryState state, PrimaryProtocol primary, Takeover takeover) {
+  ReplicaProtocol(FailoverContext context, PrimaryState state, PrimaryProtocol primary) {
     this.context = context;
     this.state = state;
     this.primary = primary;
-    this.takeover = takeover;
+    this.takeover = new Takeover(context, state);
     this.started = Deadline.at(context.clock().nanos());
   }
 
@@ -128,7 +127,7 @@ class ReplicaProtocol {
         return prepare(found);
       }
     }
-    boolean over = heartbeat.isPresent() && isOver(expiry, heartbeat.get(), now);
+    boolean over = heartbeat.isPresent() && expiry.isOver(heartbeat.get(), now);
     boolean mayTake = over && isNamed(heartbeat.get()) && isFree(heartbeat.get(), now);
     boolean doubtful = over && isOld(heartbeat.get().ttl(), now);
     if (!(mayTake || mustReadRecord || doubtful) || suspended.isAhead(now)) {
@@ -273,7 +272,7 @@ class ReplicaProtocol {
       RoleRecord claim, Heartbeat heartbeat, boolean mayTake) {
     boolean own =
         heartbeat.isHeldBy(context.self()) || RolePhase.isArmedBy(claim, heartbeat.token());
-    if (!own && !isOver(expiry, heartbeat, context.clock().nanos())) {
+    if (!own && !expiry.isOver(heartbeat, context.clock().nanos())) {
       return NOT_DONE;
     }
     Heartbeat naming = own || (mayTake && !heartbeat.seconded()) ? heartbeat : Heartbeat.none();
@@ -309,7 +308,7 @@ class ReplicaProtocol {
     }
     if (mustReadRecord) {
       state.onRecord(record);
-      return begin(primary, state);
+      return begin();
     }
     if (free.isEmpty() || !RolePhase.isArmed(record)) {
       return NOT_DONE;
@@ -332,7 +331,7 @@ class ReplicaProtocol {
         && RolePhase.isArmedBy(record, own.token())
         && RolePhase.isPublished(record)
         && !record.isOwnedBy(context.self())
-        && isOver(expiry, own, context.clock().nanos());
+        && expiry.isOver(own, context.clock().nanos());
   }
 
   private void endStream(Heartbeat free) {
@@ -378,7 +377,7 @@ class ReplicaProtocol {
    * Gets another candidate's agreement, if the heartbeat demands one. The primary's write lease is
    * certain to be over once two candidates are free of promises at the same time.
    */
-  CompletableFuture<Boolean> isSeconded(Heartbeat free, RoleRecord record) {
+  private CompletableFuture<Boolean> isSeconded(Heartbeat free, RoleRecord record) {
     if (!free.seconded()) {
       return CompletableFuture.completedFuture(true);
     }
@@ -451,7 +450,7 @@ class ReplicaProtocol {
   }
 
   /** Whether the record allows this node to be the primary. */
-  boolean isPrimaryBy(RoleRecord record) {
+  private boolean isPrimaryBy(RoleRecord record) {
     return record.entitles(context.self());
   }
 
@@ -459,19 +458,12 @@ class ReplicaProtocol {
    * Starts as the primary by writing the record. Reading it is not enough, because the answer may
    * be out of date.
    */
-  CompletableFuture<Boolean> begin(PrimaryProtocol asLeader, PrimaryState current) {
-    return asLeader.disarm();
-  }
-
-  /**
-   * Whether the heartbeat lease's holder can no longer accept writes, whatever has happened to it.
-   */
-  boolean isOver(LeaseExpiryTimer watched, Heartbeat heartbeat, long now) {
-    return watched.isOver(heartbeat, now);
+  private CompletableFuture<Boolean> begin() {
+    return primary.disarm();
   }
 
   /** Whether the heartbeat lease names this node as a candidate. */
-  boolean isNamed(Heartbeat heartbeat) {
+  private boolean isNamed(Heartbeat heartbeat) {
     return heartbeat.candidates().contains(context.self());
   }
 
@@ -480,7 +472,7 @@ class ReplicaProtocol {
   }
 
   /** Whether no promise keeps this node from taking over. */
-  synchronized boolean isFreeOfPromises(long now) {
+  private synchronized boolean isFreeOfPromises(long now) {
     return !promised.isAhead(now);
   }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * Takes the heartbeat lease and then the role record, which makes this node the primary. If it dies
  * on the way, the next candidate continues. For use by one thread.
  */
-class Takeover {
+final class Takeover {
   private static final CompletableFuture<Boolean> NOT_DONE =
       CompletableFuture.completedFuture(false);
 
@@ -71,7 +71,7 @@ class Takeover {
    * commits the old primary is named only if there is nobody else, because a takeover would need an
    * answer from its stopped server.
    */
-  CandidateSet heirs(Heartbeat ended, String old) {
+  private CandidateSet heirs(Heartbeat ended, String old) {
     Set<String> heirs = new TreeSet<>(ended.candidates());
     heirs.removeAll(List.of(context.self(), old));
     int copies = context.commits().replicas();
@@ -172,7 +172,7 @@ class Takeover {
    * Whether the record's token belongs to an earlier grant. A record without a token cannot be
    * taken over.
    */
-  boolean mayTake(RoleRecord found, Heartbeat mine) {
+  private boolean mayTake(RoleRecord found, Heartbeat mine) {
     return RolePhase.isArmed(found) && found.token().getAsLong() < mine.token();
   }
 

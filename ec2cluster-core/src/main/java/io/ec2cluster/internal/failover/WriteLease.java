@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
  * Says until when this node's engine may accept writes, by the node's own clock. An expired write
  * lease is never extended, because another node may have the role by then. Thread-safe.
  */
-public class WriteLease {
+public final class WriteLease {
   /** The end of a write lease that is over, or was never begun. */
   static final long OVER = Long.MIN_VALUE;
 
@@ -50,7 +50,7 @@ public class WriteLease {
    * How long the write lease still lasts; empty if it has no end, or is over. Waits for no change
    * under way.
    */
-  public final Optional<Duration> left(long now) {
+  public Optional<Duration> left(long now) {
     long until = end;
     return until == ENDLESS || until == OVER || until - now <= 0
         ? Optional.empty()
@@ -58,7 +58,7 @@ public class WriteLease {
   }
 
   /** Whether less than {@code length} is left. */
-  final synchronized boolean isShorterThan(Duration length, long now) {
+  synchronized boolean isShorterThan(Duration length, long now) {
     return end != ENDLESS && (end == OVER || end - now < length.toNanos());
   }
 
@@ -66,7 +66,7 @@ public class WriteLease {
    * Removes the time limit, because no other node can take the role: the heartbeat lease names no
    * candidates, or the record has no token.
    */
-  final synchronized void makeEndless() {
+  synchronized void makeEndless() {
     change(ENDLESS);
   }
 
@@ -99,12 +99,12 @@ public class WriteLease {
    *
    * @param sent when this node asked for the heartbeat lease
    */
-  final synchronized void begin(long sent, Duration length) {
+  synchronized void begin(long sent, Duration length) {
     change(sent + length.toNanos());
   }
 
   /** Ends the write lease, because the role was given up or lost. */
-  final synchronized void end() {
+  synchronized void end() {
     change(OVER);
   }
 }

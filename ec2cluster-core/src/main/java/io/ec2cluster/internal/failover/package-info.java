@@ -6,8 +6,7 @@
  * not to take over extends the write lease once. Their <i>waiver</i> holds until heartbeats are
  * stored again.
  *
- * <p>The protocol starts no threads and never waits. Every request returns a future, so that the
- * agent and the simulation can run the same code.
+ * <p>The protocol starts no threads and never waits. Every request returns a future.
  */
 @NullMarked
 package io.ec2cluster.internal.failover;

@@ -4,7 +4,6 @@ import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Time;
 import io.ec2cluster.spi.Plan;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,26 +24,15 @@ public final class PlanRunner {
 
   /** A runner that uses a separate thread for undo actions and finalizers. */
   public PlanRunner(Time time, RandomGenerator random, ProgressListener listener) {
-    this(time, random, listener, UninterruptedWork.ownThread(), CLEAN_UP_TIMEOUT);
+    this(time, random, listener, CLEAN_UP_TIMEOUT);
   }
 
-  /**
-   * A runner for simulations that control their threads.
-   *
-   * @param cleanUp runs undo actions and finalizers; {@code Runnable::run} uses the operation's own
-   *     thread
-   * @param bound the time limit for each of them, by the machine's own clock
-   */
-  public PlanRunner(
-      Time time,
-      RandomGenerator random,
-      ProgressListener listener,
-      Executor cleanUp,
-      Duration bound) {
+  /** The same with another time limit for each of them, by the machine's own clock. */
+  PlanRunner(Time time, RandomGenerator random, ProgressListener listener, Duration bound) {
     this.time = time;
     this.random = random;
     this.listener = SafeListener.of(listener);
-    this.shield = new UninterruptedWork(cleanUp, bound);
+    this.shield = new UninterruptedWork(bound);
   }
 
   /**

@@ -7,7 +7,6 @@ import io.ec2cluster.internal.shared.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 
@@ -15,25 +14,19 @@ import java.util.concurrent.TimeoutException;
  * Runs clean-up work so that an interruption of the operation, such as a second Ctrl-C, does not
  * stop it. Its time is limited.
  *
- * @param executor runs the work; usually on a separate thread
  * @param bound the time after which the work is given up
  */
-public record UninterruptedWork(Executor executor, Duration bound) {
+public record UninterruptedWork(Duration bound) {
 
   /** The work to run. */
   public interface Work {
     void run() throws InterruptedException;
   }
 
-  /** An executor with a new thread for every piece of work. */
-  public static Executor ownThread() {
-    return task -> DaemonThreads.start("clean-up", task::run);
-  }
-
-  /** Runs the work and waits for its end. Returns what it threw, if it failed. */
+  /** Runs the work on a new thread, and waits for its end. Returns what it threw, if it failed. */
   public Optional<Throwable> run(Work work) {
     FutureTask<Optional<Throwable>> task = new FutureTask<>(() -> outcomeOf(work));
-    executor.execute(task);
+    DaemonThreads.start("clean-up", task::run);
     try {
       return Uninterruptibles.getUninterruptibly(task, bound);
     } catch (TimeoutException overdue) {

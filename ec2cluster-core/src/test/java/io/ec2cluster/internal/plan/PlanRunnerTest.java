@@ -383,12 +383,7 @@ class PlanRunnerTest {
   void undoThatNeverEndsIsGivenUp() {
     CountDownLatch never = new CountDownLatch(1);
     PlanRunner impatient =
-        new PlanRunner(
-            time,
-            new Random(1),
-            ProgressListener.none(),
-            UninterruptedWork.ownThread(),
-            Duration.ofMillis(50));
+        new PlanRunner(time, new Random(1), ProgressListener.none(), Duration.ofMillis(50));
 
     RunResult result =
         impatient.run(

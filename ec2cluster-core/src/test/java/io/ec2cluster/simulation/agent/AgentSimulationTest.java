@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,7 @@ class AgentSimulationTest {
 
   @Test
   void neverTwoWritersNoLossBeyondTheLimitsAndAPrimaryAgain() {
-    LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-        .forEach(seed -> ScenarioRun.play(Scenario.of(seed)).requireSuccess());
+    holdsFor(Scenario::of, SEEDS);
   }
 
   @Test
@@ -32,6 +32,26 @@ class AgentSimulationTest {
         .mapToObj(Scenario::of)
         .flatMap(scenario -> scenario.appendOnly().stream())
         .forEach(scenario -> ScenarioRun.play(scenario).requireSuccess());
+  }
+
+  @Test
+  void theSameHoldsWhenMachinesFreezeAndLinksFail() {
+    holdsFor(Scenario::withFreezes, SEEDS / 4);
+  }
+
+  @Test
+  void theSameHoldsWhenThePrimaryFailsDuringAPause() {
+    holdsFor(Scenario::withPause, SEEDS / 8);
+  }
+
+  @Test
+  void outagesAndLostReplicasDoNotStopAHealthyPrimary() {
+    holdsFor(Scenario::withoutCause, SEEDS / 20);
+  }
+
+  @Test
+  void withFailoverOffThereIsOnePrimaryAndRepeatedCommandsHeal() {
+    holdsFor(Scenario::byHand, SEEDS / 2);
   }
 
   @Test
@@ -209,6 +229,18 @@ class AgentSimulationTest {
   @Test
   void aCandidateThatHasGivenAWaiverGetsAnOffer() {
     heals(7055);
+  }
+
+  @Test
+  void theOldPrimaryEndsTheClaimOfANodeThatHasLostItsDisk() {
+    Fault loss = Fault.of(Harm.LOSE_DISK, 2, 5).at("record: claimed i-2");
+
+    heals(new Scenario(1, Setup.byHand(2), Opening.PROMOTE_WHILE_STOPPED, List.of(loss), 0));
+  }
+
+  private static void holdsFor(LongFunction<Scenario> drawn, long count) {
+    LongStream.range(FIRST_SEED, FIRST_SEED + Math.max(1, count))
+        .forEach(seed -> ScenarioRun.play(drawn.apply(seed)).requireSuccess());
   }
 
   /** Returns the traces. */

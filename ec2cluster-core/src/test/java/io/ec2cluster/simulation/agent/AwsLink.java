@@ -28,8 +28,13 @@ import java.util.function.Supplier;
  *
  * @param limit empty if a request is repeated until {@code aws.retry-deadline}
  */
-record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
+record AwsLink(HostProcess process, Service service, Optional<Duration> limit) {
   private static final Duration ATTEMPT = Duration.ofSeconds(3);
+
+  enum Service {
+    ZONE,
+    TABLE
+  }
 
   private enum Fate {
     ANSWERED,
@@ -44,10 +49,15 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
     Stores stores = host.cluster.stores;
     Map<String, String> members = new TreeMap<>();
     host.cluster.hosts.forEach(member -> members.put(member.id, member.address));
+    Map<String, String> metadata =
+        new TreeMap<>(Map.of("instance-id", host.id, "local-ipv4", host.address));
+    if (host.cluster.setup.ownZones()) {
+      metadata.put("placement/availability-zone", "zone-of-" + host.id);
+    }
     return new FakeCloud(
-            InstanceMetadata.of(Map.of("instance-id", host.id, "local-ipv4", host.address)),
-            new Zone(new AwsLink(process, stores.zoneOutage, Optional.empty()), stores))
-        .records(new Table(new AwsLink(process, stores.tableOutage, Optional.empty()), stores))
+            InstanceMetadata.of(metadata),
+            new Zone(new AwsLink(process, Service.ZONE, Optional.empty()), stores))
+        .records(new Table(new AwsLink(process, Service.TABLE, Optional.empty()), stores))
         .members(() -> members);
   }
 
@@ -56,7 +66,7 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
   }
 
   private AwsLink within(Duration time) {
-    return new AwsLink(process, outage, Optional.of(time));
+    return new AwsLink(process, service, Optional.of(time));
   }
 
   private <T> T read(Supplier<T> request) {
@@ -64,6 +74,13 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
   }
 
   private void write(Supplier<Optional<String>> request) {
+    Host host = process.host;
+    if (service == Service.ZONE && host.heldWrite.isPresent()) {
+      cluster().loop.after(host.heldWrite.get(), () -> arriveLate(request));
+      host.heldWrite = Optional.empty();
+      cluster().moment("has a write held back");
+      pause(ATTEMPT);
+    }
     Optional<String> unused =
         call(request, change -> change.ifPresent(cluster()::moment), () -> arriveLate(request));
   }
@@ -85,7 +102,7 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
       if (fate == Fate.ANSWERED || fate == Fate.ANSWER_LOST) {
         T answer = request.get();
         arrived.accept(answer);
-        if (fate == Fate.ANSWERED) {
+        if (fate == Fate.ANSWERED && !isCutFromTable()) {
           pause(cluster().millis(1, 20));
           return answer;
         }
@@ -97,8 +114,17 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
     throw new EnvironmentException("no answer");
   }
 
+  private boolean isCutFromTable() {
+    return service == Service.TABLE && process.host.tableCut.lasts();
+  }
+
   private Fate fate() {
-    if (outage.lasts() || process.host.isolation.lasts() || process.isStillConnecting()) {
+    Stores stores = cluster().stores;
+    Outage outage = service == Service.ZONE ? stores.zoneOutage : stores.tableOutage;
+    if (outage.lasts()
+        || isCutFromTable()
+        || process.host.isolation.lasts()
+        || process.isStillConnecting()) {
       return Fate.LOST;
     }
     return cluster().isUnlucky()
@@ -133,7 +159,7 @@ record AwsLink(HostProcess process, Outage outage, Optional<Duration> limit) {
 
     @Override
     public List<RecordSet> list(DnsName top) {
-      return link.read(() -> stores.zone.list(top));
+      return link.read(() -> link.process.host.staleZone.list(top));
     }
 
     @Override

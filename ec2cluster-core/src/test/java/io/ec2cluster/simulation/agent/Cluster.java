@@ -2,6 +2,7 @@ package io.ec2cluster.simulation.agent;
 
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.simulation.runtime.EventLoop;
+import io.ec2cluster.simulation.runtime.Fiber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 final class Cluster {
   /** Between two writes of the clients. */
   static final Duration WRITE_INTERVAL = Duration.ofMillis(500);
+
+  /** The moment after each heartbeat. Only a fault that names it strikes there. */
+  static final String HEARTBEAT = "has sent a heartbeat";
 
   final Setup setup;
   final ClusterSettings settings;
@@ -71,8 +75,13 @@ final class Cluster {
   /** Called before or after the calling process changes something. A fault may strike here. */
   void moment(String what) {
     HostProcess process = HostProcess.calling();
-    log(process, what);
+    if (!what.equals(HEARTBEAT)) {
+      log(process, what);
+    }
     onMoment.accept(process, what);
+    if (process.host.isFrozen()) {
+      Fiber.spend(Duration.ZERO);
+    }
     process.requireAlive();
   }
 

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Judges a run by docs/guarantees.md, from the side of the clients. */
@@ -29,7 +28,12 @@ final class Guarantees {
   /** The end of the last primary that has stopped in order and offered its role. */
   private Write handedOver = Write.FIRST;
 
+  /** The server that has last become the primary. */
+  private Optional<Server> latest = Optional.empty();
+
   private boolean lossless = true;
+  private boolean paused;
+  private boolean primaryStays;
   private int faults;
 
   Guarantees(Cluster cluster) {
@@ -42,25 +46,101 @@ final class Guarantees {
     lossless = cluster.setup.isSynchronous();
   }
 
-  void onConfirmed(Write write) {
-    confirmed = write;
+  /** Nothing stops a primary that is cut off during a pause, so a takeover can lose more. */
+  void onPause() {
+    paused = true;
   }
 
-  void onRecord(RoleRecord record) {
+  void expectPrimaryToStay() {
+    primaryStays = true;
+  }
+
+  void onEnding(Server server) {
+    if (primaryStays && server.runsAs(Role.PRIMARY)) {
+      cluster.fail("a healthy primary stops: " + server);
+    }
+  }
+
+  /** Called when a primary makes its data from nothing. */
+  void onFounding(Server server) {
+    if (cluster.stores.wasEverPublished()) {
+      cluster.fail("a published cluster is founded again: " + server);
+    }
+  }
+
+  /**
+   * Called when a primary confirms all that it has. A machine that has just woken may confirm
+   * writes that are lost, unless they are synchronous and the role is in the table.
+   */
+  void onConfirmed(Server primary) {
+    boolean promised = cluster.setup.isSynchronous() && cluster.stores.format() == 2;
+    if (!cluster.stores.wasEverPublished() || (primary.host.isUnguarded() && !promised)) {
+      return;
+    }
+    if (!latest.equals(Optional.of(primary))) {
+      cluster.fail("confirmed writes are lost: " + primary + " confirms after its replacement");
+    }
+    confirmed = primary.data();
+  }
+
+  void onRecord(Optional<RoleRecord> before, RoleRecord record) {
+    if (before.isPresent() && !mayFollow(before.get(), record)) {
+      cluster.fail("the role record goes back: from " + before.get() + " to " + record);
+    }
+    writers().forEach(this::requireEntitled);
     Server owner = cluster.at(record.owner().address()).server;
     if (record.state() == RoleState.HANDOVER && !owner.hasCrashed() && !owner.runs()) {
       handedOver = owner.data();
     }
   }
 
+  /** An epoch has one owner, and a publication is never forgotten. */
+  private static boolean mayFollow(RoleRecord before, RoleRecord now) {
+    boolean sameTenure = now.epoch() == before.epoch() && now.owner().equals(before.owner());
+    return (sameTenure || now.epoch() > before.epoch())
+        && (now.everPublished() || !before.everPublished());
+  }
+
+  /**
+   * Without write leases, only the record keeps a second primary from running. The boot guard may
+   * start the previous owner while a promotion claims the role, which that then gives back.
+   */
+  private void requireEntitled(Server primary) {
+    Optional<RoleRecord> record = cluster.stores.findRecord();
+    String id = primary.host.id;
+    boolean entitled =
+        record.filter(now -> now.entitles(id)).isPresent()
+            || record
+                .flatMap(RoleRecord::previous)
+                .filter(old -> old.owner().instanceId().equals(id))
+                .isPresent();
+    if (!cluster.setup.automatic() && !entitled) {
+      cluster.fail("a primary runs without the role: " + primary);
+    }
+  }
+
+  private List<Server> writers() {
+    return cluster.servers().filter(server -> server.runsAs(Role.PRIMARY)).toList();
+  }
+
+  void requireOneWriter() {
+    if (writers().stream().filter(server -> !server.host.isUnguarded()).count() > 1) {
+      cluster.fail("two servers accept writes: " + writers());
+    }
+  }
+
   /** Called when a server begins to accept writes. */
   void onWritable(Server primary) {
-    List<Server> writers = cluster.servers().filter(server -> server.runsAs(Role.PRIMARY)).toList();
-    if (writers.size() > 1) {
-      cluster.fail("two servers accept writes: " + writers);
+    requireOneWriter();
+    requireEntitled(primary);
+    if (primary.host.isUnguarded() && !cluster.stores.record().isOwnedBy(primary.host.id)) {
+      // Its machine was frozen during a start or a promotion, and the watchdog is about to kill it.
+      return;
     }
+    latest = Optional.of(primary);
     int lost = primary.data().lacks(surviving(confirmed));
-    if (lost > (lossless ? 0 : TAKEOVER_LOSS)) {
+    boolean limited = cluster.setup.automatic() && !paused;
+    if (lossless ? lost > 0 : limited && lost > TAKEOVER_LOSS) {
       cluster.fail("confirmed writes are lost: " + primary + " lacks " + lost);
     }
     if (!primary.data().contains(surviving(handedOver))) {
@@ -89,7 +169,10 @@ final class Guarantees {
     return cluster.stores.published().filter(host -> host.server.runsAs(Role.PRIMARY)).isPresent();
   }
 
-  /** Whether that primary confirms writes, and all other servers follow it and could take over. */
+  /**
+   * Whether that primary confirms writes, and all other servers follow it. They are candidates, or
+   * in the pool if failover is off.
+   */
   boolean isHealed() {
     if (!hasPrimary()) {
       return false;
@@ -102,14 +185,16 @@ final class Guarantees {
         && record.state() == RoleState.PUBLISHED
         && record.invitation().isEmpty()
         && primary.host.tag.equals(Optional.of(Role.PRIMARY))
-        && record.token().equals(OptionalLong.of(lease.token()))
-        && lease.isHeldBy(primary.host.id)
+        && (!cluster.setup.automatic()
+            || (RolePhase.isArmedBy(record, lease.token()) && lease.isHeldBy(primary.host.id)))
         && remaining()
             .allMatch(
                 server ->
                     server.equals(primary)
                         || (server.follows(primary)
-                            && lease.candidates().contains(server.host.id)));
+                            && (cluster.setup.automatic()
+                                ? lease.candidates().contains(server.host.id)
+                                : cluster.stores.pool().contains(server.host))));
   }
 
   /**
@@ -117,6 +202,12 @@ final class Guarantees {
    * "After a crash" in docs/redis.md.
    */
   boolean mayWait() {
+    if (!cluster.setup.automatic()) {
+      return cluster.stores.wasEverPublished() && remaining().noneMatch(Server::hasData);
+    }
+    if (hasDiedUnawareOfPause()) {
+      return true;
+    }
     if (faults <= 1 || hasPrimary()) {
       return false;
     }
@@ -128,6 +219,14 @@ final class Guarantees {
     }
     return remaining().noneMatch(this::couldTakeOver)
         && (owner.host.life() == OwnerLife.DEAD || hasOnlyDoubtfulFiles(record, owner));
+  }
+
+  /** Only a heartbeat during the pause can say which replicas the commits still wait for. */
+  private boolean hasDiedUnawareOfPause() {
+    return cluster.setup.isSynchronous()
+        && cluster.stores.isPauseTheLastWrite()
+        && RolePhase.isPublished(cluster.stores.record())
+        && cluster.at(cluster.stores.record().owner().address()).life() == OwnerLife.DEAD;
   }
 
   private boolean hasOnlyDoubtfulFiles(RoleRecord record, Server owner) {

@@ -20,9 +20,14 @@ import java.util.function.ToIntFunction;
 
 /** A machine whose systemd runs the shipped units: the server's, {@code init} and the agent. */
 final class Host {
+  static final String BOOT_GUARD = "boot guard";
+
   private static final Duration AGENT_RESTART = Duration.ofSeconds(1);
   private static final Duration INIT_RESTART = Duration.ofSeconds(30);
   private static final OptionalInt GUARD_FAILED = OptionalInt.of(255);
+
+  /** For how long docs/guarantees.md lets a machine accept writes after it has been frozen. */
+  private static final Duration WAKING = Duration.ofMillis(300);
 
   /** The default of {@code StartLimitBurst=}. */
   private static final int STARTS = 5;
@@ -33,12 +38,25 @@ final class Host {
   final MemoryFiles files;
   final Server server;
   final ModelWatchdog watchdog = new ModelWatchdog(this);
+  final StaleZone staleZone;
 
   /** While it lasts, the machine reaches nothing. */
   final Outage isolation;
 
   /** While it lasts, the machine reaches AWS, but no other member. */
   final Outage partition;
+
+  /** While it lasts, the machine reaches everything but the table. Open requests get no answer. */
+  final Outage tableCut;
+
+  /** While it lasts, the machine reaches everything but the first host. */
+  final Outage firstHostCut;
+
+  /** While it lasts, the replica stays connected, but receives nothing. */
+  final Outage stalledStream;
+
+  /** For how long the network holds back the next write to the zone, if it does. */
+  Optional<Duration> heldWrite = Optional.empty();
 
   /** While it lasts, a step that starts the server waits, as for a slow hook. */
   final Outage slowStart;
@@ -48,6 +66,7 @@ final class Host {
   /** The role in the instance's tag. */
   Optional<Role> tag = Optional.empty();
 
+  private final Outage waking;
   private final List<HostProcess> processes = new ArrayList<>();
   private Optional<SimulatedProcess> systemd = Optional.empty();
   private Optional<HostProcess> agent = Optional.empty();
@@ -55,6 +74,9 @@ final class Host {
   private Optional<Fiber> serverJob = Optional.empty();
   private OwnerLife life = OwnerLife.NOT_PROVEN;
   private boolean shuttingDown;
+
+  /** 0 unless it is frozen. */
+  private long frozenUntil;
 
   Host(Cluster cluster, int number) {
     this.cluster = cluster;
@@ -66,6 +88,11 @@ final class Host {
     this.slowDisk = new Outage(cluster);
     this.slowStart = new Outage(cluster);
     this.partition = new Outage(cluster);
+    this.staleZone = new StaleZone(cluster);
+    this.tableCut = new Outage(cluster);
+    this.firstHostCut = new Outage(cluster);
+    this.stalledStream = new Outage(cluster);
+    this.waking = new Outage(cluster);
   }
 
   void boot() {
@@ -124,7 +151,7 @@ final class Host {
   private void serverUnit() {
     OptionalInt verdict = GUARD_FAILED;
     for (int i = 0; i < STARTS && verdict.equals(GUARD_FAILED) && !server.runs(); i++) {
-      verdict = start("boot guard", Host::askGuard).await();
+      verdict = start(BOOT_GUARD, Host::askGuard).await();
       // The server reads its settings only after the unit's other commands.
       Fiber.spend(diskDelay(1700));
       if (verdict.equals(OptionalInt.of(0)) && serverJob.equals(Optional.of(Fiber.current()))) {
@@ -191,6 +218,7 @@ final class Host {
     if (!isUp()) {
       process.kill();
     }
+    process.freeze(Duration.ofNanos(frozenUntil - cluster.loop.nanos()));
     return process;
   }
 
@@ -201,7 +229,55 @@ final class Host {
         .forEach(HostProcess::interrupt);
   }
 
+  /** Stops all processes, the server and the watchdog too. The clock goes on. */
+  void freeze(Duration length) {
+    if (isUp() && !isFrozen()) {
+      suspendFor(length);
+      long end = cluster.loop.nanos() + length.toNanos();
+      cluster.loop.after(
+          length,
+          () -> {
+            if (frozenUntil == end) {
+              wake();
+            }
+          });
+      frozenUntil = end;
+    }
+  }
+
+  /** Ends a freeze. A client's write has been waiting, and comes before the watchdog's round. */
+  void wake() {
+    frozenUntil = 0;
+    suspendFor(Duration.ZERO);
+    waking.begin(WAKING);
+    cluster.log(id, "wakes");
+    server.write();
+    server.followers().forEach(Server::replicate);
+    cluster.loop.after(WAKING, cluster.guarantees::requireOneWriter);
+  }
+
+  private void suspendFor(Duration length) {
+    systemd.ifPresent(running -> running.freeze(length));
+    processes.forEach(process -> process.freeze(length));
+  }
+
+  boolean isFrozen() {
+    return frozenUntil > 0;
+  }
+
+  /** Whether it is frozen, or its watchdog may not have run since. */
+  boolean isUnguarded() {
+    return isFrozen() || waking.lasts();
+  }
+
+  /** As EC2 stops an instance, and says so. */
+  void stopInstance() {
+    losePower();
+    setLife(life == OwnerLife.DEAD ? life : OwnerLife.STOPPED);
+  }
+
   void losePower() {
+    frozenUntil = 0;
     systemd.ifPresent(SimulatedProcess::kill);
     systemd = Optional.empty();
     shuttingDown = false;
@@ -248,11 +324,12 @@ final class Host {
   }
 
   boolean reaches(Host other) {
-    return equals(other) || (isConnected() && other.isConnected());
+    return equals(other) || (isConnectedTo(other) && other.isConnectedTo(this));
   }
 
-  private boolean isConnected() {
-    return isUp() && !isolation.lasts() && !partition.lasts();
+  private boolean isConnectedTo(Host other) {
+    boolean cut = firstHostCut.lasts() && other.equals(cluster.hosts.get(0));
+    return isUp() && !isFrozen() && !isolation.lasts() && !partition.lasts() && !cut;
   }
 
   @Override

@@ -32,6 +32,7 @@ final class HostProcess extends SimulatedProcess implements ProgressListener {
   private final Fiber main;
   private final Outage connecting;
   private boolean interrupted;
+  private boolean verified;
   private OptionalInt exitCode = OptionalInt.empty();
 
   /** Starts a program, which returns its exit code. */
@@ -90,6 +91,10 @@ final class HostProcess extends SimulatedProcess implements ProgressListener {
     return Stream.of("overview", "clients", "siblings").noneMatch(name::endsWith);
   }
 
+  boolean is(String program) {
+    return toString().equals(host.id + " " + program);
+  }
+
   /** The first requests of a new JVM may take too long. */
   boolean isStillConnecting() {
     return connecting.lasts();
@@ -125,11 +130,23 @@ final class HostProcess extends SimulatedProcess implements ProgressListener {
 
   @Override
   public void stepEnded(Report.StepReport step) {
+    requireVerification(step);
     if (step.name().equals("tag the instance")) {
       host.tag = cloud.taggedRole().or(() -> host.tag);
     }
     if (step.outcome() != Report.StepOutcome.ALREADY_SO) {
       host.cluster.moment("has ended '" + step.name() + "': " + step.outcome());
+    }
+  }
+
+  /** The pool check goes by its own probe, so only {@code init} has to verify a replica. */
+  private void requireVerification(Report.StepReport step) {
+    if (step.outcome() == Report.StepOutcome.DONE) {
+      verified |= step.name().equals("verify the server");
+      boolean joins = step.name().equals("join the replica pool") && is("init");
+      if (!verified && (joins || step.name().equals("publish the primary name"))) {
+        host.cluster.fail("clients are sent to a server that is not verified: " + host.server);
+      }
     }
   }
 }

@@ -9,7 +9,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs each test method on the copy of its class that a {@link SimulationLoader} has loaded. */
 final class InSimulation implements InvocationInterceptor {
-  private static final ClassLoader LOADER = new SimulationLoader(HostCalls.class);
+  private static final ClassLoader LOADER =
+      new SimulationLoader(Sabotage.methods(), HostCalls.class);
 
   @Override
   public void interceptTestMethod(
@@ -24,5 +25,14 @@ final class InSimulation implements InvocationInterceptor {
         copy.getDeclaredMethod(test.getName(), test.getParameterTypes()),
         ReflectionSupport.newInstance(copy),
         call.getArguments().toArray());
+  }
+
+  @Override
+  public void interceptTestTemplateMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws ReflectiveOperationException {
+    interceptTestMethod(invocation, call, context);
   }
 }

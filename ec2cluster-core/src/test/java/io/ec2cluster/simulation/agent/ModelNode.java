@@ -187,6 +187,8 @@ abstract class ModelNode implements EngineNode {
             step -> {
               if (role == Role.REPLICA) {
                 server.copy(primaryOf(assignment));
+              } else {
+                cluster.guarantees.onFounding(server);
               }
               server.madeFor = Optional.of(role);
             }),

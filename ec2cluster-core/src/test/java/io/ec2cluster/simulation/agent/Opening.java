@@ -1,7 +1,5 @@
 package io.ec2cluster.simulation.agent;
 
-import io.ec2cluster.role.HandoverOptions;
-import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RestartOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +18,16 @@ enum Opening {
   REPLICA_RESTART,
   ROLLING_RESTART,
   /** A person promotes a replica before the agents have noticed that the primary is gone. */
-  PROMOTE;
+  PROMOTE,
+  /** The same while the primary's instance is only stopped. */
+  PROMOTE_WHILE_STOPPED,
+  PRIMARY_FREEZES,
+  /** There is no cluster yet, and all machines boot together. */
+  FOUNDING,
+  /** Only the faults happen. */
+  NOTHING,
+  /** The same, and they are no reason for the primary to stop. */
+  NOTHING_SERIOUS;
 
   private static final Duration DOWNTIME = Duration.ofSeconds(30);
 
@@ -34,25 +41,28 @@ enum Opening {
       case PRIMARY_IS_TERMINATED -> strike(Harm.TERMINATE, primary);
       case PRIMARY_IS_ISOLATED -> strike(Harm.ISOLATE, primary);
       case PRIMARY_REBOOTS -> strike(Harm.REBOOT, primary);
-      case HANDOVER ->
-          primary
-              .command(
-                  "handover",
-                  new HandoverOptions(Optional.of(replica.id), Duration.ofMinutes(1), false, false))
-              .succeeds();
+      case PRIMARY_FREEZES -> strike(Harm.FREEZE_MACHINE, primary);
+      case FOUNDING -> {
+        cluster.hosts.forEach(Host::boot);
+        yield true;
+      }
+      case NOTHING -> true;
+      case NOTHING_SERIOUS -> {
+        cluster.guarantees.expectPrimaryToStay();
+        yield true;
+      }
+      case HANDOVER -> Operator.handOver(primary, replica);
       case RESTART -> restartSlowly(primary);
       case REPLICA_RESTART -> restartSlowly(replica);
       case ROLLING_RESTART ->
           replica.command("restart", new RestartOptions(true, false, false)).succeeds();
       case PROMOTE -> {
         cluster.servers().forEach(Server::replicate);
-        yield strike(Harm.TERMINATE, primary)
-            && replica
-                .command(
-                    "promote",
-                    new PromoteOptions(
-                        Optional.empty(), Optional.empty(), false, true, Optional.empty()))
-                .succeeds();
+        yield strike(Harm.TERMINATE, primary) && Operator.promote(replica);
+      }
+      case PROMOTE_WHILE_STOPPED -> {
+        cluster.servers().forEach(Server::replicate);
+        yield strike(Harm.STOP_INSTANCE, primary) && Operator.promote(replica);
       }
     };
   }

@@ -2,8 +2,8 @@ package io.ec2cluster.simulation.agent;
 
 import io.ec2cluster.role.LeaseMoveOptions;
 import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.simulation.runtime.Fiber;
+import io.ec2cluster.simulation.runtime.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,14 +31,24 @@ final class ScenarioRun {
   /** So many writes come after the snapshots that going back to one is always a violation. */
   private static final int UNSAVED = 200;
 
+  /** How often a person looks after a cluster that has {@code failover: off}. */
+  private static final int REPAIRS = 3;
+
   private final Scenario scenario;
   private final Cluster cluster;
   private final Deque<Fault> faults;
+
+  /** The script's process, which no fault can end. */
+  private Optional<SimulatedProcess> director = Optional.empty();
+
   private int moments;
   private int skipped;
   private long lastFault;
   private long faultsEnd;
   private boolean waits;
+
+  /** Whether the next fault has had its moment, and waits for its delay. */
+  private boolean due;
 
   /**
    * How a run has ended.
@@ -73,14 +83,27 @@ final class ScenarioRun {
   }
 
   private void script() {
-    found();
+    cluster.startClients();
+    if (scenario.opening() != Opening.FOUNDING) {
+      found();
+    }
     cluster.trace().clear();
     disturb();
     cluster.log("all", "the faults are over");
     if (heals(USUAL_HEALING)) {
       return;
     }
-    if (scenario.opening() == Opening.PROMOTE && !heals(USUAL_HEALING)) {
+    for (int i = 0;
+        !scenario.setup().automatic() && i < REPAIRS && !cluster.guarantees.mayWait();
+        i++) {
+      Operator.repair(cluster);
+      if (heals(USUAL_HEALING)) {
+        return;
+      }
+    }
+    if (scenario.setup().automatic()
+        && scenario.opening() == Opening.PROMOTE
+        && !heals(USUAL_HEALING)) {
       promoteAgain();
     }
     Guarantees guarantees = cluster.guarantees;
@@ -102,31 +125,21 @@ final class ScenarioRun {
     Host chosen = cluster.hosts.get(1);
     boolean replaced =
         cluster.stores.published().filter(host -> host.life() != OwnerLife.DEAD).isPresent();
-    if (replaced || promote(chosen) || cluster.hosts.size() == 2) {
+    if (replaced || Operator.insistOnPromotion(chosen) || cluster.hosts.size() == 2) {
       return;
     }
-    chosen.losePower();
-    chosen.setLife(OwnerLife.STOPPED);
+    chosen.stopInstance();
     // The agents may have promoted both replicas meanwhile.
     Host last = cluster.hosts.get(2);
     require(
-        promote(last) || (last.server.hasCrashed() && cluster.guarantees.mayWait()),
+        Operator.insistOnPromotion(last)
+            || (last.server.hasCrashed() && cluster.guarantees.mayWait()),
         "no replica can be promoted");
     chosen.boot();
   }
 
-  private static boolean promote(Host replica) {
-    replica.interruptCommands();
-    return replica
-        .command(
-            "promote",
-            new PromoteOptions(Optional.empty(), Optional.empty(), false, true, Optional.empty()))
-        .succeeds();
-  }
-
   private void found() {
     Host first = cluster.hosts.get(0);
-    cluster.startClients();
     first.boot();
     require(
         await(cluster.guarantees::hasPrimary, Duration.ZERO, USUAL_HEALING),
@@ -135,7 +148,7 @@ final class ScenarioRun {
     require(
         await(cluster.guarantees::isHealed, Duration.ZERO, USUAL_HEALING),
         "the replicas do not join");
-    if (scenario.setup().format() == 1) {
+    if (scenario.setup().automatic() && scenario.setup().format() == 1) {
       first.command("lease move", new LeaseMoveOptions(LeaseMoveOptions.Store.ZONE, false)).await();
     }
     require(cluster.stores.format() == scenario.setup().format(), "the format is wrong");
@@ -154,12 +167,17 @@ final class ScenarioRun {
     }
     cluster.onMoment = this::onMoment;
     lastFault = cluster.loop.nanos();
+    director = Optional.of(SimulatedProcess.current());
+    if (isNextAtOnce() && faults.element().host().isPresent()) {
+      strikeNext(Optional.empty());
+    }
     boolean succeeded = scenario.opening().play(cluster);
     require(succeeded || !scenario.faults().isEmpty(), "the command fails without a fault");
-    while (cluster.loop.nanos()
-        < (faults.isEmpty()
-            ? faultsEnd
-            : Math.max(faultsEnd, lastFault + FAULT_TIMEOUT.toNanos()))) {
+    while (due
+        || cluster.loop.nanos()
+            < (faults.isEmpty()
+                ? faultsEnd
+                : Math.max(faultsEnd, lastFault + FAULT_TIMEOUT.toNanos()))) {
       Fiber.spend(POLL);
     }
     faults.clear();
@@ -167,25 +185,50 @@ final class ScenarioRun {
   }
 
   private void onMoment(HostProcess process, String what) {
-    moments++;
+    moments += what.equals(Cluster.HEARTBEAT) ? 0 : 1;
     Fault next = faults.peek();
-    if (next != null && what.contains(next.moment()) && skipped++ >= next.skipped()) {
+    if (next != null && !due && next.waitsFor(what) && skipped++ >= next.skipped()) {
       skipped = 0;
-      do {
-        strike(faults.remove(), process);
-      } while (!faults.isEmpty() && faults.element().skipped() == Fault.AT_ONCE);
+      strikeNext(Optional.of(process));
     }
   }
 
-  private void strike(Fault fault, HostProcess process) {
+  private boolean isNextAtOnce() {
+    return !faults.isEmpty() && faults.element().skipped() == Fault.AT_ONCE;
+  }
+
+  /** Strikes after the fault's delay, and goes on with those that wait for no moment. */
+  private void strikeNext(Optional<HostProcess> actor) {
+    Duration delay = faults.element().delay();
+    if (!due && !delay.isZero()) {
+      due = true;
+      director
+          .orElseThrow()
+          .start(
+              () -> {
+                Fiber.spend(delay);
+                strikeNext(actor);
+              });
+      return;
+    }
+    due = false;
+    strike(faults.remove(), actor);
+    if (isNextAtOnce()) {
+      strikeNext(actor);
+    }
+  }
+
+  private void strike(Fault fault, Optional<HostProcess> actor) {
     List<Host> hosts = cluster.hosts;
-    Host victim = hosts.get((hosts.indexOf(process.host) + fault.victim()) % hosts.size());
+    int index =
+        fault.host().isPresent()
+            ? fault.host().getAsInt() - 1
+            : hosts.indexOf(actor.orElseThrow().host) + fault.victim();
+    Host victim = hosts.get(index % hosts.size());
     fault
         .harm()
         .strike(
-            victim,
-            victim.equals(process.host) ? Optional.of(process) : victim.agent(),
-            fault.length());
+            victim, actor.filter(own -> own.host.equals(victim)).or(victim::agent), fault.length());
     lastFault = cluster.loop.nanos();
     faultsEnd =
         Math.max(faultsEnd, lastFault + (fault.harm().lasts() ? fault.length().toNanos() : 0));

@@ -101,6 +101,7 @@ final class Server {
   /** A primary first sends the rest to the replicas that are connected. */
   void stop() {
     if (runs()) {
+      cluster.guarantees.onEnding(this);
       followers().forEach(Server::replicate);
       save();
       role = Optional.empty();
@@ -111,10 +112,19 @@ final class Server {
   void crash() {
     if (runs()) {
       cluster.log(host, "the server crashes at " + data);
+      cluster.guarantees.onEnding(this);
       role = Optional.empty();
       crashed = true;
       data = cluster.setup.isDurable() ? data : snapshot;
     }
+  }
+
+  /** As if its volume were replaced by an empty one. It must not run. */
+  void loseData() {
+    madeFor = Optional.empty();
+    crashed = false;
+    data = Write.FIRST;
+    save();
   }
 
   void save() {
@@ -128,10 +138,10 @@ final class Server {
   }
 
   void write() {
-    if (runsAs(Role.PRIMARY)) {
+    if (runsAs(Role.PRIMARY) && !host.isFrozen()) {
       data = data.next(cluster.nextSerial(), data.timeline());
       if (awaited.isEmpty() && cluster.setup.storage() != Setup.Storage.STRICT) {
-        cluster.guarantees.onConfirmed(data);
+        cluster.guarantees.onConfirmed(this);
       }
     }
   }
@@ -146,7 +156,7 @@ final class Server {
   }
 
   void replicate() {
-    if (streams()) {
+    if (streams() && !host.stalledStream.lasts()) {
       Server primary = upstream.orElseThrow();
       if (!primary.data.contains(data)) {
         copy(primary);
@@ -154,7 +164,7 @@ final class Server {
       data = primary.data;
       linked = true;
       if (primary.awaited.contains(host.id)) {
-        cluster.guarantees.onConfirmed(data);
+        cluster.guarantees.onConfirmed(primary);
       }
     }
   }

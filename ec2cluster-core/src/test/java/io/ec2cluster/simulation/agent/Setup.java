@@ -10,8 +10,11 @@ import java.util.Map;
  *
  * @param format where the role record is: 1 in the zone, 2 in the table
  * @param restarts whether systemd restarts a crashed server, as Redis's unit does
+ * @param automatic whether {@code failover} is {@code automatic}, or else {@code off}
+ * @param ownZones whether each node has an Availability Zone of its own
  */
-record Setup(Storage storage, int nodes, int format, boolean restarts) {
+record Setup(
+    Storage storage, int nodes, int format, boolean restarts, boolean automatic, boolean ownZones) {
   /** The setting {@code failover-lag}, in writes. */
   static final int LAG = 60;
 
@@ -27,6 +30,19 @@ record Setup(Storage storage, int nodes, int format, boolean restarts) {
     SNAPSHOT,
     /** It appends it to a file that has no position, like Redis in the templates. */
     APPEND_ONLY
+  }
+
+  Setup(Storage storage, int nodes, int format, boolean restarts) {
+    this(storage, nodes, format, restarts, true, false);
+  }
+
+  /** A cluster with {@code failover: off}, whose role record is in the zone. */
+  static Setup byHand(int nodes) {
+    return new Setup(Storage.LOG, nodes, 1, false, false, false);
+  }
+
+  Setup inOwnZones() {
+    return new Setup(storage, nodes, format, restarts, automatic, true);
   }
 
   boolean isSynchronous() {
@@ -53,12 +69,13 @@ record Setup(Storage storage, int nodes, int format, boolean restarts) {
           target: local-ipv4
         agent: {listen: '0.0.0.0:8008', open-to-network: true}
         aws: {tag-role: true}
-        failover: automatic
+        failover: %s
         failover-lag: %dMiB
         rejoin: automatic
         synchronous: {%s}
         """
             .formatted(
+                automatic ? "automatic" : "off",
                 LAG,
                 storage == Storage.LOG ? "replicas: 0" : "strict: " + (storage == Storage.STRICT));
     return Configuration.parse("config.yaml", text, ConfigurationScope.of(Map.of(), Map.of()))

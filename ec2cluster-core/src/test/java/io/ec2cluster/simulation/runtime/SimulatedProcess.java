@@ -49,6 +49,10 @@ public class SimulatedProcess {
     frozenUntil = loop.nanos() + length.toNanos();
   }
 
+  public boolean isFrozen() {
+    return loop.nanos() < frozenUntil;
+  }
+
   public boolean isAlive() {
     return !killed && !loop.isOver();
   }

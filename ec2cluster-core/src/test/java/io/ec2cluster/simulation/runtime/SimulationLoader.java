@@ -7,8 +7,10 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
@@ -21,10 +23,17 @@ import org.objectweb.asm.Type;
  */
 public final class SimulationLoader extends ClassLoader {
   private final Map<String, Handle> replacements = new HashMap<>();
+  private final Set<String> intercepted;
 
-  /** Creates it with the classes that hold further replacements. */
-  public SimulationLoader(Class<?>... more) {
+  /**
+   * Creates it.
+   *
+   * @param intercepted the methods that {@link Interception} can give another body
+   * @param more the classes that hold further replacements
+   */
+  public SimulationLoader(Set<String> intercepted, Class<?>... more) {
     super(SimulationLoader.class.getClassLoader());
+    this.intercepted = intercepted;
     Stream.concat(
             Stream.of(ThreadCalls.class, FutureCalls.class, LibraryCalls.class, FileCalls.class),
             Stream.of(more))
@@ -73,12 +82,12 @@ public final class SimulationLoader extends ClassLoader {
       if (file == null) {
         throw new ClassNotFoundException(name);
       }
-      byte[] code = file.readAllBytes();
-      if (!name.startsWith("io.ec2cluster.simulation.")) {
-        ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-        new ClassReader(code).accept(new CallRewriter(writer, replacements), 0);
-        code = writer.toByteArray();
-      }
+      ClassReader reader = new ClassReader(file);
+      ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+      ClassVisitor next = new InterceptionWriter(writer, reader.getClassName(), intercepted);
+      boolean isProduct = !name.startsWith("io.ec2cluster.simulation.");
+      reader.accept(isProduct ? new CallRewriter(next, replacements) : next, 0);
+      byte[] code = writer.toByteArray();
       return defineClass(name, code, 0, code.length);
     } catch (IOException unreadable) {
       throw new ClassNotFoundException(name, unreadable);

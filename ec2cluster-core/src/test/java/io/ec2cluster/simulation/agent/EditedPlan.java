@@ -1,8 +1,7 @@
-package io.ec2cluster.simulation;
+package io.ec2cluster.simulation.agent;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Choice;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.PlanItem;
@@ -11,14 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Copies of plans whose steps are others, in another order, or missing; in branches too. */
+/** Copies of plans with a step added, moved or left out; in branches too. */
 final class EditedPlan {
   private EditedPlan() {}
-
-  /** Every step replaced. */
-  static Plan of(Plan plan, UnaryOperator<Step> edit) {
-    return ofItems(plan, items -> items.stream().map(item -> edited(item, edit)).toList());
-  }
 
   /** A step put right before another one of its list. */
   static Plan moved(Plan plan, String name, String before) {
@@ -55,17 +49,6 @@ final class EditedPlan {
         plan, items -> items.stream().filter(item -> !item.step().name().equals(name)).toList());
   }
 
-  /** A step whose undo, where it has one, is another. */
-  static Step withUndo(Step step, UnaryOperator<Action> edit) {
-    return new Step(
-        step.name(),
-        step.description(),
-        step.check(),
-        step.action(),
-        step.undo().map(edit),
-        step.deadline());
-  }
-
   private static Plan ofItems(Plan plan, UnaryOperator<List<PlanItem>> edit) {
     List<PlanItem> items =
         plan.items().stream()
@@ -79,12 +62,6 @@ final class EditedPlan {
         choice.step(),
         choice.chosen(),
         ImmutableMap.copyOf(Maps.transformValues(choice.branches(), plan -> ofItems(plan, edit))));
-  }
-
-  private static PlanItem edited(PlanItem item, UnaryOperator<Step> edit) {
-    return item instanceof Choice choice
-        ? new Choice(edit.apply(choice.step()), choice.chosen(), choice.branches())
-        : edit.apply(item.step());
   }
 
   private static boolean has(List<PlanItem> items, String name) {
