@@ -51,7 +51,7 @@ final class Interference {
   boolean isSuspected(Snapshot snapshot, FleetPlan plan) {
     Fleet fleet = snapshot.fleet();
     planned.forEach(id -> fleet.find(id).ifPresent(replica -> checkLeaving(replica, snapshot)));
-    Optional<String> finding = removed(plan, fleet).or(() -> added(plan, fleet));
+    Optional<String> finding = removed(plan, fleet).or(() -> added(plan));
     remember(fleet);
     return count(finding);
   }
@@ -99,7 +99,7 @@ final class Interference {
         .map(id -> describe(id, fleet));
   }
 
-  private Optional<String> added(FleetPlan plan, Fleet fleet) {
+  private Optional<String> added(FleetPlan plan) {
     return plan.removals().stream()
         .map(FleetAction::instance)
         .filter(id -> !removable.contains(id))
