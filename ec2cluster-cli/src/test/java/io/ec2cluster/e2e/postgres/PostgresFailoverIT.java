@@ -318,7 +318,10 @@ class PostgresFailoverIT {
     use(
         BackEnd.local()
             .failingOver(agentPort)
-            .with("start-timeout: 12s\n  restore-command: '" + restore + "'", ""));
+            // A synchronous replica would wait for the stopped one, which may have the last commit.
+            .with(
+                "start-timeout: 12s\n  restore-command: '" + restore + "'",
+                "synchronous: {replicas: 0}"));
     startCluster();
     Node third = nodes.node(13);
     nodes.init(third).expect(0);

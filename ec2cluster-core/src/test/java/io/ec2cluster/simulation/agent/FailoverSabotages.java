@@ -30,7 +30,8 @@ final class FailoverSabotages {
   private static final Setup PAIR = new Setup(Storage.LOG, 2, 2, false);
   private static final Setup THREE = new Setup(Storage.LOG, 3, 2, false);
   private static final Setup SYNCHRONOUS = new Setup(Storage.SYNCHRONOUS, 3, 2, false);
-  private static final Body DONE = call -> CompletableFuture.completedFuture(true);
+  private static final Object SUCCESS = CompletableFuture.completedFuture(true);
+  private static final Body DONE = call -> SUCCESS;
 
   private FailoverSabotages() {}
 
@@ -331,8 +332,8 @@ final class FailoverSabotages {
 
   private static Object beginWithoutWrite(Call call) throws Throwable {
     Object state = call.field("state");
-    invoke(state, "markDisarmed", invoke(state, "record"));
-    return CompletableFuture.completedFuture(true);
+    invoke(state, "markDisarmed", Objects.requireNonNull(invoke(state, "record")));
+    return SUCCESS;
   }
 
   private static Object buildWithToken(Call call) throws Throwable {
