@@ -28,7 +28,6 @@ import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.Eventually;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -48,7 +47,6 @@ import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.StoredRecords;
-import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
@@ -117,9 +115,6 @@ final class NodeInMemory {
   /** Who the next answering agents are, instead of i-2. */
   final Queue<String> agents = new ConcurrentLinkedQueue<>();
 
-  /** Whether operations get the back end as the product wraps it. */
-  boolean routed;
-
   /** Called before each request; may throw. */
   volatile Runnable beforeTable = () -> {};
 
@@ -147,7 +142,6 @@ final class NodeInMemory {
             log.steps(),
             List.of());
     FakeCloud cloud = cloud(1, new UnreliableZone(), new UnreliableTable());
-    Cloud wrapped = new RoutedCloud(cloud);
     engine =
         new ManagedEngine(
             server,
@@ -158,7 +152,7 @@ final class NodeInMemory {
                     operation,
                     settings(1).with(FailoverPolicy.AUTOMATIC),
                     new NoSettings(),
-                    () -> routed ? wrapped : cloud,
+                    () -> cloud,
                     inputs));
     sampler = new ServerSampler(engine, samples, time, log);
     members = new MemberSampler(engine, samples, MaxAges.of(AgentSettings.defaults()), time);

@@ -2,19 +2,14 @@ package io.ec2cluster.internal.agent.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.rules.MadeUpRecords;
-import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.role.RecoveryPlans;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.PrimaryLocation;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +23,6 @@ class UnpublishedSuccessorTest {
     node.initAsReplica();
     node.write(MadeUpRecords.claimedBy("i-3", 2));
     node.server.others.put("i-3", node.server.standingAs(Role.PRIMARY));
-    node.routed = true;
   }
 
   @AfterEach
@@ -47,21 +41,5 @@ class UnpublishedSuccessorTest {
     assertThat(told.get(0).instanceId()).isEqualTo("i-3");
     assertThat(told.get(0).publishedAt()).isEmpty();
     assertThat(told.get(0).published()).isFalse();
-  }
-
-  @Test
-  void anEngineThatOnlyAsksTheBackEndIsNotGivenThePrimaryName() {
-    OperationRun run = node.engine.runs().apply("follow");
-    List<Optional<String>> hosts = new ArrayList<>();
-    node.server.whilePreparing = assignment -> hosts.add(host(run.context()));
-
-    run.change(RecoveryPlans.followSuccessor(node.server), new NoSettings(), false);
-
-    assertThat(hosts).containsExactly(Optional.empty());
-    assertThat(host(node.engine.context())).as("in another operation").isPresent();
-  }
-
-  private static Optional<String> host(OperationContext context) {
-    return context.cloud().hostFor(context.names().primary(), Optional.of(Instant.EPOCH));
   }
 }

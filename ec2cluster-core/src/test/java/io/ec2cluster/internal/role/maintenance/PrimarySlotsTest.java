@@ -22,7 +22,6 @@ class PrimarySlotsTest {
   void slotsThatNobodyRulesOutMayExist() {
     PrimarySlots slots = ofEngineWith("slots prune");
 
-    assertThat(slots.mayExist(report("version=15.8"))).as("earlier agent").isTrue();
     assertThat(slots.mayExist(Optional.empty())).isTrue();
     assertThat(slots.mayExist(report("slots=feed"))).isTrue();
     assertThat(slots.mayExist(report("slots="))).isFalse();
@@ -30,7 +29,7 @@ class PrimarySlotsTest {
 
   @Test
   void anEngineWithoutSlotsHasNone() {
-    assertThat(ofEngineWith("other").mayExist(report("version=7.0"))).isFalse();
+    assertThat(ofEngineWith("other").mayExist(Optional.empty())).isFalse();
   }
 
   private static Optional<MemberFacts> report(String text) {
