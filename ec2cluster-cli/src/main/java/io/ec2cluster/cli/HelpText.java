@@ -32,6 +32,7 @@ final class HelpText {
               "migrate")
           .putAll("Back up and recover", "backup", "restore", "promote", "rejoin", "lease")
           .putAll("Free disk space", "data", "volumes")
+          .putAll("For a stack's scripts", "node")
           .putAll(ENGINES, "rds", "etcd", "elb", "postgres", "redis", "script")
           .putAll("Set up this program", "engines", "completion")
           .build();

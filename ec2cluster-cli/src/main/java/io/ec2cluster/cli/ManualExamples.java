@@ -70,6 +70,8 @@ final class ManualExamples {
               of(
                   "ec2cluster volumes prune --dry-run",
                   "List the volumes that former nodes have left."))
+          .putAll(
+              "node", of("ec2cluster node may-leave", "Ask whether the cluster needs this node."))
           .putAll("engines", of("ec2cluster engines", "List what is installed."))
           .putAll(
               "config",

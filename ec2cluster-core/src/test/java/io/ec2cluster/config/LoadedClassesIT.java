@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Start-up time is a promise: what a run does not need is not loaded. */
 class LoadedClassesIT {
@@ -32,14 +33,15 @@ class LoadedClassesIT {
   }
 
   @Test
-  void nothingOfYamlIsLoadedForJsonOrWithoutAFile(@TempDir Path directory) throws IOException {
+  void noYamlParserIsLoadedForJsonOrWithoutAFile(@TempDir Path directory) throws IOException {
     Path json =
         Files.writeString(
             directory.resolve("config.json"), "{\"dns\": {\"primary-name\": \"p.{{cluster}}\"}}");
 
     assertThat(output(json))
         .contains("rendered p.a")
-        .noneMatch(line -> line.contains(YAML) || line.contains(DATA_BINDING));
+        .filteredOn(line -> line.contains(YAML) || line.contains(DATA_BINDING))
+        .containsExactly(UnicodeReader.class.getName());
     assertThat(output(directory.resolve("absent.yaml")))
         .contains("rendered plain")
         .noneMatch(

@@ -29,6 +29,7 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
           .put("pool", "Send readers to this replica, or keep them away")
           .put("data", "Delete old data that was moved aside")
           .put("volumes", "Delete the EBS volumes of former nodes")
+          .put("node", "Decide whether a node may leave or has to restore")
           .put("backup", "Take, list or verify backups")
           .put("certificates", "Print the cluster's authority, or renew a certificate")
           .put("coordination", "Create the DynamoDB table")
