@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code failover: automatic} with real servers: nobody runs a command once the agents run. {@code
@@ -62,9 +64,9 @@ class PostgresFailoverIT {
   }
 
   /** The role record is read as seldom as on AWS. */
-  private void readTheRecordSeldom() throws IOException {
+  private void readTheRecordSeldom(String... more) throws IOException {
     String agent = "agent: {listen: \"127.0.0.NUMBER:%d\", record-every: 30s}".formatted(agentPort);
-    use(BackEnd.local().with("", "failover: automatic\n" + agent));
+    use(BackEnd.local().with("", "failover: automatic\n" + agent + "\n" + String.join("\n", more)));
   }
 
   private void swap() {
@@ -185,12 +187,13 @@ class PostgresFailoverIT {
   }
 
   /** A frozen machine closes no connection, and a hook may write. */
-  @Test
+  @ParameterizedTest(name = "strict: {0}")
+  @ValueSource(booleans = {true, false})
   @Tag("full")
   @Timeout(300)
-  void replicasConfirmNothingForAFrozenPrimaryAndCommitsOfItsUnpublishedSuccessor()
+  void replicasConfirmNothingForAFrozenPrimaryAndCommitsOfItsUnpublishedSuccessor(boolean strict)
       throws Exception {
-    readTheRecordSeldom();
+    readTheRecordSeldom("synchronous: {replicas: 1, strict: " + strict + "}");
     List<Node> others = List.of(second, nodes.node(13));
     nodes.init(first).expect(0);
     startAgent(first);
@@ -219,12 +222,15 @@ class PostgresFailoverIT {
     Node next = others.stream().filter(hasTaken).findFirst().orElseThrow();
     Files.delete(next.folder().resolve("taken"));
     Eventually.holds(() -> assertThat(next.folder().resolve("promoted")).exists());
-    nodes.sql(next, "CREATE TABLE by_a_hook AS SELECT 1");
-    assertThat(nodes.sql(next, "SELECT sync_state FROM pg_stat_replication")).isEqualTo("quorum");
-    Node other = others.get(1 - others.indexOf(next));
-    die(other);
-    nodes.sql(next, "CREATE TABLE without_a_replica AS SELECT 1");
-    startAgent(other);
+    if (strict) {
+      nodes.sql(next, "CREATE TABLE by_a_hook AS SELECT 1");
+      assertThat(nodes.sql(next, "SELECT sync_state FROM pg_stat_replication")).isEqualTo("quorum");
+    } else {
+      Node other = others.get(1 - others.indexOf(next));
+      die(other);
+      nodes.sql(next, "CREATE TABLE without_a_replica AS SELECT 1");
+      startAgent(other);
+    }
     Files.delete(next.folder().resolve("promoted"));
     nodes.thaw(first, agent);
     talk(next).awaitMetric("ec2cluster_failover_candidates", "", 2);
