@@ -2,6 +2,7 @@ package io.ec2cluster.internal.role.stack;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.internal.role.status.StatusQuery;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import java.util.List;
@@ -49,11 +50,11 @@ record Successors(
   }
 
   private boolean isPrimary(MemberStatus member) {
-    return published && member.owner() && runsAs(member, Role.PRIMARY);
+    return published && member.owner() && StatusQuery.runsAs(member, Role.PRIMARY);
   }
 
   private boolean isSoundReplica(MemberStatus member) {
-    return runsAs(member, Role.REPLICA)
+    return StatusQuery.runsAs(member, Role.REPLICA)
         && member.inPool()
         && findings.stream()
             .filter(one -> one.instance().equals(Optional.of(member.instance())))
@@ -64,9 +65,5 @@ record Successors(
     return Stream.of(
             HealthCheck.REPLICA_DETACHED, HealthCheck.REPLICA_UNFIT, HealthCheck.PLATFORM_DIFFERS)
         .anyMatch(finding::is);
-  }
-
-  private static boolean runsAs(MemberStatus member, Role role) {
-    return member.answers().equals("yes") && member.role().equals(Optional.of(role.label()));
   }
 }

@@ -237,8 +237,7 @@ final class StatusFindings {
   }
 
   static boolean runsAsReplica(MemberStatus member) {
-    return member.answers().equals("yes")
-        && member.role().equals(Optional.of(Role.REPLICA.label()));
+    return StatusQuery.runsAs(member, Role.REPLICA);
   }
 
   private Optional<String> hindrance(MemberStatus member) {

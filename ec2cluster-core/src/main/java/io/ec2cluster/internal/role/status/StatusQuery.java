@@ -285,9 +285,12 @@ public final class StatusQuery {
   }
 
   static boolean isRunningOwner(MemberStatus member) {
-    return member.owner()
-        && member.answers().equals("yes")
-        && member.role().equals(Optional.of(Role.PRIMARY.label()));
+    return member.owner() && runsAs(member, Role.PRIMARY);
+  }
+
+  /** Whether a member's server answers, and has this role. */
+  public static boolean runsAs(MemberStatus member, Role role) {
+    return member.answers().equals("yes") && member.role().equals(Optional.of(role.label()));
   }
 
   static Pooled pooled(RecordSet set) {
