@@ -63,7 +63,6 @@ class ModuleRulesTest {
   static final ArchRule NO_PACKAGES_KNOW_EACH_OTHER_IN_A_CIRCLE =
       slices().assignedFrom(new PackageSlices()).should().beFreeOfCycles();
 
-  /** {@code UnpublishedOffer} only writes a state. */
   @ArchTest
   static final ArchRule AGENT_AND_PLANS_GO_BY_PHASES =
       noClasses()
@@ -71,8 +70,6 @@ class ModuleRulesTest {
           .resideInAPackage("io.ec2cluster..internal..")
           .and()
           .resideOutsideOfPackage("..role.phase")
-          .and()
-          .doNotHaveSimpleName("UnpublishedOffer")
           .should()
           .accessFieldWhere(
               DescribedPredicate.describe(

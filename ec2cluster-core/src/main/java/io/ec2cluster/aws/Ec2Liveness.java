@@ -5,7 +5,6 @@ import io.ec2cluster.Time;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.OwnerLiveness;
-import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -45,15 +44,15 @@ final class Ec2Liveness implements OwnerLiveness {
   }
 
   @Override
-  public OwnerLife lifeOf(RoleRecord record) {
-    Ec2Instances.Description answer = ask(record.owner().instanceId());
+  public OwnerLife lifeOf(Claim claim) {
+    Ec2Instances.Description answer = ask(claim.ownerId());
     if (answer instanceof Ec2Instances.Description.Known known) {
       return known.life();
     }
     boolean forgotten =
         answer instanceof Ec2Instances.Description.NotFound
-            && isOld(record)
-            && isOurs(record)
+            && isOld(claim)
+            && isOurs(claim)
             && seesThisNode();
     return forgotten ? OwnerLife.DEAD : OwnerLife.NOT_PROVEN;
   }
@@ -68,16 +67,16 @@ final class Ec2Liveness implements OwnerLiveness {
     }
   }
 
-  private boolean isOld(RoleRecord record) {
-    return record.claimedAt().plus(FORGOTTEN).isBefore(time.now());
+  private boolean isOld(Claim claim) {
+    return claim.claimedAt().plus(FORGOTTEN).isBefore(time.now());
   }
 
-  private boolean isOurs(RoleRecord record) {
+  private boolean isOurs(Claim claim) {
     InstanceMetadata node = self.get();
-    return record.account().isPresent()
-        && record.account().equals(node.account())
-        && record.region().isPresent()
-        && record.region().equals(node.region());
+    return claim.account().isPresent()
+        && claim.account().equals(node.account())
+        && claim.region().isPresent()
+        && claim.region().equals(node.region());
   }
 
   private boolean seesThisNode() {

@@ -4,7 +4,6 @@ import io.ec2cluster.local.ProcessTable.Epoch;
 import io.ec2cluster.local.ProcessTable.ProcessIdentity;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.OwnerLiveness;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.InstanceState;
 import java.nio.file.Path;
 import java.util.Map;
@@ -62,8 +61,8 @@ public final class LocalLiveness implements OwnerLiveness {
   }
 
   @Override
-  public OwnerLife lifeOf(RoleRecord record) {
-    return stateOf(record.owner().instanceId(), record.cluster())
+  public OwnerLife lifeOf(Claim claim) {
+    return stateOf(claim.ownerId(), claim.cluster())
         .map(InstanceState::life)
         .orElse(OwnerLife.NOT_PROVEN);
   }

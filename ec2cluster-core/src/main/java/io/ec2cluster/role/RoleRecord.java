@@ -56,7 +56,8 @@ public record RoleRecord(
     Optional<Owner> former,
     Optional<Invitation> invitation,
     Map<String, String> others,
-    OptionalLong token) {
+    OptionalLong token)
+    implements OwnerLiveness.Claim {
   /** The key of {@link #restoreEpoch} in {@link #others}. */
   static final String RESTORED = "restored";
 
@@ -85,6 +86,11 @@ public record RoleRecord(
   /** Whether a text, such as an instance id or a host name, can be stored in a record. */
   public static boolean canHold(String text) {
     return RoleRecordChecks.isFit(text);
+  }
+
+  @Override
+  public String ownerId() {
+    return owner.instanceId();
   }
 
   /** Whether this record allows an instance to run its engine as primary. */
@@ -157,6 +163,23 @@ public record RoleRecord(
   /** The record after its owner has offered the role. */
   RoleRecord offering(Handover offer, String newNonce) {
     return change().offering(offer).nonce(newNonce).build();
+  }
+
+  /**
+   * The record after an owner that was never published has offered the role. The previous owner
+   * becomes the former primary.
+   */
+  public RoleRecord offeringUnpublished(Handover offer, String newNonce) {
+    Optional<Owner> before =
+        previous.isEmpty()
+            ? former
+            : previous.map(Previous::owner).filter(old -> !isOwnedBy(old.instanceId()));
+    return change()
+        .previous(Optional.empty())
+        .former(before)
+        .offering(offer)
+        .nonce(newNonce)
+        .build();
   }
 
   /** A copy with another owner; used to ask whether a previous owner is alive. */

@@ -139,6 +139,11 @@ final class RoleRecordBuilder {
     return this;
   }
 
+  RoleRecordBuilder former(Optional<Owner> newFormer) {
+    former = newFormer;
+    return this;
+  }
+
   /** Offers the role. The offer ends with the next change of state. */
   RoleRecordBuilder offering(Handover offer) {
     state = RoleState.HANDOVER;

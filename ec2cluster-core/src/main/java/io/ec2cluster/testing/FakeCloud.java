@@ -115,7 +115,7 @@ public final class FakeCloud implements Cloud {
 
   @Override
   public OwnerLiveness liveness() {
-    return record -> lives.getOrDefault(record.owner().instanceId(), OwnerLife.NOT_PROVEN);
+    return claim -> lives.getOrDefault(claim.ownerId(), OwnerLife.NOT_PROVEN);
   }
 
   @Override

@@ -29,8 +29,8 @@ final class Fixture {
   static final OwnerLiveness STOPPED = record -> OwnerLife.STOPPED;
   static final OwnerLiveness NOT_PROVEN = record -> OwnerLife.NOT_PROVEN;
   static final OwnerLiveness NOT_ASKED =
-      record -> {
-        throw new AssertionError("nobody needs to know whether " + record.owner() + " lives");
+      claim -> {
+        throw new AssertionError("nobody needs to know whether " + claim.ownerId() + " lives");
       };
 
   private Fixture() {}

@@ -5,13 +5,9 @@ import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.Nonces;
 import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The offer of a node that has taken over, and was never published. The takeover has fenced the
@@ -35,35 +31,10 @@ final class UnpublishedOffer {
 
   /** Refuses if the record has changed since the view. */
   static void write(OperationContext context, RoleView view, Handover offer) {
-    RoleRecord next = offering(view.record().orElseThrow(), offer, Nonces.fresh(context.random()));
+    RoleRecord next =
+        view.record().orElseThrow().offeringUnpublished(offer, Nonces.fresh(context.random()));
     if (!RoleSteps.shows(RoleSteps.roleStore(context).swap(view, next), next)) {
       throw new RefusedException("the role record has changed: another node may have taken over");
     }
-  }
-
-  private static RoleRecord offering(RoleRecord claim, Handover offer, String nonce) {
-    return new RoleRecord(
-        claim.cluster(),
-        claim.account(),
-        claim.region(),
-        claim.owner(),
-        claim.epoch(),
-        nonce,
-        RoleState.HANDOVER,
-        claim.everPublished(),
-        claim.dataIdentity(),
-        claim.claimedAt(),
-        claim.publishedAt(),
-        Optional.of(offer),
-        /* previous= */ Optional.empty(),
-        /* forced= */ false,
-        claim
-            .previous()
-            .map(Previous::owner)
-            .filter(old -> !claim.isOwnedBy(old.instanceId()))
-            .or(() -> claim.former().filter(any -> claim.previous().isEmpty())),
-        /* invitation= */ Optional.empty(),
-        claim.others(),
-        /* token= */ OptionalLong.empty());
   }
 }
