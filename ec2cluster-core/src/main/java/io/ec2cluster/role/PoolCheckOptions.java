@@ -7,4 +7,7 @@ public record PoolCheckOptions(
     @Setting(
             value = "take an unhealthy replica out even if no healthy one is left in the pool",
             defaultValue = "false")
-        boolean allowEmpty) {}
+        boolean allowEmpty) {
+  /** The operation's id, which is also its name in the agent's settings. */
+  public static final String OPERATION = "pool check";
+}

@@ -249,7 +249,7 @@ public final class Agent {
     List<Task> tasks = new ArrayList<>();
     if (engine.module() instanceof RoleEngine && context.names().replica().isPresent()) {
       tasks.add(
-          Task.of(RoleOperations.POOL_CHECK, new PoolCheckOptions(false), POOL_CHECK_INTERVAL));
+          Task.of(PoolCheckOptions.OPERATION, new PoolCheckOptions(false), POOL_CHECK_INTERVAL));
     }
     if (engine.module() instanceof RoleEngine && settings.agent().retention().isPresent()) {
       tasks.add(Task.of(RoleOperations.PRUNE, new NoSettings(), RETENTION_CHECK_INTERVAL));

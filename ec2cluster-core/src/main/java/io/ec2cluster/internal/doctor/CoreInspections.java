@@ -18,11 +18,11 @@ import io.ec2cluster.host.RunnableProgram;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.backup.BackupBucket;
-import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerClaim;
 import io.ec2cluster.internal.schedule.Schedule;
 import io.ec2cluster.metadata.InstanceMetadata;
+import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
@@ -92,7 +92,7 @@ public final class CoreInspections implements EngineModule {
       if (context.settings().dns().replicaName().isPresent()) {
         all.add(
             new Inspection(
-                RoleOperations.POOL_CHECK,
+                PoolCheckOptions.OPERATION,
                 "",
                 new PoolCheckUnits(machine, context.settings().agent())::check));
       }

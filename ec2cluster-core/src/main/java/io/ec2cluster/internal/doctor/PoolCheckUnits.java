@@ -3,7 +3,7 @@ package io.ec2cluster.internal.doctor;
 import io.ec2cluster.config.AgentSettings;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.role.RoleOperations;
+import io.ec2cluster.role.PoolCheckOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class PoolCheckUnits {
 
   PoolCheckUnits(Machine machine, AgentSettings agent) {
     this.machine = machine;
-    this.agentChecks = !Duration.ZERO.equals(agent.tasks().get(RoleOperations.POOL_CHECK));
+    this.agentChecks = !Duration.ZERO.equals(agent.tasks().get(PoolCheckOptions.OPERATION));
   }
 
   Finding check() {

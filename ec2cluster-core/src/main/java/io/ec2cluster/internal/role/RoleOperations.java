@@ -64,9 +64,6 @@ import java.util.function.Supplier;
 
 /** The operations that every role engine has. */
 public final class RoleOperations {
-  /** The operation for timers, and its name in the agent's settings. */
-  public static final String POOL_CHECK = "pool check";
-
   /** The operation that applies {@code agent.retention}. */
   public static final String PRUNE = "data prune";
 
@@ -204,7 +201,7 @@ public final class RoleOperations {
             (context, options) ->
                 new PoolOperations(context, engine.node(context)).leave(options.allowEmpty())),
         new Change<>(
-            POOL_CHECK,
+            PoolCheckOptions.OPERATION,
             "Keep this node in the replica pool while it is healthy, and terminated members out; for a"
                 + " timer",
             PoolCheckOptions.class,

@@ -15,12 +15,12 @@ import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.role.Demotion;
 import io.ec2cluster.internal.role.RecoveryPlans;
-import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.LastReplicas;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
@@ -191,10 +191,10 @@ public final class NodeActions {
    */
   private Result follow(boolean newPrimary) {
     if (!newPrimary) {
-      return tasks.runNow(RoleOperations.POOL_CHECK).orElseGet(this::turn);
+      return tasks.runNow(PoolCheckOptions.OPERATION).orElseGet(this::turn);
     }
     Result turned = turn();
-    return turned == Result.DONE ? tasks.runNow(RoleOperations.POOL_CHECK).orElse(turned) : turned;
+    return turned == Result.DONE ? tasks.runNow(PoolCheckOptions.OPERATION).orElse(turned) : turned;
   }
 
   private Result turn() {
