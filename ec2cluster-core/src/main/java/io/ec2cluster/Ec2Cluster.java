@@ -20,7 +20,7 @@ import io.ec2cluster.internal.api.ElectionParticipant;
 import io.ec2cluster.internal.api.StoppableCall;
 import io.ec2cluster.internal.api.TypedNode;
 import io.ec2cluster.internal.api.WatchedCluster;
-import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.aws.client.AwsLibraries;
 import io.ec2cluster.internal.clusterconfig.SharedConfig;
 import io.ec2cluster.internal.doctor.CoreInspections;
@@ -92,7 +92,7 @@ public final class Ec2Cluster implements AutoCloseable {
   private final Map<String, Record> engineSettings;
   private final Map<String, String> environment;
   private final OperationInputs inputs;
-  private final Supplier<Cloud> cloud;
+  private final SharedBackEnd cloud;
   private final Optional<Configuration> file;
 
   /** Empty without {@code cluster-config}. */
@@ -129,9 +129,7 @@ public final class Ec2Cluster implements AutoCloseable {
     this.inputs =
         new OperationInputs(
             builder.time, builder.random, builder.commands(), builder.listener, builder.program);
-    this.cloud =
-        Suppliers.memoize(
-            () -> new RoutedCloud(builder.cloud.orElseGet(() -> open(builder.metadata))));
+    this.cloud = new SharedBackEnd(() -> builder.cloud.orElseGet(() -> open(builder.metadata)));
     this.shared =
         file.filter(read -> builder.settings.isEmpty() && settings.clusterConfig().isPresent())
             .filter(read -> !builder.engineSettings.containsKey(settings.engine().orElseThrow()))

@@ -31,7 +31,12 @@ class ModuleRulesTest {
   private static final DescribedPredicate<JavaClass> OURS = resideInAPackage("io.ec2cluster..");
   private static final DescribedPredicate<JavaClass> INTERNAL =
       resideInAPackage("io.ec2cluster.internal..")
-          .and(DescribedPredicate.not(resideInAPackage("io.ec2cluster.internal.shared..")));
+          .and(
+              DescribedPredicate.not(
+                  resideInAnyPackage(
+                      "io.ec2cluster.internal.shared..",
+                      "io.ec2cluster.internal.authority",
+                      "io.ec2cluster.internal.role.steps")));
   private static final DescribedPredicate<JavaClass> ENGINE =
       resideInAnyPackage(ENGINES.stream().map(ModuleRulesTest::packagesOf).toArray(String[]::new));
   private static final DescribedPredicate<JavaClass> CLI = resideInAPackage("io.ec2cluster.cli..");

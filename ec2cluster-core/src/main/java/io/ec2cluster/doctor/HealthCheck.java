@@ -89,8 +89,8 @@ public enum HealthCheck {
   DNS_OUTDATED(Severity.PROBLEM, "start the agents, and run 'ec2cluster doctor'"),
   /** A node may not change the cluster's DNS names. */
   DNS_DENIED(Severity.PROBLEM, "let the nodes' IAM role change these names in this zone"),
-  /** An outage of Route 53 would block a failover. */
-  ROLE_IN_ZONE(Severity.WARNING, "run 'ec2cluster lease move --to table'"),
+  /** Failover is automatic, and does not arm because the role record is in Route 53. */
+  ROLE_IN_ZONE(Severity.PROBLEM, "run 'ec2cluster lease move --to table'"),
   /** A password's secret is deleted, invalid, or may not be read. */
   SECRET_UNUSABLE(
       Severity.PROBLEM,

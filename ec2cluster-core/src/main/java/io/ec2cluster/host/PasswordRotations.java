@@ -83,10 +83,8 @@ public final class PasswordRotations {
   /** The hosts of the other members by their instance ids, running or not. */
   public Map<String, String> otherMembers() {
     Map<String, String> members = new TreeMap<>(context.cloud().members(context.cluster()));
-    context.names().replica().stream()
-        .flatMap(
-            name ->
-                context.cloud().zone().list(name).stream().filter(set -> set.name().equals(name)))
+    context
+        .pool()
         .forEach(
             set ->
                 set.target()

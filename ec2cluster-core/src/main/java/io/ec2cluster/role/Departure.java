@@ -1,21 +1,22 @@
 package io.ec2cluster.role;
 
-import io.ec2cluster.dns.Change;
-import io.ec2cluster.dns.ChangeBatch;
+import static java.util.stream.Collectors.joining;
+
 import io.ec2cluster.dns.RecordSet;
-import java.util.ArrayList;
+import io.ec2cluster.role.ClusterChange.Swap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * How members leave a replica pool, decided from one reading of the pool.
  *
- * <p>The batch that removes the leaving members also deletes and re-creates the unchanged record of
- * another member, the witness. If two members leave at once and each uses the other as its witness,
- * their batches conflict. One of them then decides again and finds that it is the last. So the pool
- * never becomes empty by accident.
+ * <p>The change that removes the leaving members also replaces the record of another member, the
+ * witness, by itself. If two members leave at once and each uses the other as its witness, their
+ * changes conflict. One of them then decides again and finds that it is the last. So the pool never
+ * becomes empty by accident.
  *
  * @param kind the decision
  * @param leaving the record sets to remove, exactly as they were read
@@ -77,27 +78,16 @@ public record Departure(Kind kind, List<RecordSet> leaving, Optional<RecordSet> 
     return set.weighted().isPresent() && instanceIds.contains(set.key().setIdentifier());
   }
 
-  /** The changes to apply, which can be part of a larger batch; empty unless the members leave. */
-  public List<Change> changes() {
-    List<Change> changes = new ArrayList<>();
-    if (kind == Kind.LEAVES) {
-      leaving.forEach(set -> changes.add(new Change.Delete(set)));
-      witness.ifPresent(
-          set -> {
-            changes.add(new Change.Delete(set));
-            changes.add(new Change.Create(set));
-          });
-    }
-    return List.copyOf(changes);
+  /** What happens to the pool: nothing, unless the members leave. */
+  public Swap swap() {
+    return kind == Kind.LEAVES
+        ? new Swap(
+            Stream.concat(leaving.stream(), witness.stream()).toList(), witness.stream().toList())
+        : Swap.NONE;
   }
 
-  ChangeBatch batch() {
-    return new ChangeBatch(
-        "ec2cluster: "
-            + String.join(
-                ", ",
-                leaving.stream().map(set -> set.weighted().orElseThrow().setIdentifier()).toList())
-            + " out of the pool",
-        changes());
+  ClusterChange change() {
+    String ids = leaving.stream().map(set -> set.key().setIdentifier()).collect(joining(", "));
+    return new ClusterChange(ids + " out of the pool", Swap.NONE, Swap.NONE, swap());
   }
 }

@@ -2,8 +2,6 @@ package io.ec2cluster.role;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
-import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,19 +9,19 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Dissolves a cluster: one batch frees the role record and deletes the primary name and the pool's
+ * Dissolves a cluster: one change frees the role record and deletes the primary name and the pool's
  * last records. The role record itself stays, with its epoch and its last owner, who may come back.
  */
 public final class Dissolution {
-  private final HostedZone zone;
+  private final ClusterStore store;
   private final RoleNames names;
-  private final RoleStore store;
+  private final RoleWriter writer;
 
   /** Creates it for the cluster with these names. */
-  public Dissolution(HostedZone zone, RoleNames names, Time time, RandomGenerator random) {
-    this.zone = zone;
+  public Dissolution(ClusterStore store, RoleNames names, Time time, RandomGenerator random) {
+    this.store = store;
     this.names = names;
-    this.store = new RoleStore(zone, names, time, random);
+    this.writer = new RoleWriter(store, names, time, random);
   }
 
   /**
@@ -35,11 +33,11 @@ public final class Dissolution {
    * @return the record as it is now
    * @throws RefusedException if the record is not this node's, is neither published nor free, or
    *     the pool holds another member
-   * @throws io.ec2cluster.EnvironmentException if the zone failed; running again settles the
+   * @throws io.ec2cluster.EnvironmentException if the store failed; running again settles the
    *     outcome
    */
   public RoleRecord dissolve(String instanceId, Set<String> dead) throws InterruptedException {
-    RoleView view = store.read();
+    RoleView view = writer.read();
     RoleRecord record = own(view, instanceId);
     List<RecordSet> pool = pool(instanceId, dead);
     if (record.state() == RoleState.FREE
@@ -52,18 +50,18 @@ public final class Dissolution {
             .change()
             .state(RoleState.FREE)
             .previous(Optional.empty())
-            .nonce(store.nonce())
+            .nonce(writer.nonce())
             .build();
     Optional<RoleView> superseded =
-        store.write(
-            batch(view, next, pool),
+        writer.write(
+            change(view, next, pool),
             next,
             now ->
                 now.shows(record)
-                    ? Optional.of(batch(now, next, pool(instanceId, dead)))
+                    ? Optional.of(change(now, next, pool(instanceId, dead)))
                     : Optional.empty());
     if (superseded.isPresent()) {
-      throw RoleStore.changed(superseded.get());
+      throw RoleWriter.changed(superseded.get());
     }
     return next;
   }
@@ -88,14 +86,8 @@ public final class Dissolution {
 
   /** The pool's records, all of which are deleted with the cluster. */
   private List<RecordSet> pool(String instanceId, Set<String> dead) {
-    if (names.replica().isEmpty()) {
-      return List.of();
-    }
     List<RecordSet> members =
-        zone.list(names.replica().get()).stream()
-            .filter(set -> set.name().equals(names.replica().get()))
-            .filter(set -> set.weighted().isPresent())
-            .toList();
+        store.pool().stream().filter(set -> set.weighted().isPresent()).toList();
     for (RecordSet member : members) {
       String id = member.weighted().orElseThrow().setIdentifier();
       if (!id.equals(instanceId) && !dead.contains(id)) {
@@ -109,14 +101,10 @@ public final class Dissolution {
     return members;
   }
 
-  private ChangeBatch batch(RoleView view, RoleRecord next, List<RecordSet> pool) {
-    ChangeBatch.Builder batch =
-        ChangeBatch.commented(
-            "ec2cluster: " + next.owner().instanceId() + " dissolves the cluster");
-    RecordSet replacement = store.stored(next);
-    view.stored().ifPresent(old -> batch.replace(old, replacement));
-    PrimaryName.of(view).pointers().forEach(batch::delete);
-    pool.forEach(batch::delete);
-    return batch.build();
+  private ClusterChange change(RoleView view, RoleRecord next, List<RecordSet> pool) {
+    return writer
+        .change(next.owner().instanceId() + " dissolves the cluster", view, next)
+        .withPrimary(PrimaryName.of(view).pointers(), List.of())
+        .withPool(new ClusterChange.Swap(pool, List.of()));
   }
 }

@@ -3,12 +3,12 @@ package io.ec2cluster.role;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.shared.ConditionalWrite;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * can change the pool at the same time.
  */
 public final class ReplicaPool {
-  private final HostedZone zone;
+  private final ClusterStore store;
   private final DnsName name;
   private final Duration ttl;
   private final int weight;
@@ -33,13 +33,30 @@ public final class ReplicaPool {
   private final RandomGenerator random;
 
   /**
-   * The pool at a name.
+   * A pool in the zone that belongs to no cluster with a role record.
    *
    * @param weight the weight of a member that joins, 0 to 255
    */
   public ReplicaPool(
       HostedZone zone, DnsName name, Duration ttl, int weight, Time time, RandomGenerator random) {
-    this.zone = zone;
+    this(
+        new ZoneStore(zone, new RoleNames(name, Optional.of(name), ttl, ttl)),
+        name,
+        ttl,
+        weight,
+        time,
+        random);
+  }
+
+  /** The pool of a cluster. */
+  public ReplicaPool(
+      ClusterStore store,
+      DnsName name,
+      Duration ttl,
+      int weight,
+      Time time,
+      RandomGenerator random) {
+    this.store = store;
     this.name = name;
     this.ttl = ttl;
     this.weight = weight;
@@ -47,9 +64,9 @@ public final class ReplicaPool {
     this.random = random;
   }
 
-  /** The pool's record sets as the zone holds them, read in one request. */
+  /** The pool's record sets as the store holds them, read in one request. */
   public List<RecordSet> members() {
-    return zone.list(name).stream().filter(set -> set.name().equals(name)).toList();
+    return store.pool();
   }
 
   /**
@@ -57,15 +74,13 @@ public final class ReplicaPool {
    *
    * @param target the host name or address where readers reach it
    * @throws RefusedException if the name is used for something other than a pool
-   * @throws EnvironmentException if the zone failed, or changes by others kept conflicting for too
+   * @throws EnvironmentException if the store failed, or changes by others kept conflicting for too
    *     long
    */
   public void join(String instanceId, String target) throws InterruptedException {
     RecordSet member = RecordSet.pointing(name, ttl, target).weighted(instanceId, weight);
-    ChangeBatch first =
-        ChangeBatch.commented("ec2cluster: " + instanceId + " joins the pool")
-            .create(member)
-            .build();
+    ClusterChange first =
+        ClusterChange.ofPool(instanceId + " joins the pool", List.of(), List.of(member));
     settle(first, members -> entry(members, Map.of(instanceId, target), Set.of()));
   }
 
@@ -78,7 +93,7 @@ public final class ReplicaPool {
    */
   public void replace(List<RecordSet> seen, Map<String, String> targets, Set<String> leaving)
       throws InterruptedException {
-    Optional<ChangeBatch> first = entry(seen, targets, leaving);
+    Optional<ClusterChange> first = entry(seen, targets, leaving);
     if (first.isPresent()) {
       settle(first.get(), members -> entry(members, targets, leaving));
     }
@@ -88,7 +103,7 @@ public final class ReplicaPool {
    * The name may hold an earlier record of a replica, or this very change if its answer was lost,
    * so the present state decides.
    */
-  private Optional<ChangeBatch> entry(
+  private Optional<ClusterChange> entry(
       List<RecordSet> members, Map<String, String> targets, Set<String> leaving) {
     Map<String, String> joining = new TreeMap<>(targets);
     joining.entrySet().removeIf(one -> isMember(members, one.getKey(), one.getValue()));
@@ -115,14 +130,12 @@ public final class ReplicaPool {
             .map(RecordSet::ttl)
             .findFirst()
             .orElse(ttl);
-    ChangeBatch.Builder batch =
-        ChangeBatch.commented(
-            "ec2cluster: " + joining.keySet().iterator().next() + " takes its place in the pool");
-    old.forEach(batch::delete);
+    List<RecordSet> next = new ArrayList<>();
     joining.forEach(
-        (id, target) ->
-            batch.create(RecordSet.pointing(name, shared, target).weighted(id, weight)));
-    return Optional.of(batch.build());
+        (id, target) -> next.add(RecordSet.pointing(name, shared, target).weighted(id, weight)));
+    return Optional.of(
+        ClusterChange.ofPool(
+            joining.keySet().iterator().next() + " takes its place in the pool", old, next));
   }
 
   /** Whether the pool holds this replica with this target, whatever the TTL. */
@@ -135,21 +148,20 @@ public final class ReplicaPool {
   }
 
   /**
-   * Reads the pool and decides how an instance leaves it. The changes can be part of a larger
-   * batch: a promotion publishes the name and leaves the pool in one batch. If that batch
-   * conflicts, decide again. The pool's only fit member stays.
+   * Gives members a weight of 0, in one attempt.
+   *
+   * @param members as they were read
    */
-  public Departure departure(String instanceId, Predicate<RecordSet> fit) {
-    return Departure.of(members(), Set.of(instanceId), fit, false);
-  }
-
-  /**
-   * Takes one instance out of the pool as it is now, like {@link #leave(List, Set, Predicate,
-   * boolean)}.
-   */
-  public Departure.Kind leave(String instanceId, Predicate<RecordSet> fit, boolean allowEmpty)
-      throws InterruptedException {
-    return leave(members(), Set.of(instanceId), fit, allowEmpty);
+  public void idle(List<RecordSet> members) {
+    List<RecordSet> seen =
+        members.stream().filter(set -> set.weighted().orElseThrow().weight() > 0).toList();
+    if (!seen.isEmpty()) {
+      store.apply(
+          ClusterChange.ofPool(
+              "the primary serves the readers",
+              seen,
+              seen.stream().map(set -> set.weighted(set.key().setIdentifier(), 0)).toList()));
+    }
   }
 
   /**
@@ -162,14 +174,14 @@ public final class ReplicaPool {
    * @param allowEmpty whether they leave even if no fit member is left
    * @return {@link Departure.Kind#LEAVES} if this call took them out, {@link Departure.Kind#ABSENT}
    *     if they were not members, {@link Departure.Kind#LAST} if they stay
-   * @throws EnvironmentException if the zone failed, or changes by others kept conflicting for too
+   * @throws EnvironmentException if the store failed, or changes by others kept conflicting for too
    *     long
    */
   public Departure.Kind leave(
       List<RecordSet> seen, Set<String> instanceIds, Predicate<RecordSet> fit, boolean allowEmpty)
       throws InterruptedException {
     Departing departing = new Departing(instanceIds, fit, allowEmpty);
-    Optional<ChangeBatch> first = departing.apply(seen);
+    Optional<ClusterChange> first = departing.apply(seen);
     if (first.isEmpty()) {
       return departing.kind;
     }
@@ -179,9 +191,11 @@ public final class ReplicaPool {
   }
 
   /**
-   * Makes the batch for a departure from each new reading of the pool, and keeps the last decision.
+   * Makes the change for a departure from each new reading of the pool, and keeps the last
+   * decision.
    */
-  private static final class Departing implements Function<List<RecordSet>, Optional<ChangeBatch>> {
+  private static final class Departing
+      implements Function<List<RecordSet>, Optional<ClusterChange>> {
     private final Set<String> instanceIds;
     private final Predicate<RecordSet> fit;
     private final boolean allowEmpty;
@@ -194,20 +208,20 @@ public final class ReplicaPool {
     }
 
     @Override
-    public Optional<ChangeBatch> apply(List<RecordSet> members) {
+    public Optional<ClusterChange> apply(List<RecordSet> members) {
       Departure departure = Departure.of(members, instanceIds, fit, allowEmpty);
       kind = departure.kind();
-      return kind == Departure.Kind.LEAVES ? Optional.of(departure.batch()) : Optional.empty();
+      return kind == Departure.Kind.LEAVES ? Optional.of(departure.change()) : Optional.empty();
     }
   }
 
-  /** Sends batches until one is applied or none is needed. */
-  private void settle(ChangeBatch first, Function<List<RecordSet>, Optional<ChangeBatch>> again)
+  /** Sends changes until one is applied or none is needed. */
+  private void settle(ClusterChange first, Function<List<RecordSet>, Optional<ClusterChange>> again)
       throws InterruptedException {
     new ConditionalWrite<>(this::members, time, random)
         .send(
-            () -> zone.apply(first),
-            members -> again.apply(members).map(batch -> () -> zone.apply(batch)));
+            () -> store.apply(first),
+            members -> again.apply(members).map(change -> () -> store.apply(change)));
   }
 
   private static RecordSet withTtl(RecordSet set, Duration newTtl) {

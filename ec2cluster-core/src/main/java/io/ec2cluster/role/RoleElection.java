@@ -3,30 +3,30 @@ package io.ec2cluster.role;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
-import io.ec2cluster.dns.HostedZone;
+import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.shared.Backoff;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides by the role record whether this node is the primary or a replica. It reads the zone
- * directly, never through a resolver, and every write is conditional. Not thread-safe, but any
- * number of nodes, processes and threads can each hold their own election over the same zone.
+ * Decides by the role record whether this node is the primary or a replica. It reads the store,
+ * never a resolver, and every write is conditional. Not thread-safe, but any number of nodes,
+ * processes and threads can each hold their own election over the same store.
  */
 public final class RoleElection {
   private final RoleNames names;
   private final Candidate candidate;
-  private final RoleStore store;
+  private final RoleWriter writer;
   private final RoleRules rules;
   private final Time time;
   private final RandomGenerator random;
 
   /** An election for one candidate. */
   public RoleElection(
-      HostedZone zone,
+      ClusterStore store,
       RoleNames names,
       Candidate candidate,
       OwnerLiveness liveness,
@@ -34,7 +34,7 @@ public final class RoleElection {
       RandomGenerator random) {
     this.names = names;
     this.candidate = candidate;
-    this.store = new RoleStore(zone, names, time, random);
+    this.writer = new RoleWriter(store, names, time, random);
     this.rules = new RoleRules(names, candidate, liveness, random);
     this.time = time;
     this.random = random;
@@ -42,7 +42,7 @@ public final class RoleElection {
 
   /** Reads the record and the primary name in one request. */
   public RoleView observe() {
-    return store.read();
+    return writer.read();
   }
 
   /**
@@ -50,7 +50,7 @@ public final class RoleElection {
    * nothing.
    */
   public Verdict judge(RoleView view) {
-    return rules.evaluate(view, store.now());
+    return rules.evaluate(view, writer.now());
   }
 
   /**
@@ -63,7 +63,7 @@ public final class RoleElection {
    * @throws RefusedException if a safety rule forbids both roles
    * @throws DeadlineException if nothing was decided in time; the message names the node that is
    *     waited for
-   * @throws io.ec2cluster.EnvironmentException if the zone or the owner's liveness cannot be read
+   * @throws io.ec2cluster.EnvironmentException if the store or the owner's liveness cannot be read
    */
   public Decision decide(Optional<RoleView> first, Duration deadline, Consumer<String> progress)
       throws InterruptedException {
@@ -96,20 +96,16 @@ public final class RoleElection {
   }
 
   private Optional<Decision> claim(Verdict.Claim claim, RoleView view) throws InterruptedException {
-    ChangeBatch.Builder batch =
-        ChangeBatch.commented("ec2cluster: claim by " + candidate.self().instanceId());
-    view.stored().ifPresent(batch::delete);
-    batch.create(store.stored(claim.next()));
     PrimaryName primary = PrimaryName.of(view);
     boolean adopted = claim.grounds() == Verdict.Grounds.ADOPT;
-    if (adopted) {
-      // Deletes and re-creates the exact name, so that the batch fails if the name has changed
-      // since it was read.
-      primary.pointers().forEach(set -> batch.replace(set, set));
-    }
-    ChangeBatch claiming = batch.build();
+    // An adopted name is replaced by itself, so that the claim fails if it has changed.
+    List<RecordSet> kept = adopted ? primary.pointers() : List.of();
+    ClusterChange claiming =
+        writer
+            .change("claim by " + candidate.self().instanceId(), view, claim.next())
+            .withPrimary(kept, kept);
     Optional<RoleView> superseded =
-        store.write(
+        writer.write(
             claiming,
             claim.next(),
             now ->
@@ -120,7 +116,7 @@ public final class RoleElection {
     if (superseded.isPresent()) {
       return Optional.empty();
     }
-    Tenure tenure = new Tenure(names, candidate, store, claim.next(), primary);
+    Tenure tenure = new Tenure(names, candidate, writer, claim.next(), primary);
     return Optional.of(new Decision.Won(tenure, claim.grounds()));
   }
 }

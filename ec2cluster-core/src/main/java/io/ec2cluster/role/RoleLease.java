@@ -2,10 +2,8 @@ package io.ec2cluster.role;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.ChangeConflictException;
-import io.ec2cluster.dns.HostedZone;
-import io.ec2cluster.dns.RecordSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -16,23 +14,25 @@ import java.util.random.RandomGenerator;
 public final class RoleLease {
   private static final int ATTEMPTS = 5;
 
-  private final HostedZone zone;
   private final RoleNames names;
   private final OwnerLiveness liveness;
-  private final RoleStore store;
+  private final RoleWriter writer;
 
   /** Creates it for a cluster's role record. */
   public RoleLease(
-      HostedZone zone, RoleNames names, OwnerLiveness liveness, Time time, RandomGenerator random) {
-    this.zone = zone;
+      ClusterStore store,
+      RoleNames names,
+      OwnerLiveness liveness,
+      Time time,
+      RandomGenerator random) {
     this.names = names;
     this.liveness = liveness;
-    this.store = new RoleStore(zone, names, time, random);
+    this.writer = new RoleWriter(store, names, time, random);
   }
 
   /** Reads the record and the primary name. */
   public RoleView view() {
-    return store.read();
+    return writer.read();
   }
 
   /** Releases the record as it is now, like {@link #release(RoleView, String, boolean)}. */
@@ -66,10 +66,9 @@ public final class RoleLease {
                   + "you know that its engine does not run as primary")
               .formatted(record.owner(), instanceId));
     }
-    return write(
-        view,
-        released(record, force),
-        ChangeBatch.commented("ec2cluster: lease release by " + instanceId));
+    RoleRecord next = released(record, force);
+    writer.replace(view, next, writer.change("lease release by " + instanceId, view, next));
+    return next;
   }
 
   /**
@@ -78,13 +77,13 @@ public final class RoleLease {
    */
   private RoleRecord released(RoleRecord record, boolean force) {
     if (record.previous().isPresent() && record.everPublished()) {
-      return record.givenBack(store.nonce());
+      return record.givenBack(writer.nonce());
     }
     RoleRecordBuilder next = force ? record.change().nextEpoch() : record.change();
     return next.state(RoleState.FREE)
         .forced(force)
         .previous(Optional.empty())
-        .nonce(store.nonce())
+        .nonce(writer.nonce())
         .build();
   }
 
@@ -120,11 +119,15 @@ public final class RoleLease {
             .dataIdentity(Optional.empty())
             .previous(Optional.empty())
             .forced(false)
-            .nonce(store.nonce())
+            .nonce(writer.nonce())
             .build();
-    ChangeBatch.Builder batch = ChangeBatch.commented("ec2cluster: lease refound by " + instanceId);
-    PrimaryName.of(view).pointers().forEach(batch::delete);
-    return write(view, next, batch);
+    writer.replace(
+        view,
+        next,
+        writer
+            .change("lease refound by " + instanceId, view, next)
+            .withPrimary(PrimaryName.of(view).pointers(), List.of()));
+    return next;
   }
 
   /**
@@ -132,7 +135,7 @@ public final class RoleLease {
    * primary. The record keeps its nonce, by which its owner recognises it, and its token, so that
    * failover stays armed.
    *
-   * @throws io.ec2cluster.EnvironmentException if the record keeps changing, or the zone failed
+   * @throws io.ec2cluster.EnvironmentException if the record keeps changing, or the store failed
    */
   public void forget(String instanceId) {
     // Right after a handover, the new primary's agent writes the record too.
@@ -153,13 +156,7 @@ public final class RoleLease {
     view.record()
         .filter(record -> record.isFormer(instanceId))
         .map(record -> record.change().withoutFormer().token(record.token()).build())
-        .ifPresent(
-            next ->
-                zone.apply(
-                    ChangeBatch.commented("ec2cluster: " + instanceId + " leaves")
-                        .replace(
-                            view.stored().orElseThrow(), RoleRecordText.write(names.record(), next))
-                        .build()));
+        .ifPresent(next -> writer.replaceOnce(instanceId + " leaves", view, next));
   }
 
   /**
@@ -171,13 +168,9 @@ public final class RoleLease {
    * @throws io.ec2cluster.EnvironmentException if it is unknown whether the record was replaced
    */
   public RoleView swap(RoleView seen, RoleRecord next) {
-    RecordSet written = RoleRecordText.write(names.record(), next);
     try {
-      zone.apply(
-          ChangeBatch.commented("ec2cluster: failover, by " + next.owner().instanceId())
-              .replace(seen.stored().orElseThrow(), written)
-              .build());
-      return new RoleView(Optional.of(written), Optional.of(next), seen.primary());
+      writer.replaceOnce("failover, by " + next.owner().instanceId(), seen, next);
+      return new RoleView(Optional.of(writer.stored(next)), Optional.of(next), seen.primary());
     } catch (ChangeConflictException changed) {
       return view();
     }
@@ -191,12 +184,6 @@ public final class RoleLease {
         "the cluster was never published, so there is nothing to found anew: "
             + record.owner()
             + " is founding it. If it never will, give its claim back with 'ec2cluster lease release'");
-  }
-
-  private RoleRecord write(RoleView view, RoleRecord next, ChangeBatch.Builder batch)
-      throws InterruptedException {
-    store.replace(view, next, batch);
-    return next;
   }
 
   private RoleRecord existing(RoleView view) {

@@ -1,7 +1,9 @@
 package io.ec2cluster.role;
 
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.dns.RecordSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,5 +22,10 @@ public record RoleNames(
   /** The name of the role record. */
   public DnsName record() {
     return primary.child(RECORD_LABEL);
+  }
+
+  /** Those of the record sets that have the replica name. */
+  public List<RecordSet> poolIn(List<RecordSet> sets) {
+    return sets.stream().filter(set -> replica.equals(Optional.of(set.name()))).toList();
   }
 }

@@ -2,8 +2,6 @@ package io.ec2cluster.role;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
-import io.ec2cluster.dns.HostedZone;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -13,30 +11,28 @@ import java.util.random.RandomGenerator;
  * Every write is conditional on the record that was judged. Not thread-safe.
  */
 public final class RoleTransfer {
-  private final HostedZone zone;
   private final RoleNames names;
   private final Candidate candidate;
-  private final RoleStore store;
+  private final RoleWriter writer;
   private final PromotionRules rules;
 
   /** Creates it for one node of a cluster. */
   public RoleTransfer(
-      HostedZone zone, RoleNames names, Candidate candidate, Time time, RandomGenerator random) {
-    this.zone = zone;
+      ClusterStore store, RoleNames names, Candidate candidate, Time time, RandomGenerator random) {
     this.names = names;
     this.candidate = candidate;
-    this.store = new RoleStore(zone, names, time, random);
+    this.writer = new RoleWriter(store, names, time, random);
     this.rules = new PromotionRules(candidate, random);
   }
 
   /** Reads the record and the primary name in one request. */
   public RoleView observe() {
-    return store.read();
+    return writer.read();
   }
 
   /** What the record allows for a promotion of this node; reads and writes nothing. */
   public PromotionVerdict judge(RoleView view) {
-    return rules.evaluate(view, store.now());
+    return rules.evaluate(view, writer.now());
   }
 
   /**
@@ -45,12 +41,12 @@ public final class RoleTransfer {
    * @param view the view that was judged
    * @return the tenure under which the engine is promoted and published
    * @throws RefusedException if another node has changed the record since
-   * @throws io.ec2cluster.EnvironmentException if the zone failed; it is unknown whether the record
-   *     was taken
+   * @throws io.ec2cluster.EnvironmentException if the store failed; it is unknown whether the
+   *     record was taken
    */
   public Tenure take(RoleView view, PromotionVerdict.Allowed verdict) throws InterruptedException {
     write(view, verdict.next(), "promotion of " + candidate.self().instanceId());
-    return new Tenure(names, candidate, store, verdict.next(), PrimaryName.of(view));
+    return new Tenure(names, candidate, writer, verdict.next(), PrimaryName.of(view));
   }
 
   /**
@@ -65,12 +61,9 @@ public final class RoleTransfer {
     if (needed.orElse(0) > claim.highestTimeline().orElse(Long.MAX_VALUE)) {
       // It keeps its nonce, by which the agent recognises its claim.
       claim = claim.change().timeline(needed).token(claim.token()).forced(claim.forced()).build();
-      zone.apply(
-          ChangeBatch.commented("ec2cluster: timeline " + needed.getAsLong())
-              .replace(view.stored().orElseThrow(), store.stored(claim))
-              .build());
+      writer.replaceOnce("timeline " + needed.getAsLong(), view, claim);
     }
-    return new Tenure(names, candidate, store, claim, PrimaryName.of(view));
+    return new Tenure(names, candidate, writer, claim, PrimaryName.of(view));
   }
 
   /**
@@ -80,13 +73,13 @@ public final class RoleTransfer {
    * @param instanceId the invited node; empty for any replica
    * @throws RefusedException if the record does not name this node as the published primary, or has
    *     changed since
-   * @throws io.ec2cluster.EnvironmentException if the zone failed
+   * @throws io.ec2cluster.EnvironmentException if the store failed
    */
   public void invite(RoleView view, Optional<String> instanceId) throws InterruptedException {
     Invitation invitation = new Invitation(instanceId, Optional.empty());
     RoleRecord own = own(view);
     RoleRecord next =
-        own.change().inviting(invitation).nonce(store.nonce()).token(own.token()).build();
+        own.change().inviting(invitation).nonce(writer.nonce()).token(own.token()).build();
     write(view, next, "invitation by " + candidate.self().instanceId());
   }
 
@@ -94,20 +87,18 @@ public final class RoleTransfer {
    * Accepts an invitation of this node, which then waits for the role. The record keeps its nonce,
    * by which its owner recognises it.
    *
-   * @throws io.ec2cluster.EnvironmentException if the record has changed since, or the zone failed;
-   *     read it again
+   * @throws io.ec2cluster.EnvironmentException if the record has changed since, or the store
+   *     failed; read it again
    */
   public void accept(RoleView view) {
     String self = candidate.self().instanceId();
     RoleRecord record = view.record().orElseThrow();
     Invitation accepted =
         new Invitation(record.invitation().orElseThrow().candidate(), Optional.of(self));
-    zone.apply(
-        ChangeBatch.commented("ec2cluster: invitation accepted by " + self)
-            .replace(
-                view.stored().orElseThrow(),
-                store.stored(record.change().inviting(accepted).token(record.token()).build()))
-            .build());
+    writer.replaceOnce(
+        "invitation accepted by " + self,
+        view,
+        record.change().inviting(accepted).token(record.token()).build());
   }
 
   /** Withdraws this node's invitation, if there is one. */
@@ -126,7 +117,7 @@ public final class RoleTransfer {
     Optional<RoleRecord> inviting =
         view.record().filter(now -> now.isOwnedBy(self) && now.invitation().isPresent());
     if (inviting.isPresent()) {
-      RoleRecord next = inviting.get().change().nonce(store.nonce()).build();
+      RoleRecord next = inviting.get().change().nonce(writer.nonce()).build();
       write(view, next, "end of the invitation by " + self);
     }
   }
@@ -138,11 +129,11 @@ public final class RoleTransfer {
    * @param view what was read last
    * @throws RefusedException if the record does not name this node as the published primary, or has
    *     changed since
-   * @throws io.ec2cluster.EnvironmentException if the zone failed; it is unknown whether the role
+   * @throws io.ec2cluster.EnvironmentException if the store failed; it is unknown whether the role
    *     is offered
    */
   public RoleRecord offer(RoleView view, Handover offer) throws InterruptedException {
-    RoleRecord next = own(view).offering(offer, store.nonce());
+    RoleRecord next = own(view).offering(offer, writer.nonce());
     write(view, next, "handover by " + candidate.self().instanceId());
     return next;
   }
@@ -155,7 +146,7 @@ public final class RoleTransfer {
     RoleRecord own = own(view);
     write(
         view,
-        own.change().offering(offer).nonce(store.nonce()).token(own.token()).build(),
+        own.change().offering(offer).nonce(writer.nonce()).token(own.token()).build(),
         "handover by " + candidate.self().instanceId());
   }
 
@@ -177,15 +168,15 @@ public final class RoleTransfer {
         view.record()
             .map(record -> record.change().nextEpoch())
             .orElseGet(
-                () -> RoleRules.first(candidate).change().epoch(store.now().getEpochSecond()))
+                () -> RoleRules.first(candidate).change().epoch(writer.now().getEpochSecond()))
             .restored(discards)
             .state(RoleState.FREE)
             .owner(candidate.self())
             .everPublished(true)
             .dataIdentity(Optional.empty())
             .previous(Optional.empty())
-            .claimedAt(store.now())
-            .nonce(store.nonce())
+            .claimedAt(writer.now())
+            .nonce(writer.nonce())
             .build();
     write(view, next, "restore by " + candidate.self().instanceId());
     return next;
@@ -199,10 +190,10 @@ public final class RoleTransfer {
             () ->
                 new RefusedException(
                     "only an established primary can hand over, and the role record names "
-                        + RoleStore.described(view)));
+                        + RoleWriter.described(view)));
   }
 
   private void write(RoleView view, RoleRecord next, String what) throws InterruptedException {
-    store.replace(view, next, ChangeBatch.commented("ec2cluster: " + what));
+    writer.replace(view, next, writer.change(what, view, next));
   }
 }

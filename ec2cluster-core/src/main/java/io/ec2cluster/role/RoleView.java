@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The role record and the primary name from one read of the zone. They may be out of date when they
- * are used, so every write is conditional on exactly what was read.
+ * The role record and the primary name from one reading of the store. They may be out of date when
+ * they are used, so every write is conditional on exactly what was read.
  *
- * @param stored the record set as the zone holds it, if there is one
+ * @param stored the record set as the store holds it, if there is one
  * @param record the same record, parsed
  * @param primary the record sets of the primary name
  */
@@ -17,6 +17,15 @@ public record RoleView(
   /** Copies the list. */
   public RoleView {
     primary = List.copyOf(primary);
+  }
+
+  /** Picks the role record and the primary name out of stored record sets. */
+  public static RoleView of(RoleNames names, List<RecordSet> sets) {
+    Optional<RecordSet> stored =
+        sets.stream().filter(set -> set.name().equals(names.record())).findFirst();
+    List<RecordSet> primary =
+        sets.stream().filter(set -> set.name().equals(names.primary())).toList();
+    return new RoleView(stored, stored.map(RoleRecordText::read), primary);
   }
 
   /**

@@ -1,9 +1,8 @@
 package io.ec2cluster.role;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.dns.Change;
-import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.ClusterChange.Swap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,7 +15,7 @@ import java.util.function.Supplier;
 public final class Tenure {
   private final RoleNames names;
   private final Candidate candidate;
-  private final RoleStore store;
+  private final RoleWriter writer;
   private RoleRecord record;
   private RecordSet stored;
   private PrimaryName primary;
@@ -29,14 +28,14 @@ public final class Tenure {
   Tenure(
       RoleNames names,
       Candidate candidate,
-      RoleStore store,
+      RoleWriter writer,
       RoleRecord record,
       PrimaryName primary) {
     this.names = names;
     this.candidate = candidate;
-    this.store = store;
+    this.writer = writer;
     this.record = record;
-    this.stored = store.stored(record);
+    this.stored = writer.stored(record);
     this.primary = primary;
   }
 
@@ -54,44 +53,35 @@ public final class Tenure {
   }
 
   /**
-   * Publishes this node as the primary: one batch writes the record and the name. The engine must
+   * Publishes this node as the primary: one change writes the record and the name. The engine must
    * be verified first. Safe to repeat after an {@link io.ec2cluster.EnvironmentException}, which
-   * leaves it unknown whether the batch was applied.
+   * leaves it unknown whether the change was made.
    *
    * @param dataIdentity the identity of its data, if the engine has one
+   * @param beside what happens to the pool in the same change; asked again for every attempt
    * @throws RefusedException if the role was lost, or something else has taken the name; stop the
    *     engine
-   * @throws io.ec2cluster.EnvironmentException if the zone failed; stop the engine and release,
+   * @throws io.ec2cluster.EnvironmentException if the store failed; stop the engine and release,
    *     which settles the outcome
    */
-  public void publish(Optional<String> dataIdentity) throws InterruptedException {
-    publish(dataIdentity, List::of);
-  }
-
-  /**
-   * Publishes together with other changes, in one batch.
-   *
-   * @param beside supplies the other changes; called again for every attempt
-   * @see #publish(Optional)
-   */
-  public void publish(Optional<String> dataIdentity, Supplier<List<Change>> beside)
+  public void publish(Optional<String> dataIdentity, Supplier<Swap> beside)
       throws InterruptedException {
     if (isTaken(primary)) {
       throw nameTaken(primary);
     }
-    String nonce = publishing.orElseGet(() -> store.nonce());
+    String nonce = publishing.orElseGet(() -> writer.nonce());
     publishing = Optional.of(nonce);
     RoleRecord next =
         record
             .change()
-            .published(store.now())
+            .published(writer.now())
             .nonce(nonce)
             .dataIdentity(dataIdentity.isPresent() ? dataIdentity : record.dataIdentity())
             // If this node took the role automatically and dies now, the next candidate goes on.
             .token(record.token())
             .build();
     Optional<RoleView> superseded =
-        store.write(publication(next, beside), next, view -> publicationAfter(view, next, beside));
+        writer.write(publication(next, beside), next, view -> publicationAfter(view, next, beside));
     if (superseded.isPresent()) {
       throw lost(superseded.get());
     }
@@ -100,8 +90,8 @@ public final class Tenure {
     publishing = Optional.empty();
   }
 
-  private Optional<ChangeBatch> publicationAfter(
-      RoleView view, RoleRecord next, Supplier<List<Change>> beside) {
+  private Optional<ClusterChange> publicationAfter(
+      RoleView view, RoleRecord next, Supplier<Swap> beside) {
     if (isSuperseded(view)) {
       return Optional.empty();
     }
@@ -115,16 +105,15 @@ public final class Tenure {
     return Optional.of(publication(next, beside));
   }
 
-  private ChangeBatch publication(RoleRecord next, Supplier<List<Change>> beside) {
-    ChangeBatch.Builder batch =
-        ChangeBatch.commented("ec2cluster: publish " + candidate.self().instanceId())
-            .replace(stored, store.stored(next));
-    RecordSet pointer = pointer();
-    if (!primary.pointers().equals(List.of(pointer))) {
-      primary.pointers().forEach(batch::delete);
-      batch.create(pointer);
-    }
-    return batch.addAll(beside.get()).build();
+  private ClusterChange publication(RoleRecord next, Supplier<Swap> beside) {
+    ClusterChange change = change("publish ", next).withPool(beside.get());
+    List<RecordSet> own = List.of(pointer());
+    return primary.pointers().equals(own) ? change : change.withPrimary(primary.pointers(), own);
+  }
+
+  private ClusterChange change(String verb, RoleRecord next) {
+    return ClusterChange.ofRole(
+        verb + candidate.self().instanceId(), Optional.of(stored), writer.stored(next));
   }
 
   /**
@@ -154,7 +143,7 @@ public final class Tenure {
 
   private void update(RoleRecord written) {
     record = written;
-    stored = store.stored(written);
+    stored = writer.stored(written);
   }
 
   private boolean isOwn(RoleRecord now) {
@@ -197,18 +186,18 @@ public final class Tenure {
    *
    * @return whether the claim was given back; false if the record is published or another node has
    *     changed it
-   * @throws io.ec2cluster.EnvironmentException if the zone failed; it is unknown whether the claim
+   * @throws io.ec2cluster.EnvironmentException if the store failed; it is unknown whether the claim
    *     was given back
    */
   public boolean release() throws InterruptedException {
     if (record.state() != RoleState.CLAIMED || !isOwn(record)) {
       return !record.entitles(candidate.self().instanceId());
     }
-    String nonce = releasing.orElseGet(() -> store.nonce());
+    String nonce = releasing.orElseGet(() -> writer.nonce());
     releasing = Optional.of(nonce);
     RoleRecord next = record.givenBack(nonce).rewritten(nonce, record.token());
     Optional<RoleView> superseded =
-        store.write(surrender(next), next, view -> surrenderAfter(view, next));
+        writer.write(surrender(next), next, view -> surrenderAfter(view, next));
     if (superseded.isEmpty()) {
       update(next);
     } else {
@@ -217,7 +206,7 @@ public final class Tenure {
     return superseded.isEmpty();
   }
 
-  private Optional<ChangeBatch> surrenderAfter(RoleView view, RoleRecord next) {
+  private Optional<ClusterChange> surrenderAfter(RoleView view, RoleRecord next) {
     if (isSuperseded(view) || (view.record().isPresent() && isPublication(view.record().get()))) {
       return Optional.empty();
     }
@@ -231,15 +220,13 @@ public final class Tenure {
     return publishing.equals(Optional.of(now.nonce()));
   }
 
-  private ChangeBatch surrender(RoleRecord next) {
-    return ChangeBatch.commented("ec2cluster: release by " + candidate.self().instanceId())
-        .replace(stored, store.stored(next))
-        .build();
+  private ClusterChange surrender(RoleRecord next) {
+    return change("release by ", next);
   }
 
   /** Reads the record and the name again. */
   public RoleView observe() {
-    return store.read();
+    return writer.read();
   }
 
   private RecordSet pointer() {

@@ -24,7 +24,10 @@ public interface Cloud extends AutoCloseable {
   /** This node's instance metadata; read once. */
   InstanceMetadata metadata();
 
-  /** The hosted zone that holds the cluster's names. */
+  /**
+   * The hosted zone that holds the cluster's names. With automatic failover they are only a mirror
+   * of the table, and may be behind.
+   */
   HostedZone zone();
 
   /** Determines whether the owner of a role record is proven dead. */

@@ -5,8 +5,10 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.coordination.Coordination;
+import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.role.ZoneStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,14 @@ public interface OperationContext {
 
   /** The cluster's names. */
   RoleNames names();
+
+  /**
+   * The record sets of the replica pool, read now from where they are kept: the zone may only be a
+   * mirror that is behind. Empty if the cluster has no replica name.
+   */
+  default List<RecordSet> pool() {
+    return new ZoneStore(cloud().zone(), names()).pool();
+  }
 
   /** Core's settings. */
   ClusterSettings settings();

@@ -13,6 +13,7 @@ import io.ec2cluster.api.Subscription;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.api.ElectionBuilder;
 import io.ec2cluster.internal.api.ElectionParticipant;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.process.ProcessCommands;
@@ -68,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
             new ProcessCommands(Map.of()),
             ProgressListener.none(),
             List.of());
-    context = OperationRun.contextWithoutEngine(settings, () -> cloud, inputs);
+    context = OperationRun.contextWithoutEngine(settings, new SharedBackEnd(() -> cloud), inputs);
   }
 
   /** A cluster without a primary, whose names are in the zone {@code example.com}. */

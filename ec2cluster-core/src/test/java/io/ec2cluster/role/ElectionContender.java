@@ -60,7 +60,7 @@ final class ElectionContender {
   Role role() throws InterruptedException {
     RoleElection election =
         new RoleElection(
-            zone,
+            new ZoneStore(zone, NAMES),
             NAMES,
             candidate(),
             record -> OwnerLife.NOT_PROVEN,
@@ -68,7 +68,7 @@ final class ElectionContender {
             new SplittableRandom(number));
     Decision decision = election.decide(Optional.empty(), DEADLINE, progress -> {});
     if (decision instanceof Decision.Won won) {
-      won.tenure().publish(Optional.of("data-of-" + id(number)));
+      won.tenure().publish(Optional.of("data-of-" + id(number)), () -> ClusterChange.Swap.NONE);
     }
     return decision.role();
   }

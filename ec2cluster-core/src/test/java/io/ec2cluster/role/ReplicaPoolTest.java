@@ -18,6 +18,7 @@ import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -143,8 +144,7 @@ class ReplicaPoolTest {
 
     assertThat(leave(1)).isEqualTo(Departure.Kind.LAST);
     assertThat(zone.contents()).containsExactly(member(1));
-    assertThat(pool(MINUTE).leave("i-1", ReplicaPoolTest::isFit, true))
-        .isEqualTo(Departure.Kind.LEAVES);
+    assertThat(leave("i-1", ReplicaPoolTest::isFit, true)).isEqualTo(Departure.Kind.LEAVES);
     assertThat(zone.contents()).isEmpty();
   }
 
@@ -152,8 +152,8 @@ class ReplicaPoolTest {
   void aMemberThatIsNotFitIsNobodyToLeaveThePoolTo() throws InterruptedException {
     poolOf(1, 2, 3);
 
-    Departure.Kind alone = pool(MINUTE).leave("i-1", set -> false, false);
-    Departure.Kind left = pool(MINUTE).leave("i-1", set -> set.equals(member(3)), false);
+    Departure.Kind alone = leave("i-1", set -> false, false);
+    Departure.Kind left = leave("i-1", set -> set.equals(member(3)), false);
 
     assertThat(alone).isEqualTo(Departure.Kind.LAST);
     assertThat(left).isEqualTo(Departure.Kind.LEAVES);
@@ -168,7 +168,10 @@ class ReplicaPoolTest {
   @Test
   void twoLeaversCannotPassEachOther() throws InterruptedException {
     poolOf(1, 2);
-    zone.before(() -> zone.apply(batchOf(pool(MINUTE).departure("i-2", ReplicaPoolTest::isFit))));
+    zone.before(
+        () ->
+            store()
+                .apply(Departure.of(store().pool(), Set.of("i-2"), any -> true, false).change()));
 
     assertThat(leave(1)).isEqualTo(Departure.Kind.LAST);
     assertThat(zone.contents()).containsExactly(member(1));
@@ -245,7 +248,7 @@ class ReplicaPoolTest {
       shared.put(member(number));
       ReplicaPool own =
           new ReplicaPool(shared, NAME, MINUTE, 10, new FakeTime(), new SplittableRandom(number));
-      leavers.add(() -> own.leave(self, ReplicaPoolTest::isFit, false));
+      leavers.add(() -> own.leave(own.members(), Set.of(self), ReplicaPoolTest::isFit, false));
     }
 
     List<Departure.Kind> kinds = new ArrayList<>();
@@ -269,15 +272,20 @@ class ReplicaPoolTest {
   }
 
   private Departure.Kind leave(int number) throws InterruptedException {
-    return pool(MINUTE).leave("i-" + number, ReplicaPoolTest::isFit, false);
+    return leave("i-" + number, ReplicaPoolTest::isFit, false);
+  }
+
+  private Departure.Kind leave(String id, Predicate<RecordSet> fit, boolean allowEmpty)
+      throws InterruptedException {
+    return pool(MINUTE).leave(pool(MINUTE).members(), Set.of(id), fit, allowEmpty);
+  }
+
+  private ClusterStore store() {
+    return new ZoneStore(zone, new RoleNames(NAME, Optional.of(NAME), MINUTE, MINUTE));
   }
 
   private static boolean isFit(RecordSet any) {
     return true;
-  }
-
-  private static ChangeBatch batchOf(Departure departure) {
-    return new ChangeBatch("part of a larger one", departure.changes());
   }
 
   private static RecordSet member(int number) {

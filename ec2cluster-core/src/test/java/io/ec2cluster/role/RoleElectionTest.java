@@ -221,7 +221,7 @@ class RoleElectionTest {
 
   private RoleElection election(int number, NodeData data, OwnerLiveness liveness) {
     return new RoleElection(
-        zone,
+        new ZoneStore(zone, Fixture.NAMES),
         Fixture.NAMES,
         candidate(number, data),
         liveness,
@@ -239,7 +239,7 @@ class RoleElectionTest {
 
   private static void publish(Tenure tenure) {
     try {
-      tenure.publish(Optional.of("sys-1"));
+      tenure.publish(Optional.of("sys-1"), () -> ClusterChange.Swap.NONE);
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException(interrupted);
     }

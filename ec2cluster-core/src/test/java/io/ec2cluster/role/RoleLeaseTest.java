@@ -210,6 +210,11 @@ class RoleLeaseTest {
   }
 
   private RoleLease lease(OwnerLiveness liveness) {
-    return new RoleLease(zone, Fixture.NAMES, liveness, new FakeTime(), new SplittableRandom(3));
+    return new RoleLease(
+        new ZoneStore(zone, Fixture.NAMES),
+        Fixture.NAMES,
+        liveness,
+        new FakeTime(),
+        new SplittableRandom(3));
   }
 }

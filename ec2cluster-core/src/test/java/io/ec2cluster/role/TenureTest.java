@@ -19,6 +19,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,7 +38,7 @@ class TenureTest {
   void publishingWritesRecordAndNameInOneBatch() throws InterruptedException {
     Tenure tenure = won(candidate(1, EMPTY));
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(zone.sent()).hasSize(2);
     assertThat(zone.primary()).containsExactly(name(host(1)));
@@ -51,7 +52,7 @@ class TenureTest {
 
   @Test
   void firstInitCostsThreeRequests() throws InterruptedException {
-    won(candidate(1, EMPTY)).publish(IDENTITY);
+    won(candidate(1, EMPTY)).publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(zone.requests()).isEqualTo(3);
   }
@@ -63,7 +64,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.writing(fault);
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(zone.record()).isEqualTo(tenure.record());
     assertThat(tenure.isPublished()).isTrue();
@@ -74,9 +75,10 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.writing(ANSWER_LOST);
     zone.readFails().readFails().readFails().readFails();
-    assertThatThrownBy(() -> tenure.publish(IDENTITY)).isInstanceOf(EnvironmentException.class);
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
+        .isInstanceOf(EnvironmentException.class);
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(tenure.isPublished()).isTrue();
     assertThat(zone.record().nonce()).isEqualTo(tenure.record().nonce());
@@ -87,7 +89,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.put(name("elsewhere.example.com"));
 
-    assertThatThrownBy(() -> tenure.publish(IDENTITY))
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("elsewhere.example.com")
         .hasMessageContaining("is taken by something that ec2cluster did not write")
@@ -106,7 +108,7 @@ class TenureTest {
         RecordSet.of(
             Fixture.NAMES.primary(), RecordType.TXT, Duration.ofSeconds(60), "\"verified\""));
 
-    assertThatThrownBy(() -> tenure.publish(IDENTITY))
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("verified");
     assertThat(time.elapsed()).isZero();
@@ -117,7 +119,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.put(stored(tenure.record().change().nextEpoch().owner(owner(2)).nonce("bb").build()));
 
-    assertThatThrownBy(() -> tenure.publish(IDENTITY))
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("the role record changed before this node was in DNS")
         .hasMessageContaining("i-2 (host2.example.com:5432), epoch 2");
@@ -131,7 +133,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     lease().release("i-2", true);
 
-    assertThatThrownBy(() -> tenure.publish(IDENTITY))
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("the role record changed before");
     assertThat(tenure.release()).isFalse();
@@ -145,7 +147,7 @@ class TenureTest {
     zone.writing(LOST, ECHO);
     zone.readsStale(stored(earlier), name("elsewhere.example.com")).readsStale();
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(tenure.isPublished()).isTrue();
     assertThat(zone.record()).isEqualTo(tenure.record());
@@ -158,7 +160,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, PRIMARY_DATA));
     assertThat(tenure.isPublished()).isFalse();
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(zone.primary()).containsExactly(name(host(1)));
     assertThat(tenure.isPublished()).isTrue();
@@ -181,7 +183,7 @@ class TenureTest {
     zone.retime(Fixture.NAMES.record(), Duration.ofMinutes(5));
     zone.retime(Fixture.NAMES.primary(), Duration.ofMinutes(5));
 
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(zone.primary()).containsExactly(name(host(1)));
     assertThat(time.elapsed()).isLessThan(Duration.ofSeconds(1));
@@ -194,7 +196,7 @@ class TenureTest {
     Tenure tenure = won(candidate(1, PRIMARY_DATA));
     zone.put(name("elsewhere.example.com"));
 
-    assertThatThrownBy(() -> tenure.publish(IDENTITY))
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("elsewhere.example.com")
         .hasMessageContaining("before-the-reboot.example.com");
@@ -204,7 +206,7 @@ class TenureTest {
   @Test
   void publishedRecordIsNotReleased() throws InterruptedException {
     Tenure tenure = won(candidate(1, EMPTY));
-    tenure.publish(IDENTITY);
+    tenure.publish(IDENTITY, () -> Swap.NONE);
 
     assertThat(tenure.release()).isFalse();
     assertThat(zone.record().state()).isEqualTo(RoleState.PUBLISHED);
@@ -262,7 +264,8 @@ class TenureTest {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.writing(ANSWER_LOST);
     zone.readFails().readFails().readFails().readFails();
-    assertThatThrownBy(() -> tenure.publish(IDENTITY)).isInstanceOf(EnvironmentException.class);
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
+        .isInstanceOf(EnvironmentException.class);
 
     assertThat(tenure.release()).isFalse();
 
@@ -274,7 +277,8 @@ class TenureTest {
   void publicationOfUnknownOutcomeCannotArriveAfterTheRelease() throws InterruptedException {
     Tenure tenure = won(candidate(1, EMPTY));
     zone.writing(LOST, LOST, LOST, LOST);
-    assertThatThrownBy(() -> tenure.publish(IDENTITY)).isInstanceOf(EnvironmentException.class);
+    assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
+        .isInstanceOf(EnvironmentException.class);
     assertThat(tenure.release()).isTrue();
 
     assertThatThrownBy(() -> zone.apply(zone.sent().get(1)))
@@ -285,12 +289,23 @@ class TenureTest {
 
   private Tenure won(Candidate candidate) throws InterruptedException {
     RoleElection election =
-        new RoleElection(zone, Fixture.NAMES, candidate, NOT_ASKED, time, new SplittableRandom(7));
+        new RoleElection(
+            new ZoneStore(zone, Fixture.NAMES),
+            Fixture.NAMES,
+            candidate,
+            NOT_ASKED,
+            time,
+            new SplittableRandom(7));
     Decision decision = election.decide(Optional.empty(), Duration.ofMinutes(1), ignored -> {});
     return ((Decision.Won) decision).tenure();
   }
 
   private RoleLease lease() {
-    return new RoleLease(zone, Fixture.NAMES, NOT_ASKED, time, new SplittableRandom(8));
+    return new RoleLease(
+        new ZoneStore(zone, Fixture.NAMES),
+        Fixture.NAMES,
+        NOT_ASKED,
+        time,
+        new SplittableRandom(8));
   }
 }

@@ -43,7 +43,11 @@ class TimelineReservationTest {
     zone.apply(ChangeBatch.commented("claim").create(Fixture.stored(claim)).build());
     RoleTransfer transfer =
         new RoleTransfer(
-            zone, Fixture.NAMES, Fixture.candidate(2, data(3)), new FakeTime(), new Random(1));
+            new ZoneStore(zone, Fixture.NAMES),
+            Fixture.NAMES,
+            Fixture.candidate(2, data(3)),
+            new FakeTime(),
+            new Random(1));
 
     RoleRecord held = transfer.resume(transfer.observe()).record();
 

@@ -19,6 +19,7 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.node.NodeContext;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.plan.PlanRunner;
@@ -242,7 +243,11 @@ public final class TestCluster implements AutoCloseable {
             ProgressListener.none(),
             List.of("/opt/ec2 cluster", "--config", "50%.yaml"));
     return new NodeContext(
-        clusterSettings(node), node.settings(), () -> cloud, inputs, new NoExecution());
+        clusterSettings(node),
+        node.settings(),
+        new SharedBackEnd(() -> cloud),
+        inputs,
+        new NoExecution());
   }
 
   /** The request for the founding primary. */

@@ -61,6 +61,14 @@ class StackQueriesIT {
       nodes.run(second, "node", "may-leave", "--capacity", "2").expect(10);
       nodes.run(second, "node", "may-leave", "--capacity", "2", "--begun").expect(0);
       nodes.run(second, "node", "may-leave", "--capacity", "1").expect(0);
+      nodes.run(first, "node", "may-upgrade").expect(0);
+      nodes.run(first, "lease", "move", "--to", "zone").expect(0);
+      nodes.run(first, "node", "may-upgrade").expect(10);
+      assertThat(nodes.run(second, "failover").expect(10).output())
+          .contains("lease move --to table");
+      assertThat(nodes.run(second, "status").expect(10).output()).contains("role-in-zone");
+      nodes.run(first, "lease", "move", "--to", "table").expect(0);
+      nodes.awaitSuccess(first, "failover");
       nodes.run(first, "node", "copy-of").expect(10);
       assertThat(text(nodes, second, "node", "copy-of").expect(0).output()).matches("1/\\d+\n");
       Files.createDirectory(Path.of(second.data() + ".ec2cluster-lost-20260101T000000Z"));

@@ -76,7 +76,11 @@ class LeaseMoveIT {
       assertThat(targets(aws, "replica")).contains(first.address());
 
       moveUnderWrites(nodes, second, "zone");
-      assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "\"token=");
+      Eventually.holds(
+          () ->
+              assertThat(aws.zone().contents().toString())
+                  .contains("\"v=1\"")
+                  .doesNotContain("\"token="));
       assertThat(nodes.run(first, "lease", "show").output()).contains("\"format\" : 1");
     }
   }

@@ -10,7 +10,6 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.lease.LeaseClaim;
 import io.ec2cluster.internal.lease.LeaseRecord;
 import io.ec2cluster.internal.lease.LeaseRecord.Write;
@@ -80,11 +79,7 @@ public final class ElectionCampaign {
     this.length = length;
     this.name =
         pointer.map(
-            set ->
-                new LeaderDnsName(
-                    RoutedCloud.backEndOf(context.cloud()).zone().answeringWithin(timeout),
-                    key,
-                    set));
+            set -> new LeaderDnsName(context.cloud().zone().answeringWithin(timeout), key, set));
   }
 
   private static LeaseRecord record(RecordTable table, RecordKey key) {

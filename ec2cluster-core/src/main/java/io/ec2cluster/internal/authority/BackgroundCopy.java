@@ -38,7 +38,7 @@ final class BackgroundCopy {
   }
 
   /** An offer is left to the next change, because its copy would compete with the claim. */
-  synchronized void start(ClusterStores stores) {
+  synchronized void start(ZoneAndTable stores) {
     if (agent.isPresent()) {
       agent.get().run();
     } else if (stores
@@ -50,7 +50,7 @@ final class BackgroundCopy {
     }
   }
 
-  private void submit(ClusterStores stores) {
+  private void submit(ZoneAndTable stores) {
     // One attempt that has not begun yet covers all changes so far.
     attempts.removeIf(Future::isDone);
     if (attempts.size() < 2) {
@@ -59,7 +59,7 @@ final class BackgroundCopy {
   }
 
   /** Ends a command. Returns why the zone is still behind, if it is. */
-  Optional<String> finish(ClusterStores stores) {
+  Optional<String> finish(ZoneAndTable stores) {
     List<Future<?>> open = takeAttempts(stores);
     try {
       if (!open.isEmpty()) {
@@ -82,7 +82,7 @@ final class BackgroundCopy {
   /**
    * Returns the attempts to wait for. Starts one if a move or the mirror has been left unfinished.
    */
-  private synchronized List<Future<?>> takeAttempts(ClusterStores stores) {
+  private synchronized List<Future<?>> takeAttempts(ZoneAndTable stores) {
     Instant overdue = stores.time().now().minus(MirrorSchedule.STEP_IN);
     boolean neglected =
         stores

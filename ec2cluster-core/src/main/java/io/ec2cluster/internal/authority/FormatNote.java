@@ -1,7 +1,11 @@
 package io.ec2cluster.internal.authority;
 
+import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.shared.FileNames;
 import io.ec2cluster.internal.shared.QueryString;
+import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +27,22 @@ record FormatNote(
   static final FormatNote NONE = new FormatNote(false, "", "", "", SeenEpoch.NONE);
 
   private static final Logger LOG = LoggerFactory.getLogger(FormatNote.class);
+
+  /** The name depends on the settings, because a note counts only for those that wrote it. */
+  static Path file(OperationContext context, String cluster, RoleNames names) {
+    ClusterSettings.Dns dns = context.settings().dns();
+    String place =
+        String.join(
+            " ",
+            dns.zoneId().orElse(""),
+            dns.zone().orElse(""),
+            dns.privateZone().map(String::valueOf).orElse(""),
+            names.record().text(),
+            context.settings().coordination().table());
+    return context
+        .stateDirectory()
+        .resolve(FileNames.plain(cluster) + "." + ItemStore.hash(place) + ".format");
+  }
 
   static FormatNote read(Path file) {
     try {

@@ -77,9 +77,9 @@ public final class ItemStore {
     return new ItemStore(table, key, cache, time, Optional.of(longest));
   }
 
-  /** Whether, by the last answer, the role is in the item or is being moved. */
+  /** Whether, by the last answer, the item decides who has the role. */
   public boolean holdsRole() {
-    return cache.holdsRole();
+    return cache.holdsRole() && cache.names().map(StoredNames::isActive).orElse(true);
   }
 
   /** The heartbeat lease; empty if it was never written. */

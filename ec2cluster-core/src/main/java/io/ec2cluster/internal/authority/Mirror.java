@@ -24,9 +24,9 @@ final class Mirror {
   private static final int ATTEMPTS = 3;
   private static final int LONGEST_PROBLEM = 300;
 
-  private final ClusterStores stores;
+  private final ZoneAndTable stores;
 
-  Mirror(ClusterStores stores) {
+  Mirror(ZoneAndTable stores) {
     this.stores = stores;
   }
 

@@ -33,7 +33,7 @@ public final class MirrorSchedule {
   private long notBefore;
   private int failures;
 
-  MirrorSchedule(ClusterStores stores, String self) {
+  MirrorSchedule(ZoneAndTable stores, String self) {
     this.cache = stores.cache();
     this.mirror = new Mirror(stores.within(CALL_TIMEOUT));
     this.time = stores.time();

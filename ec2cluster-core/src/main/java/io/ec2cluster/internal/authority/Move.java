@@ -24,9 +24,9 @@ public final class Move {
   /** The most rounds that a move may take. An undisturbed move takes three. */
   private static final int ROUNDS = 8;
 
-  private final ClusterStores stores;
+  private final ZoneAndTable stores;
 
-  Move(ClusterStores stores) {
+  Move(ZoneAndTable stores) {
     this.stores = stores;
   }
 
@@ -49,7 +49,7 @@ public final class Move {
       // Never sent twice: a late copy could bring back a move that has ended.
       if (item.names().isPresent()
           || stores
-              .within(ClusterStores.ONE_TRY)
+              .within(ZoneAndTable.ONE_TRY)
               .items()
               .put(
                   Optional.of(item),

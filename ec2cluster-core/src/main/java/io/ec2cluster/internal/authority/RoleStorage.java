@@ -5,14 +5,15 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.ClusterStore;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,38 +24,35 @@ import java.util.stream.Stream;
 /** One cluster's records in either format: the way into this package. Thread-safe. */
 public final class RoleStorage {
 
-  private final ClusterStores stores;
+  private final ZoneAndTable stores;
   private final boolean hasTable;
   private final BackgroundCopy copy = new BackgroundCopy();
 
-  RoleStorage(ClusterStores stores, boolean hasTable) {
+  RoleStorage(ZoneAndTable stores, boolean hasTable) {
     this.stores = stores;
     this.hasTable = hasTable;
   }
 
   /** The storage of the configured cluster. Sends no request. */
   public static RoleStorage of(OperationContext context) {
-    return of(context, context.cluster(), context.names());
+    return context instanceof SharedBackEnd.User user
+        ? user.roleStorage()
+        : open(context, context.cluster(), context.names(), Optional.empty());
   }
 
-  /** The storage of any cluster with the same back end. */
-  public static RoleStorage of(OperationContext context, String cluster, RoleNames names) {
-    return context.cloud() instanceof RoutedCloud routed
-        ? routed.storage(context, cluster, names)
-        : open(context.cloud(), context, cluster, names, Optional.empty());
+  /** The storage of any cluster with the same back end. It shares what it learns with nobody. */
+  public static RoleStorage open(OperationContext context, String cluster, RoleNames names) {
+    return open(context, cluster, names, Optional.of(FormatNote.file(context, cluster, names)));
   }
 
-  static RoleStorage open(
-      Cloud backEnd,
-      OperationContext context,
-      String cluster,
-      RoleNames names,
-      Optional<Path> note) {
+  private static RoleStorage open(
+      OperationContext context, String cluster, RoleNames names, Optional<Path> note) {
+    Cloud backEnd = context.cloud();
     ClusterSettings settings = context.settings();
     String table = backEnd.id().equals("local") ? "local" : settings.coordination().table();
     boolean hasTable = settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC;
     return new RoleStorage(
-        new ClusterStores(
+        new ZoneAndTable(
             backEnd,
             cluster,
             names,
@@ -66,11 +64,26 @@ public final class RoleStorage {
         hasTable);
   }
 
-  /** The zone, with the cluster's own records from the store that decides. */
-  public HostedZone zone() {
+  /** The role record, the primary name and the pool, from the store that decides. */
+  public ClusterStore store() {
+    return store(stores);
+  }
+
+  /** The same, whose calls fail after about this time instead of being repeated. */
+  public ClusterStore storeAnsweringWithin(Duration limit) {
+    return store(stores.within(limit));
+  }
+
+  private ClusterStore store(ZoneAndTable through) {
     // In format 1 a zone that cannot be found fails here, and not in a call with a time limit.
-    String unused = stores.zoneId();
-    return new TableZone(stores, hasTable, () -> copy.start(stores));
+    String unused = zoneId();
+    return new DecidingStore(
+        through, new RoleStoreLocator(through, hasTable), () -> copy.start(through));
+  }
+
+  /** The zone's id. A cluster in the table knows it without Route 53. */
+  public String zoneId() {
+    return stores.zoneId();
   }
 
   /** The item with the heartbeat lease. */
@@ -179,12 +192,13 @@ public final class RoleStorage {
   }
 
   /**
-   * As {@link Cloud#hostFor}, but a name counts as published only once the zone has it, and not
-   * while it leads to another cluster.
+   * As {@link Cloud#hostFor}, but the primary name counts as published only once the zone has it,
+   * and not while it leads to another cluster.
    */
-  Optional<String> hostFor(DnsName name, Optional<Instant> publishedAt) {
+  public Optional<String> primaryHost(Optional<Instant> publishedAt) {
+    DnsName name = stores.names().primary();
     Optional<StoredNames> names = stores.cache().names().filter(StoredNames::isActive);
-    if (names.isEmpty() || !name.equals(stores.names().primary())) {
+    if (names.isEmpty()) {
       return stores.backEnd().hostFor(name, publishedAt);
     }
     Optional<Instant> since = inZoneSince(publishedAt.orElse(Instant.EPOCH));
@@ -246,7 +260,11 @@ public final class RoleStorage {
     copy.leaveTo(Optional.empty());
   }
 
-  Optional<String> finishCommand() {
-    return copy.finish(stores);
+  /** Waits shortly for the mirror. Returns a note if a command ends while that is behind. */
+  public Optional<String> finishCommand() {
+    return copy.finish(stores)
+        .map(
+            "the DNS names are behind the table, until an agent or the next command copies them: %s"
+                ::formatted);
   }
 }

@@ -27,7 +27,7 @@ final class RoleStoreLocator {
 
   private static final int ATTEMPTS = 4;
 
-  private final ClusterStores stores;
+  private final ZoneAndTable stores;
   private final StorageCache cache;
   private final boolean hasTable;
 
@@ -41,7 +41,7 @@ final class RoleStoreLocator {
   record InTable(StoredNames names) implements Place {}
 
   /** Without {@code hasTable}, the table is asked only after a mirror was seen. */
-  RoleStoreLocator(ClusterStores stores, boolean hasTable) {
+  RoleStoreLocator(ZoneAndTable stores, boolean hasTable) {
     this.stores = stores;
     this.cache = stores.cache();
     this.hasTable = hasTable;
@@ -201,7 +201,7 @@ final class RoleStoreLocator {
     }
   }
 
-  private static List<RecordSet> listTop(ClusterStores from) {
+  private static List<RecordSet> listTop(ZoneAndTable from) {
     return from.listZone(from.names().primary());
   }
 

@@ -21,7 +21,7 @@ record ZoneNames(Optional<RecordFields> record, List<RecordSet> pointers) {
   static final String STAND_IN = "ec2cluster-primary";
 
   /** Reads the TXT record first, so that the pool is no older than it. */
-  static ZoneNames read(ClusterStores stores, Set<DnsName> pools) {
+  static ZoneNames read(ZoneAndTable stores, Set<DnsName> pools) {
     RoleNames names = stores.names();
     List<RecordSet> top = stores.listZone(names.primary());
     List<RecordSet> pointers =

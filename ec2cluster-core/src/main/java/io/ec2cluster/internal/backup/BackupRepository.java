@@ -7,6 +7,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.shared.Sizes;
 import io.ec2cluster.internal.shared.state.NodeFile;
@@ -98,7 +99,7 @@ public record BackupRepository(OperationContext context, Backups backups, String
     String zone =
         folder.isPresent() && context.settings().cloud() == CloudKind.LOCAL
             ? folder.get().toAbsolutePath().normalize().toString()
-            : context.cloud().zone().id();
+            : RoleStorage.of(context).zoneId();
     return context.names().primary() + " in " + zone;
   }
 

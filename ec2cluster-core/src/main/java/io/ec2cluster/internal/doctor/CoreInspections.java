@@ -16,7 +16,6 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.host.RunnableProgram;
 import io.ec2cluster.internal.authority.RoleStorage;
-import io.ec2cluster.internal.authority.RoutedCloud;
 import io.ec2cluster.internal.backup.BackupBucket;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.RoleSteps;
@@ -193,8 +192,7 @@ public final class CoreInspections implements EngineModule {
     Optional<RoleRecord> record = view.record();
     if (RoleStorage.of(context).report().table().isPresent()) {
       // So far only the table was asked.
-      List<RecordSet> unused =
-          RoutedCloud.backEndOf(context.cloud()).zone().list(context.names().primary());
+      List<RecordSet> unused = context.cloud().zone().list(context.names().primary());
     }
     return Finding.ok(
         "%s can be read; %s: %s"

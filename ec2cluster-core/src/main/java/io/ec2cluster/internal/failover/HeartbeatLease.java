@@ -34,20 +34,14 @@ final class HeartbeatLease {
    * Takes the heartbeat lease, even from another holder, and names no candidates. Only the owner of
    * the role record may do this.
    *
-   * @param keepsMinimum whether the minimum position stays even if this node was not the last
-   *     holder
    * @return the new grant; empty unless the store has confirmed it
    */
-  CompletableFuture<Optional<Heartbeat>> take(boolean keepsMinimum) {
-    return store
-        .read()
-        .thenCompose(old -> old.isPresent() ? replace(old.get(), keepsMinimum) : NOT_DONE);
+  CompletableFuture<Optional<Heartbeat>> take() {
+    return store.read().thenCompose(old -> old.isPresent() ? replace(old.get()) : NOT_DONE);
   }
 
-  private CompletableFuture<Optional<Heartbeat>> replace(Heartbeat old, boolean keepsMinimum) {
-    Heartbeat grant = old.granted(self, ttl, wall.get(), nonces.get());
-    Heartbeat mine =
-        keepsMinimum ? old.minimumPosition().map(grant::withMinimumPosition).orElse(grant) : grant;
+  private CompletableFuture<Optional<Heartbeat>> replace(Heartbeat old) {
+    Heartbeat mine = old.granted(self, ttl, wall.get(), nonces.get());
     return store.replace(old, mine).thenApply(now -> now.filter(mine::isSameWrite));
   }
 }

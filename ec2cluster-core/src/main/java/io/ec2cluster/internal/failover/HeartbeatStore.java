@@ -20,10 +20,8 @@ public interface HeartbeatStore {
   CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next);
 
   /**
-   * Whether, by the last answer, the role record is in this store too or is being moved. An outage
-   * then takes both away. Sends no requests.
+   * Whether, by the last answer, the role record is in this store too, as automatic failover needs.
+   * Sends no requests.
    */
-  default boolean holdsRole() {
-    return false;
-  }
+  boolean holdsRole();
 }

@@ -55,7 +55,7 @@ public final class ObserveModeProtocol {
     return held.isPresent()
         ? beat(held.get(), candidates)
         : lease
-            .take(/* keepsMinimum= */ false)
+            .take()
             .thenCompose(mine -> mine.isPresent() ? beat(mine.get(), candidates) : NOT_DONE);
   }
 

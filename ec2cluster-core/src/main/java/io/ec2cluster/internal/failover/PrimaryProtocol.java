@@ -15,7 +15,8 @@ import java.util.function.Function;
 
 /**
  * The primary's part in failover. It renews the heartbeat lease, and it accepts writes only while
- * no other node can have taken over. For use by one thread, one round at a time.
+ * no other node can have taken over. While the role record is in the zone, failover is not armed,
+ * and heartbeats name nobody. For use by one thread, one round at a time.
  */
 final class PrimaryProtocol {
   private static final CompletableFuture<Boolean> NOT_DONE =
@@ -83,6 +84,9 @@ final class PrimaryProtocol {
       quorum.reset();
     }
     context.engine().run(state.record());
+    if (context.heartbeats().holdsRole()) {
+      state.dropUnarmedGrant();
+    }
     if (state.isDisarmed()) {
       quorum.adapt(context.peers().fit(), CandidateSet.NOBODY);
     }
@@ -98,20 +102,25 @@ final class PrimaryProtocol {
                 now.isPresent()
                     ? CompletableFuture.completedFuture(now)
                     : bridgeOutage().thenApply(any -> now))
-        .thenCompose(now -> mustDisarm(now) ? disarm() : NOT_DONE);
+        // Without the table the record is out of reach too, and trying would use up the write
+        // lease.
+        .thenCompose(now -> now.isPresent() ? checkGrant(now.get()) : NOT_DONE);
   }
 
-  private boolean mustDisarm(Optional<Heartbeat> now) {
-    if (now.isEmpty() && context.heartbeats().holdsRole()) {
-      // The record is out of reach too, and the attempt would use up the write lease.
-      return false;
+  /** Ends a grant that another node has taken, or that no longer fits the record. */
+  private CompletableFuture<Boolean> checkGrant(Heartbeat now) {
+    boolean over = !now.isHeldBy(context.self()) || state.isDisarming();
+    if (RolePhase.PROMOTING.matches(state.record()) && RolePhase.isArmed(state.record())) {
+      // The claim keeps its token, so that this node can resume it, or a candidate take it.
+      if (over) {
+        state.onRoleLost();
+      }
+      return NOT_DONE;
     }
-    boolean taken = now.isPresent() && !now.get().isHeldBy(context.self());
+    boolean movedToZone = !context.heartbeats().holdsRole() && RolePhase.isArmed(state.record());
     boolean runsOut =
         writes.isShorterThan(heartbeat().writeLease().dividedBy(2), context.clock().nanos());
-    // The watchdog may have killed a stalled successor already, which then needs its candidates.
-    boolean canResume = now.isPresent() && RolePhase.PROMOTING.matches(state.record());
-    return taken || state.isDisarming() || (runsOut && !canResume);
+    return over || movedToZone || runsOut ? disarm() : NOT_DONE;
   }
 
   private Heartbeat heartbeat() {
@@ -134,14 +143,14 @@ final class PrimaryProtocol {
               if (state.named().isEmpty()) {
                 return CompletableFuture.completedFuture(true);
               }
-              return now.isEmpty() && context.heartbeats().holdsRole() ? askWaivers() : disarm();
+              return now.isEmpty() ? askWaivers() : disarm();
             });
   }
 
   private CompletableFuture<Optional<Heartbeat>> beat() {
     Set<String> fit = context.peers().fit();
     CandidateSet next = attending(quorum.next(fit));
-    return beat(waiving ? CandidateSet.NOBODY : next)
+    return beat(waiving || !isArmed() ? CandidateSet.NOBODY : next)
         .thenApply(
             now -> {
               if (now.isPresent() && state.isNamed(now.get())) {
@@ -155,6 +164,10 @@ final class PrimaryProtocol {
               }
               return now;
             });
+  }
+
+  private boolean isArmed() {
+    return context.heartbeats().holdsRole() && RolePhase.isArmed(state.record());
   }
 
   private boolean isPaused() {
@@ -215,8 +228,7 @@ final class PrimaryProtocol {
    * answers anyway.
    */
   private boolean needsSecond(CandidateSet named) {
-    return context.heartbeats().holdsRole()
-        && named.candidates().size() > 1
+    return named.candidates().size() > 1
         && !named.candidates().contains(context.self())
         && (named.quorum() > 1 || context.peers().areInOwnZones(named.candidates()));
   }
@@ -245,9 +257,6 @@ final class PrimaryProtocol {
     long now = context.clock().nanos();
     patience = patience.set() ? patience : Deadline.at(now).plus(PROMISES);
     boolean caughtUp = context.peers().areCaughtUp(state.named());
-    if (!context.heartbeats().holdsRole()) {
-      return askPromises(caughtUp);
-    }
     if (caughtUp && !waiving && patience.isAhead(now)) {
       return askPromises(true);
     }
@@ -349,16 +358,20 @@ final class PrimaryProtocol {
   /**
    * Arms failover for the owner of a record without a token. The node takes the heartbeat lease,
    * even from another holder, and then writes the new token into the record. It names no candidates
-   * before that. A promotion that is unfinished still has to reach its minimum position.
+   * before that. A record in the zone gets no token.
    */
   private CompletableFuture<Boolean> arm() {
     return new HeartbeatLease(
             context.heartbeats(), context.self(), context.ttl(), context.wall(), context.nonces())
-        .take(/* keepsMinimum= */ RolePhase.PROMOTING.matches(state.record()))
+        .take()
         .thenCompose(mine -> mine.isPresent() ? writeToken(mine.get()) : NOT_DONE);
   }
 
   private CompletableFuture<Boolean> writeToken(Heartbeat mine) {
+    if (!context.heartbeats().holdsRole()) {
+      state.onGrant(mine, Set.of());
+      return CompletableFuture.completedFuture(true);
+    }
     RoleRecord next =
         state.record().rewritten(context.nonces().get(), OptionalLong.of(mine.token()));
     return context
@@ -369,7 +382,7 @@ final class PrimaryProtocol {
               now.ifPresent(this::onRecord);
               boolean armed = now.isPresent() && isSameWrite(now.get(), next);
               if (armed) {
-                state.markArmed(mine, Set.of());
+                state.onGrant(mine, Set.of());
               }
               return armed;
             });

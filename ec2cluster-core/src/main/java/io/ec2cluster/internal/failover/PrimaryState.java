@@ -89,7 +89,7 @@ public final class PrimaryState {
     return record.isPresent();
   }
 
-  /** The heartbeat lease as this node last wrote it; empty while failover is not armed. */
+  /** The heartbeat lease as this node last wrote it; empty while it has no grant. */
   Optional<Heartbeat> heartbeat() {
     return heartbeat;
   }
@@ -128,12 +128,20 @@ public final class PrimaryState {
     record = Optional.of(now);
   }
 
-  /** Called when the record has the token of this grant. */
-  void markArmed(Heartbeat grant, Set<String> candidates) {
+  /** Called when the record has the token of this grant, or is in the zone and gets none. */
+  void onGrant(Heartbeat grant, Set<String> candidates) {
     disarming = false;
     heartbeat = Optional.of(grant);
     electorates = Set.of(new Electorate(ImmutableSet.copyOf(candidates), false));
     save();
+  }
+
+  /** Lets failover be armed for a record that has been moved to the table during this grant. */
+  void dropUnarmedGrant() {
+    if (heartbeat.isPresent() && !disarming && !RolePhase.isArmed(record())) {
+      heartbeat = Optional.empty();
+      save();
+    }
   }
 
   /** Called before a heartbeat is sent. */

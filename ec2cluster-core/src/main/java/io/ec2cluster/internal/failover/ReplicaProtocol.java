@@ -120,9 +120,6 @@ final class ReplicaProtocol {
     if (heartbeat.isPresent()) {
       Heartbeat found = heartbeat.get();
       expiry.onHeartbeat(found, now);
-      if (isInherited(found, now) && !context.heartbeats().holdsRole()) {
-        return nameNobody(found);
-      }
       if (isNamed(found) && endsSoon(now) && !isPreparedFor(found)) {
         return prepare(found);
       }
@@ -174,44 +171,6 @@ final class ReplicaProtocol {
             });
   }
 
-  /** Whether an agent before this one has left a write lease that is running out. */
-  private boolean isInherited(Heartbeat heartbeat, long now) {
-    return !state.hasRecord()
-        && heartbeat.isHeldBy(context.self())
-        && state.writes().left(now).isPresent();
-  }
-
-  /**
-   * Withdraws the candidates, as the last agent would have done in an orderly exit, so that the
-   * server goes on even if the role record cannot be written. Then acts on the role record.
-   */
-  private CompletableFuture<Boolean> nameNobody(Heartbeat held) {
-    Heartbeat next = held.renewed(Set.of(), context.nonces().get());
-    return context
-        .heartbeats()
-        .replace(held, next)
-        .thenCompose(
-            now -> {
-              if (next.isStoredAs(now)) {
-                state.writes().makeEndless();
-              }
-              return context
-                  .records()
-                  .read()
-                  .thenCompose(
-                      record -> {
-                        if (record.isEmpty()) {
-                          return NOT_DONE;
-                        }
-                        return next.isStoredAs(now)
-                                && isOwnPromotion(record.get())
-                                && RolePhase.isArmed(record.get())
-                            ? take(() -> takeover.resume(next, held, record.get()))
-                            : decide(record.get(), now, Optional.empty());
-                      });
-            });
-  }
-
   private boolean endsSoon(long now) {
     Optional<Duration> left = expiry.left(now);
     return left.isPresent() && left.get().compareTo(PREPARATION) < 0;
@@ -251,8 +210,7 @@ final class ReplicaProtocol {
 
   /**
    * Whether the last read of the role record is older than {@code bound}. While nobody renews the
-   * heartbeat lease, the record may name this node although an outdated read did not show it. The
-   * record is read only now and then, because others share Route 53's request limit.
+   * heartbeat lease, the record may name this node although an outdated read did not show it.
    */
   private boolean isOld(Duration bound, long now) {
     return !lastRead.plus(bound).isAhead(now);
@@ -298,19 +256,14 @@ final class ReplicaProtocol {
       RoleRecord record, Optional<Heartbeat> heartbeat, Optional<Heartbeat> named) {
     Optional<Heartbeat> free = named.or(() -> heartbeat.filter(own -> mayRetry(own, record)));
     mustReadRecord = isPrimaryBy(record);
-    if (isOwnPromotion(record) && heartbeat.isEmpty()) {
-      // Without the table, only a record in the zone can be resumed, by disarming it.
-      if (context.heartbeats().holdsRole() || context.records().promotion(record).isEmpty()) {
-        return NOT_DONE;
-      }
-    } else if (isOwnPromotion(record) && RolePhase.isArmed(record)) {
-      return resume(record, heartbeat.orElseThrow(), free.isPresent());
+    if (isOwnPromotion(record)) {
+      return heartbeat.isPresent() ? resume(record, heartbeat.get(), free.isPresent()) : NOT_DONE;
     }
     if (mustReadRecord) {
       state.onRecord(record);
       return begin();
     }
-    if (free.isEmpty() || !RolePhase.isArmed(record)) {
+    if (free.isEmpty() || !RolePhase.isArmed(record) || !context.heartbeats().holdsRole()) {
       return NOT_DONE;
     }
     endStream(free.get());
@@ -411,6 +364,7 @@ final class ReplicaProtocol {
             heartbeat ->
                 heartbeat.isPresent()
                         && offered.isOfferedTo(context.self())
+                        && context.heartbeats().holdsRole()
                         && isEndedBy(heartbeat.get(), offered)
                         && !heartbeat.get().isPaused(context.wall().get())
                     ? take(() -> takeover.takeOffer(heartbeat.get(), offered))

@@ -73,7 +73,7 @@ public final class TableHeartbeatStore implements HeartbeatStore {
         context.cluster(),
         context.names(),
         context.cloud(),
-        () -> context.cloud().zone().id());
+        () -> RoleStorage.of(context).zoneId());
   }
 
   /**

@@ -180,7 +180,7 @@ final class Takeover {
     Set<String> others =
         Sets.difference(mine.candidates(), ImmutableSet.of(context.self())).immutableCopy();
     state.onRecord(taken);
-    state.markArmed(mine, others);
+    state.onGrant(mine, others);
     if (others.isEmpty()) {
       state.writes().makeEndless();
     } else {

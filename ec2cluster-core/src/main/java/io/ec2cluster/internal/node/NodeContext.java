@@ -7,7 +7,10 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
+import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.host.StateDirectory;
+import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.template.Templates;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
@@ -30,15 +33,16 @@ import java.util.random.RandomGenerator;
  * The context of one operation on this node. Anything that costs a request is fetched once, on
  * first use.
  */
-public final class NodeContext implements OperationContext {
+public final class NodeContext implements OperationContext, SharedBackEnd.User {
   private final ClusterSettings settings;
   private final Record engineSettings;
-  private final Supplier<Cloud> cloud;
+  private final SharedBackEnd backEnd;
   private final OperationInputs inputs;
   private final PlanExecution execution;
   private final Supplier<String> cluster;
   private final Supplier<RoleNames> names;
   private final Supplier<Map<String, String>> variables;
+  private volatile Optional<RoleStorage> storage = Optional.empty();
   private volatile boolean nodeKnown;
   private volatile Optional<RoleInReport> role = Optional.empty();
   private volatile Supplier<Optional<String>> conclusion = Optional::empty;
@@ -63,12 +67,12 @@ public final class NodeContext implements OperationContext {
   public NodeContext(
       ClusterSettings settings,
       Record engineSettings,
-      Supplier<Cloud> cloud,
+      SharedBackEnd backEnd,
       OperationInputs inputs,
       PlanExecution execution) {
     this.settings = settings;
     this.engineSettings = engineSettings;
-    this.cloud = cloud;
+    this.backEnd = backEnd;
     this.inputs = inputs;
     this.execution = execution;
     this.cluster =
@@ -91,7 +95,23 @@ public final class NodeContext implements OperationContext {
 
   @Override
   public Cloud cloud() {
-    return cloud.get();
+    return backEnd.cloud();
+  }
+
+  @Override
+  public RoleStorage roleStorage() {
+    storage = storage.or(() -> Optional.of(backEnd.storage(this)));
+    return storage.orElseThrow();
+  }
+
+  @Override
+  public List<RecordSet> pool() {
+    return names().replica().isEmpty() ? List.of() : roleStorage().store().pool();
+  }
+
+  /** See {@link RoleStorage#finishCommand}. */
+  Optional<String> finishCommand() {
+    return storage.flatMap(RoleStorage::finishCommand);
   }
 
   @Override

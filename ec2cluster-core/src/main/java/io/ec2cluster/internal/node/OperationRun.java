@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.node;
 
-import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
@@ -10,7 +9,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Inspection;
-import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.hook.FailureHook;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
 import io.ec2cluster.internal.plan.NodeLock;
@@ -19,7 +18,6 @@ import io.ec2cluster.internal.plan.RunContext;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Change;
-import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -60,7 +58,6 @@ public final class OperationRun implements NodeContext.PlanExecution {
   private final PlanRunner runner;
   private final NodeContext context;
   private final List<String> notes = new ArrayList<>();
-  private volatile Optional<RoutedCloud> routed = Optional.empty();
   private Consumer<String> noted = this::reportNote;
   private boolean isTask;
 
@@ -69,33 +66,18 @@ public final class OperationRun implements NodeContext.PlanExecution {
       String operation,
       ClusterSettings settings,
       Record engineSettings,
-      Supplier<Cloud> cloud,
+      SharedBackEnd cloud,
       OperationInputs inputs) {
     this.engine = engine;
     this.operation = operation;
     this.inputs = inputs;
     this.runner = new PlanRunner(inputs.time(), inputs.random(), inputs.listener());
-    this.context =
-        new NodeContext(
-            settings, engineSettings, Suppliers.memoize(() -> route(cloud.get())), inputs, this);
-  }
-
-  /** Only a cluster with a primary has records that may be in the table. */
-  private Cloud route(Cloud cloud) {
-    boolean hasRole =
-        (engine instanceof RoleEngine || engine.id().equals(CORE))
-            && context.settings().dns().primaryName().isPresent();
-    if (hasRole && cloud instanceof RoutedCloud shared) {
-      RoutedCloud own = shared.forOperation(context);
-      routed = Optional.of(own);
-      return own;
-    }
-    return RoutedCloud.backEndOf(cloud);
+    this.context = new NodeContext(settings, engineSettings, cloud, inputs, this);
   }
 
   /** A context for what needs no engine: the view from outside, and elections. */
   public static OperationContext contextWithoutEngine(
-      ClusterSettings settings, Supplier<Cloud> cloud, OperationInputs inputs) {
+      ClusterSettings settings, SharedBackEnd cloud, OperationInputs inputs) {
     return new OperationRun(
             new NoEngine(CORE, ""), "view", settings, new NoSettings(), cloud, inputs)
         .context();
@@ -109,7 +91,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
     RunResult result = result(change, options, dryRun);
     new FailureHook(context, engine.id(), operation).runIfFailed(result, dryRun, progress());
     if (!dryRun) {
-      routed.flatMap(RoutedCloud::finishCommand).ifPresent(notes::add);
+      context.finishCommand().ifPresent(notes::add);
     }
     return report(result, dryRun);
   }

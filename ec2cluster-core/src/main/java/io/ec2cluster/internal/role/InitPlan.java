@@ -5,7 +5,6 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
-import io.ec2cluster.dns.Change;
 import io.ec2cluster.internal.role.admission.AdmissionFacts;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission.Cause;
@@ -23,6 +22,7 @@ import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.shared.KebabCase;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.role.Decision;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.Leader;
@@ -322,11 +322,11 @@ final class InitPlan {
    * A former replica that founds or restores the cluster is still in the pool. The very first
    * founding skips this to save a request.
    */
-  private List<Change> departing() {
+  private Swap departing() {
     return tenure().record().epoch() > 1
             && (assignment().founding() || tenure().record().restoreEpoch() > 0)
-        ? ReaderPool.find(context, node).map(ReaderPool::departing).orElse(List.of())
-        : List.of();
+        ? ReaderPool.find(context, node).map(ReaderPool::departing).orElse(Swap.NONE)
+        : Swap.NONE;
   }
 
   /**

@@ -356,7 +356,7 @@ final class LeavePlan {
 
   private Dissolution dissolution() {
     return new Dissolution(
-        context.cloud().zone(), context.names(), context.time(), context.random());
+        RoleStorage.of(context).store(), context.names(), context.time(), context.random());
   }
 
   private Set<String> deadMembers() {

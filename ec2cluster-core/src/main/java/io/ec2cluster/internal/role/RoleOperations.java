@@ -6,6 +6,7 @@ import com.google.common.base.Suppliers;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
 import io.ec2cluster.internal.role.maintenance.NodeRestart;
@@ -409,7 +410,7 @@ public final class RoleOperations {
 
   private static RoleElection election(OperationContext context, Candidate candidate) {
     return new RoleElection(
-        context.cloud().zone(),
+        RoleStorage.of(context).store(),
         context.names(),
         candidate,
         context.cloud().liveness(),

@@ -27,6 +27,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
@@ -40,6 +41,7 @@ import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleTransfer;
+import io.ec2cluster.role.ZoneStore;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.EngineCatalog;
@@ -201,7 +203,7 @@ final class TwoNodes {
             .stateDirectory(folder.resolve("state" + node))
             .build();
     return new RoleTransfer(
-        zone,
+        new ZoneStore(zone, context().names()),
         context().names(),
         new LocalCandidate(context).of(engine(node)),
         time,
@@ -308,17 +310,13 @@ final class TwoNodes {
         new OperationInputs(
             time, new Random(7), FakeCommands.none(), new AgentLog(listener()).steps(), List.of());
     FakeCloud cloud = cloud(1, new UnreliableZone());
+    SharedBackEnd backEnd = new SharedBackEnd(() -> cloud);
     return new ManagedEngine(
         first,
         Ec2Cluster.operations(EngineCatalog.of(first), "tiny"),
         operation ->
             new OperationRun(
-                first,
-                operation,
-                settings(1).with(failover),
-                new NoSettings(),
-                () -> cloud,
-                inputs));
+                first, operation, settings(1).with(failover), new NoSettings(), backEnd, inputs));
   }
 
   private ProgressListener listener() {

@@ -8,6 +8,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.api.Replica;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.failover.Topology;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
@@ -108,7 +109,9 @@ class PrimaryTrackerTest {
                 .primaryName("primary.{{cluster}}.example.com")
                 .replicaName("replica.{{cluster}}.example.com")
                 .build(),
-            () -> new FakeCloud(InstanceMetadata.of(Map.of("instance-id", "i-9")), test.zone()),
+            new SharedBackEnd(
+                () ->
+                    new FakeCloud(InstanceMetadata.of(Map.of("instance-id", "i-9")), test.zone())),
             new OperationInputs(
                 time,
                 new Random(watches.size()),

@@ -15,6 +15,7 @@ import io.ec2cluster.api.Replica;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.node.OperationInputs;
 import io.ec2cluster.internal.node.OperationRun;
 import io.ec2cluster.internal.process.ProcessCommands;
@@ -196,7 +197,9 @@ class TypedApiTest {
     Cloud cloud =
         new FakeCloud(InstanceMetadata.of(Map.of("instance-id", "i-1")), FakeHostedZone.of("a.b"));
 
-    assertThat(OperationRun.contextWithoutEngine(settings, () -> cloud, inputs).stateDirectory())
+    assertThat(
+            OperationRun.contextWithoutEngine(settings, new SharedBackEnd(() -> cloud), inputs)
+                .stateDirectory())
         .isAbsolute();
   }
 }

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.authority;
 
-import static io.ec2cluster.internal.authority.TwoStores.POOL;
-import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.primary;
 import static io.ec2cluster.internal.authority.TwoStores.record;
@@ -11,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.authority.TwoStores.Call;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.testing.FakeTime;
@@ -46,11 +47,11 @@ class ItemStoreTest {
   @Test
   void aChangeOfThePoolIsNoHeartbeatAndHindersNone() {
     ItemStore items = stores.move(stores.process(), true).items();
-    view(stores.process()).apply(batch().create(member(3)).build());
+    view(stores.process()).apply(joining(member(3)));
 
     assertThat(stores.process().items().heartbeat()).isEqualTo(first);
     assertThat(items.replaceHeartbeat(first, second)).contains(second);
-    assertThat(view(stores.process()).list(POOL)).contains(member(3));
+    assertThat(view(stores.process()).pool()).contains(member(3));
     assertThat(stores.process().items().replaceHeartbeat(first, stores.beat(2))).contains(second);
   }
 
@@ -72,7 +73,14 @@ class ItemStoreTest {
     assertThat(item.heartbeat())
         .isEqualTo(new StoredRecord(stores.key, "failover token=7", 4, "abc"));
     assertThat(item.names().orElseThrow().sets())
-        .containsExactlyInAnyOrder(record("i-1", 0), primary(1), member(2));
+        .containsExactlyInAnyOrder(
+            RecordSet.of(
+                TwoStores.NAMES.record(),
+                RecordType.TXT,
+                TwoStores.TTL,
+                "\"v=1\" \"owner=i-1\" \"nonce=0\" \"token=7/0\""),
+            primary(1),
+            member(2));
     assertThat(item.withHeartbeat(second).stored().value()).contains("later=1");
   }
 

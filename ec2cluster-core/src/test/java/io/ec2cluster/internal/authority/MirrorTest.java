@@ -3,8 +3,12 @@ package io.ec2cluster.internal.authority;
 import static io.ec2cluster.internal.authority.TwoStores.NAMES;
 import static io.ec2cluster.internal.authority.TwoStores.POOL;
 import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
+import static io.ec2cluster.internal.authority.TwoStores.leaving;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.primary;
+import static io.ec2cluster.internal.authority.TwoStores.record;
+import static io.ec2cluster.internal.authority.TwoStores.replacing;
 import static io.ec2cluster.internal.authority.TwoStores.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +26,7 @@ import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -33,7 +38,7 @@ class MirrorTest {
           "primary.new.example.org", Optional.of("replica.new.example.org"), "10.0.0.9", 8008);
 
   private final TwoStores stores = new TwoStores();
-  private final ClusterStores process = stores.move(stores.process(), true);
+  private final ZoneAndTable process = stores.move(stores.process(), true);
   private final Mirror mirror = new Mirror(process);
   private final RoleStorage storage = new RoleStorage(process, true);
 
@@ -81,12 +86,12 @@ class MirrorTest {
 
   @Test
   void anEmptyPoolShowsThePrimaryInTheMirrorAlone() {
-    view(process).apply(batch().delete(member(2)).build());
+    view(process).apply(leaving(member(2)));
     mirror.catchUp();
     assertThat(stores.zone.list(POOL))
         .extracting(RecordSet::target)
         .containsExactly(primary(1).target());
-    assertThat(view(process).list(POOL)).isEmpty();
+    assertThat(view(process).pool()).isEmpty();
 
     stores.move(process, false);
     assertThat(stores.zone.list(POOL)).isEmpty();
@@ -103,8 +108,8 @@ class MirrorTest {
                 .flatMap(name -> stores.zone.list(name).stream())
                 .flatMap(set -> set.target().stream()))
         .containsExactly("primary.new.example.org", "replica.new.example.org");
-    assertThat(view(process).list(POOL)).containsExactly(member(2));
-    assertThat(storage.hostFor(NAMES.primary(), Optional.empty())).isEqualTo(primary(2).target());
+    assertThat(view(process).pool()).containsExactly(member(2));
+    assertThat(storage.primaryHost(Optional.empty())).isEqualTo(primary(2).target());
     assertThat(new RoleStorage(stores.process(), true).readReport().forwardsTo())
         .contains(OTHER.primaryName());
 
@@ -125,7 +130,7 @@ class MirrorTest {
 
   @Test
   void aDissolvedClusterHasNoNames() {
-    view(process).apply(batch().delete(member(2)).delete(primary(1)).build());
+    view(process).apply(leaving(member(2)).withPrimary(List.of(primary(1)), List.of()));
     mirror.catchUp();
 
     assertThat(stores.zone.contents()).containsExactly(stores.shown().set());
@@ -135,7 +140,7 @@ class MirrorTest {
   void theNameIsUsedOnlyAfterItsCopy() {
     Optional<Instant> published = Optional.of(stores.time.now());
     stores.promote(process, 2);
-    assertThat(storage.hostFor(NAMES.primary(), published)).isEqualTo(primary(2).target());
+    assertThat(storage.primaryHost(published)).isEqualTo(primary(2).target());
 
     stores.time.advance(Duration.ofHours(1));
     mirror.catchUp();
@@ -147,7 +152,7 @@ class MirrorTest {
             .build()) {
       RoleStorage onAws =
           new RoleStorage(
-              new ClusterStores(
+              new ZoneAndTable(
                   aws,
                   "maindb",
                   NAMES,
@@ -157,9 +162,9 @@ class MirrorTest {
                   stores.time,
                   Optional.empty()),
               true);
-      assertThat(onAws.hostFor(NAMES.primary(), published)).isEmpty();
+      assertThat(onAws.primaryHost(published)).isEmpty();
       stores.time.advance(settings.dns().settle());
-      assertThat(onAws.hostFor(NAMES.primary(), published)).contains(NAMES.primary().text());
+      assertThat(onAws.primaryHost(published)).contains(NAMES.primary().text());
     }
   }
 
@@ -184,9 +189,13 @@ class MirrorTest {
     MirrorSchedule owner = new MirrorSchedule(process, "i-2");
     RecordSet old = TwoStores.role(process);
     RecordSet claim =
-        RecordSet.of(old.name(), old.type(), old.ttl(), "\"v=1\" \"owner=i-2\" \"state=claimed\"");
+        RecordSet.of(
+            old.name(),
+            old.type(),
+            old.ttl(),
+            record("i-2", 1).values().get(0).replace("=published", "=claimed"));
 
-    TwoStores.view(process).apply(TwoStores.batch().delete(old).create(claim).build());
+    TwoStores.view(process).apply(replacing(old, claim));
     assertThat(owner.idleFor()).isEqualTo(MirrorSchedule.PROMOTION);
 
     stores.promote(process, 2);
@@ -236,8 +245,8 @@ class MirrorTest {
   @Test
   void aCommandTriesOnceAndTheNextOneAgain() {
     stores.zoneDown();
-    storage.zone().apply(batch().create(member(3)).build());
-    assertThat(storage.finishCommand()).contains("no answer to LIST");
+    storage.store().apply(joining(member(3)));
+    assertThat(storage.finishCommand().orElseThrow()).endsWith("no answer to LIST");
 
     stores.heal();
     stores.time.advance(Duration.ofMinutes(1));

@@ -1,9 +1,8 @@
 package io.ec2cluster.internal.authority;
 
-import static io.ec2cluster.internal.authority.TwoStores.NAMES;
 import static io.ec2cluster.internal.authority.TwoStores.POOL;
 import static io.ec2cluster.internal.authority.TwoStores.TTL;
-import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.primary;
 import static io.ec2cluster.internal.authority.TwoStores.record;
@@ -70,8 +69,8 @@ class MoveTest {
   private static void assertUnchanged(TwoStores both, StoredRecord beat) {
     both.calls.clear();
     assertThat(role(both.process()).values().get(0)).startsWith(record("i-1", 0).values().get(0));
-    assertThat(view(both.process()).list(NAMES.primary())).contains(primary(1));
-    assertThat(view(both.process()).list(POOL)).containsExactly(member(2));
+    assertThat(view(both.process()).read().primary()).contains(primary(1));
+    assertThat(view(both.process()).pool()).containsExactly(member(2));
     assertThat(both.process().items().heartbeat()).contains(beat);
     assertThat(both.calls).doesNotContain(Call.APPLY, Call.PUT);
   }
@@ -106,7 +105,7 @@ class MoveTest {
     stores.before(Call.APPLY, () -> stores.zone.put(member(3)));
 
     assertThat(move.finish()).isTrue();
-    assertThat(view(stores.process()).list(POOL)).containsExactly(member(2), member(3));
+    assertThat(view(stores.process()).pool()).containsExactly(member(2), member(3));
   }
 
   @Test
@@ -121,18 +120,18 @@ class MoveTest {
 
   @Test
   void aProcessThatHasJustSeenFormatOneDoesNotWriteTheMirror() {
-    ClusterStores process = stores.process();
+    ZoneAndTable process = stores.process();
     assertThat(role(process)).isEqualTo(record("i-1", 0));
     stores.move(stores.process(), true);
 
-    view(process).apply(batch().create(member(3)).build());
+    view(process).apply(joining(member(3)));
 
     assertThat(stores.zone.list(POOL)).containsExactly(member(2));
   }
 
   @Test
   void theItemIsNotFrozenByACallerWhoCannotWriteTheZone() {
-    ClusterStores process = stores.move(stores.process(), true);
+    ZoneAndTable process = stores.move(stores.process(), true);
     stores.network = call -> call == Call.APPLY ? Fate.LOST : Fate.ANSWERED;
 
     assertThatThrownBy(() -> stores.move(process, false)).isInstanceOf(EnvironmentException.class);
@@ -142,7 +141,7 @@ class MoveTest {
   @Test
   void aTableThatComesBackAfterAForcedMoveDecidesNothing(@TempDir Path folder) {
     Optional<Path> note = Optional.of(folder.resolve("note"));
-    ClusterStores agent = stores.move(stores.process(note), true);
+    ZoneAndTable agent = stores.move(stores.process(note), true);
     Move move = new Move(stores.process());
     assertThat(move.rescue(stores.random)).as("while the table answers").isEmpty();
     stores.tableDown();
@@ -151,7 +150,7 @@ class MoveTest {
     stores.promote(agent, 2);
     stores.heal();
 
-    ClusterStores restarted = stores.process(note);
+    ZoneAndTable restarted = stores.process(note);
     assertThat(restarted.items().heartbeat()).isPresent();
     assertThat(role(restarted)).isEqualTo(record("i-2", 2));
     new Mirror(restarted).catchUp();
@@ -164,12 +163,12 @@ class MoveTest {
     Optional<Path> note = Optional.of(folder.resolve("note"));
     stores.move(stores.process(note), true);
     stores.tableDown();
-    ClusterStores survivor = stores.process();
+    ZoneAndTable survivor = stores.process();
     Move move = new Move(survivor);
     move.force(move.rescue(stores.random).orElseThrow());
     stores.promote(survivor, 2);
     stores.heal();
-    ClusterStores booted = stores.process(note);
+    ZoneAndTable booted = stores.process(note);
     assertThat(role(booted).toString()).as("by the item").contains("i-1");
 
     RoleStorage storage = new RoleStorage(booted, true);

@@ -1,9 +1,10 @@
 package io.ec2cluster.internal.authority;
 
-import static io.ec2cluster.internal.authority.TwoStores.POOL;
-import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
+import static io.ec2cluster.internal.authority.TwoStores.leaving;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.record;
+import static io.ec2cluster.internal.authority.TwoStores.replacing;
 import static io.ec2cluster.internal.authority.TwoStores.role;
 import static io.ec2cluster.internal.authority.TwoStores.view;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,7 +50,7 @@ class RandomMovesTest {
 
     private final TwoStores stores = new TwoStores();
     private final Random random;
-    private final List<ClusterStores> processes = new ArrayList<>();
+    private final List<ZoneAndTable> processes = new ArrayList<>();
 
     /** The role records that have decided, by nonce, and which one each was meant to replace. */
     private final List<Long> roles = new ArrayList<>(List.of(0L));
@@ -95,7 +96,7 @@ class RandomMovesTest {
 
     private void act() {
       int index = random.nextInt(processes.size());
-      ClusterStores process = processes.get(index);
+      ZoneAndTable process = processes.get(index);
       depth++;
       try {
         switch (random.nextInt(9)) {
@@ -141,7 +142,7 @@ class RandomMovesTest {
       }
     }
 
-    private RecordSet readRole(ClusterStores process) {
+    private RecordSet readRole(ZoneAndTable process) {
       int begun = roles.size() - 1;
       RecordSet found = role(process);
       assertThat(new RecordFields(found).isPlain()).isTrue();
@@ -149,40 +150,40 @@ class RandomMovesTest {
       return found;
     }
 
-    private void writeRole(ClusterStores process) {
+    private void writeRole(ZoneAndTable process) {
       RecordSet seen = readRole(process);
       long next = counter++;
       replaced.put(next, nonce(seen));
-      view(process).apply(batch().replace(seen, record("i-1", next)).build());
+      view(process).apply(replacing(seen, record("i-1", next)));
       assertThat(roles).contains(next);
     }
 
     /** A process trusts for a while that the pool is still in the zone. */
-    private void readPool(ClusterStores process) {
+    private void readPool(ZoneAndTable process) {
       stores.time.advance(Duration.ofMinutes(1));
       List<RecordSet> in = new ArrayList<>(joined);
       List<RecordSet> out = List.copyOf(left);
-      List<RecordSet> found = view(process).list(POOL);
+      List<RecordSet> found = view(process).pool();
       in.retainAll(joined);
       assertThat(in).isSubsetOf(found);
       assertThat(found).noneMatch(out::contains);
     }
 
-    private void join(ClusterStores process) {
+    private void join(ZoneAndTable process) {
       RecordSet member = member(counter++);
-      view(process).apply(batch().create(member).build());
+      view(process).apply(joining(member));
       joined.add(member);
     }
 
-    private void leave(ClusterStores process) {
+    private void leave(ZoneAndTable process) {
       if (!joined.isEmpty()) {
         RecordSet member = joined.remove(0);
-        view(process).apply(batch().delete(member).build());
+        view(process).apply(leaving(member));
         left.add(member);
       }
     }
 
-    private void beat(ClusterStores process) {
+    private void beat(ZoneAndTable process) {
       StoredRecord seen = Iterables.getLast(beats);
       StoredRecord next = stores.beat(seen.version() + 1);
       StoredRecord answer = process.items().replaceHeartbeat(Optional.of(seen), next).orElseThrow();

@@ -1,10 +1,9 @@
 package io.ec2cluster.internal.authority;
 
-import static io.ec2cluster.internal.authority.TwoStores.NAMES;
-import static io.ec2cluster.internal.authority.TwoStores.POOL;
 import static io.ec2cluster.internal.authority.TwoStores.TTL;
-import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
 import static io.ec2cluster.internal.authority.TwoStores.member;
+import static io.ec2cluster.internal.authority.TwoStores.replacing;
 import static io.ec2cluster.internal.authority.TwoStores.role;
 import static io.ec2cluster.internal.authority.TwoStores.view;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import java.nio.file.Path;
@@ -38,7 +36,7 @@ class RestoredTableTest {
     StoredRecord former = found();
     takeOver();
     StoredRecord same = stores.item().stored();
-    view(stores.process()).apply(batch().create(member(3)).build());
+    view(stores.process()).apply(joining(member(3)));
     write(heartbeat.renewed(Set.of("i-3"), "third"));
 
     restore(Map.of("former primary", former, "same primary", same).getOrDefault(age, plain));
@@ -46,7 +44,7 @@ class RestoredTableTest {
 
     new Mirror(stores.process()).compare();
     assertThat(stores.shown().owner()).isEqualTo("i-2");
-    assertThat(view(stores.process()).list(POOL)).contains(member(3));
+    assertThat(view(stores.process()).pool()).contains(member(3));
   }
 
   @Test
@@ -80,15 +78,15 @@ class RestoredTableTest {
   @Test
   void theSamePrimaryStartsAndGetsThePoolFromTheMirror() {
     StoredRecord old = found();
-    ClusterStores process = stores.process();
-    view(process).apply(batch().create(member(3)).build());
+    ZoneAndTable process = stores.process();
+    view(process).apply(joining(member(3)));
     new Mirror(process).catchUp();
     restore(old);
 
     new RoleStorage(process, true).requireCurrentItem(Optional::empty);
     new Mirror(process).compare();
 
-    assertThat(view(process).list(POOL)).contains(member(3));
+    assertThat(view(process).pool()).contains(member(3));
   }
 
   private StoredRecord found() {
@@ -98,10 +96,9 @@ class RestoredTableTest {
   }
 
   private void takeOver() {
-    ClusterStores process = stores.process();
-    RecordSet taken =
-        RecordSet.of(NAMES.record(), RecordType.TXT, TTL, "\"v=1\" \"owner=i-2\" \"epoch=2\"");
-    view(process).apply(batch().replace(role(process), taken).build());
+    ZoneAndTable process = stores.process();
+    RecordSet taken = TwoStores.record("i-2", 2, 2);
+    view(process).apply(replacing(role(process), taken));
     write(heartbeat.granted("i-2", TTL, Instant.EPOCH.plusSeconds(1), "second"));
   }
 

@@ -80,7 +80,7 @@ class StoredFormat2Test {
     RoleView view = roleStore.view();
 
     roleStore.swap(view, view.record().orElseThrow().rewritten("later", OptionalLong.empty()));
-    assertThat(((RoutedCloud) context.cloud()).finishCommand()).isEmpty();
+    assertThat(RoleStorage.of(context).finishCommand()).isEmpty();
 
     assertThat(zone).content().contains("nonce=later", "mirror=f3422c56d5e73a0f/7");
   }
@@ -115,8 +115,8 @@ class StoredFormat2Test {
     OperationInputs inputs =
         new OperationInputs(
             new FakeTime(), new Random(1), FakeCommands.none(), ProgressListener.none(), List.of());
-    Cloud cloud = new RoutedCloud(BackEnds.open(settings, Optional.empty(), Map.of(), inputs));
-    return OperationRun.contextWithoutEngine(settings, () -> cloud, inputs);
+    Cloud cloud = BackEnds.open(settings, Optional.empty(), Map.of(), inputs);
+    return OperationRun.contextWithoutEngine(settings, new SharedBackEnd(() -> cloud), inputs);
   }
 
   private Path copy(String sample, String place) throws IOException {

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.authority;
 
-import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
@@ -13,7 +12,10 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.shared.Nonces;
 import io.ec2cluster.metadata.InstanceMetadata;
+import io.ec2cluster.role.ClusterChange;
+import io.ec2cluster.role.ClusterStore;
 import io.ec2cluster.role.RoleNames;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
@@ -86,11 +88,27 @@ final class TwoStores {
   }
 
   static RecordSet record(String owner, long nonce) {
+    return record(owner, nonce, 1);
+  }
+
+  static RecordSet record(String owner, long nonce, long epoch) {
+    String fields =
+        "v=1 cluster=maindb state=published epoch=%d address=10.0.0.1 port=1 ever-published=true claimed=2026-01-01T00:00:00Z owner=%s nonce=%d token=7/%3$d"
+            .formatted(epoch, owner, nonce);
     return RecordSet.of(
-        NAMES.record(),
-        RecordType.TXT,
-        TTL,
-        "\"v=1\" \"owner=%s\" \"nonce=%d\" \"token=7/%2$d\"".formatted(owner, nonce));
+        NAMES.record(), RecordType.TXT, TTL, '"' + fields.replace(" ", "\" \"") + '"');
+  }
+
+  static ClusterChange joining(RecordSet member) {
+    return ClusterChange.ofPool("test", List.of(), List.of(member));
+  }
+
+  static ClusterChange leaving(RecordSet member) {
+    return ClusterChange.ofPool("test", List.of(member), List.of());
+  }
+
+  static ClusterChange replacing(RecordSet seen, RecordSet next) {
+    return ClusterChange.ofRole("test", Optional.of(seen), next);
   }
 
   static RecordSet primary(int node) {
@@ -110,15 +128,15 @@ final class TwoStores {
   }
 
   /** A process that knows nothing yet. */
-  ClusterStores process() {
+  ZoneAndTable process() {
     return process(Optional.empty());
   }
 
-  ClusterStores process(Optional<Path> note) {
+  ZoneAndTable process(Optional<Path> note) {
     Cloud cloud =
         new FakeCloud(InstanceMetadata.of(Map.of("instance-id", "i-1")), new Zone())
             .records(new Table(true));
-    return new ClusterStores(
+    return new ZoneAndTable(
         cloud,
         "maindb",
         NAMES,
@@ -129,23 +147,29 @@ final class TwoStores {
         Optional.empty());
   }
 
-  static HostedZone view(ClusterStores process) {
-    return new TableZone(process, true, () -> {});
+  static ClusterStore view(ZoneAndTable process) {
+    return view(process, true);
   }
 
-  static RecordSet role(ClusterStores process) {
-    return Iterables.getOnlyElement(view(process).list(NAMES.record()));
+  static ClusterStore view(ZoneAndTable process, boolean hasTable) {
+    return new DecidingStore(process, new RoleStoreLocator(process, hasTable), () -> {});
+  }
+
+  static RecordSet role(ZoneAndTable process) {
+    return view(process).read().stored().orElseThrow();
   }
 
   /** Gives the role to a node, as the publication after a promotion does. */
-  void promote(ClusterStores process, int node) {
-    ChangeBatch.Builder batch = batch();
-    view(process).list(NAMES.primary()).forEach(batch::delete);
-    view(process).apply(batch.create(record("i-" + node, node)).create(primary(node)).build());
+  void promote(ZoneAndTable process, int node) {
+    RoleView seen = view(process).read();
+    view(process)
+        .apply(
+            replacing(seen.stored().orElseThrow(), record("i-" + node, node))
+                .withPrimary(seen.primary(), List.of(primary(node))));
   }
 
   /** Does what the command does, and returns the process. */
-  ClusterStores move(ClusterStores process, boolean toTable) {
+  ZoneAndTable move(ZoneAndTable process, boolean toTable) {
     Move move = new Move(process);
     boolean inTable = move.finish();
     if (toTable && !inTable) {

@@ -56,7 +56,6 @@ class PausedFailoverTest {
   @Test
   void commitsKeepWaitingForDeferredCandidatesWhileTheTableIsDown() {
     ScriptedNode node = ScriptedNode.primary("i-2");
-    node.holdsRole = true;
     node.replicas = 1;
     node.heartbeat = node.heartbeat.paused(Optional.of(Instant.MAX), "paused");
     node.runFor(5);

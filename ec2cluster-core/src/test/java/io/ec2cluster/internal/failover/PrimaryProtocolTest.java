@@ -127,31 +127,50 @@ class PrimaryProtocolTest {
   }
 
   @Test
-  void withoutHeartbeatsFailoverIsDisarmedAfterHalfOfTheLease() {
-    node.leaseFault = Fault.UNREACHABLE;
-    node.runFor(4);
-    assertThat(node.record.token()).isPresent();
-
-    node.runFor(1);
-
+  void aRecordInTheZoneIsDisarmedAndArmedAgainOnlyInTheTable() {
+    node.holdsRole = false;
+    node.runFor(5);
     assertThat(node.record.token()).isEmpty();
+    assertThat(node.heartbeat.holder()).contains("i-1");
+    assertThat(node.heartbeat.candidates()).isEmpty();
     assertThat(node.hasEndlessLease()).isTrue();
+
+    int writes = node.recordWrites;
+    node.runFor(5);
+    assertThat(node.recordWrites).isEqualTo(writes);
+
+    node.holdsRole = true;
+    node.runFor(1);
+    assertThat(node.record.token()).hasValue(node.heartbeat.token());
+    assertThat(node.heartbeat.candidates()).isNotEmpty();
   }
 
   @Test
   void aDisarmingThatIsNotConfirmedLiftsNothingAndIsRepeated() {
-    node.leaseFault = Fault.UNREACHABLE;
+    node.heartbeat = node.heartbeat.takenOver("i-2", Instant.EPOCH, "taken");
     node.recordFault = Fault.ANSWER_LOST;
-    node.runFor(5);
-    assertThat(node.left()).contains(ofSeconds(4));
+    node.runFor(1);
+    assertThat(node.left()).contains(ofSeconds(8));
 
-    node.leaseFault = Fault.NONE;
     node.recordFault = Fault.NONE;
     node.runFor(1);
-    assertThat(node.left()).as("the earlier write was found").contains(ofSeconds(9));
+    assertThat(node.left()).as("the earlier write was found").contains(ofSeconds(7));
 
     node.runFor(1);
     assertThat(node.hasEndlessLease()).isTrue();
+  }
+
+  @Test
+  void aSuccessorThatLosesTheLeaseStopsAndLeavesItsClaimArmed() {
+    ScriptedNode successor = ScriptedNode.replica(0, "i-1", "i-3");
+    successor.runFor(11);
+    assertThat(successor.acceptsWrites()).isTrue();
+    successor.heartbeat = successor.heartbeat.takenOver("i-3", Instant.EPOCH, "taken");
+
+    successor.runFor(1);
+
+    assertThat(successor.acceptsWrites()).isFalse();
+    assertThat(successor.record.token()).isPresent();
   }
 
   @Test
@@ -318,8 +337,8 @@ class PrimaryProtocolTest {
   @Test
   void anEngineThatNobodyCanReplaceIsNotStopped() {
     ScriptedNode alone = ScriptedNode.primary();
-    node.leaseFault = Fault.UNREACHABLE;
-    node.runFor(5);
+    node.holdsRole = false;
+    node.runFor(1);
 
     for (ScriptedNode irreplaceable : List.of(alone, node)) {
       irreplaceable.illness = Optional.of(TakeoverCause.HUNG);
@@ -354,7 +373,8 @@ class PrimaryProtocolTest {
 
   @Test
   void anAgentThatEndsDisarmsFailoverIfItCannotWithdrawThem() {
-    node.cutOff();
+    node.heartbeat = node.heartbeat.takenOver("i-2", Instant.EPOCH, "taken");
+    node.recordFault = Fault.UNREACHABLE;
     assertThat(node.protocol().onAgentExit().join()).isFalse();
     assertThat(node.hasEndlessLease()).isFalse();
 
@@ -436,8 +456,9 @@ class PrimaryProtocolTest {
   @Test
   void commitsFollowTheReplicasWhileFailoverIsDisarmed() {
     ScriptedNode waiting = synchronous("i-2");
+    waiting.holdsRole = false;
+    waiting.runFor(1);
     waiting.leaseFault = Fault.UNREACHABLE;
-    waiting.runFor(5);
     waiting.fit = Set.of("i-3");
 
     waiting.runFor(1);

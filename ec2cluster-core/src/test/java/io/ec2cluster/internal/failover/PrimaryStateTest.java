@@ -32,7 +32,7 @@ class PrimaryStateTest {
 
   @Test
   void failoverIsNotDisarmedWhileThisNodeHoldsAGrant() {
-    state.markArmed(MadeUpHeartbeats.of("i-1", 0), Set.of());
+    state.onGrant(MadeUpHeartbeats.of("i-1", 0), Set.of());
 
     assertThat(state.isDisarmed()).isFalse();
   }

@@ -272,18 +272,13 @@ class ReplicaProtocolTest {
   }
 
   @Test
-  void aNewAgentLiftsAnInheritedLimitOnlyByAConfirmedHeartbeat() {
-    ScriptedNode primary = restartedPrimary();
-    primary.leaseFault = Fault.WRITE_LOST;
-    primary.runFor(1);
-    assertThat(primary.left()).contains(ofSeconds(8));
-    assertThat(primary.protocol().role()).isEmpty();
+  void nobodyTakesARecordInTheZoneThatAnEarlierAgentHasArmed() {
+    ScriptedNode candidate = ScriptedNode.replica(0, "i-1");
+    candidate.holdsRole = false;
 
-    primary.leaseFault = Fault.NONE;
-    primary.runFor(1);
+    candidate.runFor(30);
 
-    assertThat(primary.heartbeat.candidates()).isEmpty();
-    assertThat(primary.hasEndlessLease()).isTrue();
+    assertThat(candidate.heartbeat.holder()).contains("i-2");
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   Runnable whileAsking = () -> {};
   final WaiversInMemory waivers = new WaiversInMemory();
   boolean streamEnds = true;
-  boolean holdsRole;
+  boolean holdsRole = true;
   boolean ownZones;
   OwnerLife life = OwnerLife.NOT_PROVEN;
   boolean caughtUp = true;

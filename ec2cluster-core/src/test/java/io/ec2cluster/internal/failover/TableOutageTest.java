@@ -189,7 +189,6 @@ class TableOutageTest {
 
   private static ScriptedNode cutOffPrimary(boolean ownZones, String... answering) {
     ScriptedNode node = ScriptedNode.primary("i-2", "i-3");
-    node.holdsRole = true;
     node.ownZones = ownZones;
     node.round();
     node.cutOff();

@@ -10,6 +10,7 @@ import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
+import io.ec2cluster.role.ZoneStore;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Plan;
@@ -83,7 +84,7 @@ final class ClusterNode {
     FakeOperationContext context = context();
     RoleTransfer transfer =
         new RoleTransfer(
-            cloud.zone(),
+            new ZoneStore(cloud.zone(), context.names()),
             context.names(),
             new LocalCandidate(context).of(engine.node(context)),
             context.time(),
@@ -101,7 +102,11 @@ final class ClusterNode {
     return LeaseReport.of(
         context.names(),
         new RoleLease(
-                cloud.zone(), context.names(), cloud.liveness(), context.time(), context.random())
+                new ZoneStore(cloud.zone(), context.names()),
+                context.names(),
+                cloud.liveness(),
+                context.time(),
+                context.random())
             .view());
   }
 

@@ -27,6 +27,7 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleTransfer;
 import io.ec2cluster.role.RoleView;
 import io.ec2cluster.role.StatusOptions;
+import io.ec2cluster.role.ZoneStore;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.Fencing;
 import io.ec2cluster.spi.InstanceState;
@@ -146,7 +147,12 @@ final class MemoryCluster {
             PRIMARY, Optional.of(REPLICA), Duration.ofSeconds(60), Duration.ofSeconds(60));
     RoleRecord armed = view().record().orElseThrow().rewritten("armed", OptionalLong.of(1));
     assertThat(
-            new RoleLease(zone, names, any -> OwnerLife.NOT_PROVEN, time, new Random(1))
+            new RoleLease(
+                    new ZoneStore(zone, names),
+                    names,
+                    any -> OwnerLife.NOT_PROVEN,
+                    time,
+                    new Random(1))
                 .swap(view(), armed)
                 .record())
         .contains(armed);
@@ -171,7 +177,7 @@ final class MemoryCluster {
         new RoleNames(
             PRIMARY, Optional.of(REPLICA), Duration.ofSeconds(60), Duration.ofSeconds(60));
     return new RoleTransfer(
-        zone,
+        new ZoneStore(zone, names),
         names,
         new Candidate(
             "maindb",

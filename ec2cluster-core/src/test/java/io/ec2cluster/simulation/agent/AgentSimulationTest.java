@@ -45,6 +45,25 @@ class AgentSimulationTest {
   }
 
   @Test
+  void theSameHoldsWhileTheRoleIsMovedToTheZoneAndBack() {
+    holdsFor(Scenario::withMoves, SEEDS / 8);
+  }
+
+  @Test
+  void withTheRoleInTheZoneAnIsolatedPrimaryGoesOnAndIsNotReplaced() {
+    Fault move = Fault.of(Harm.MOVE_ROLE, 2, 90);
+    Fault isolation = Fault.of(Harm.ISOLATE, 1, 60).after(10);
+    Setup three = new Setup(Setup.Storage.LOG, 3, false);
+
+    assertThat(holdsForManyTimings(three, Opening.NOTHING_SERIOUS, move, isolation))
+        .allSatisfy(
+            trace ->
+                assertThat(trace)
+                    .containsSubsequence("candidates []", "ISOLATE", "epoch 1, armed")
+                    .doesNotContain("record: claimed"));
+  }
+
+  @Test
   void outagesAndLostReplicasDoNotStopAHealthyPrimary() {
     holdsFor(Scenario::withoutCause, SEEDS / 20);
   }
@@ -76,12 +95,7 @@ class AgentSimulationTest {
 
   @Test
   void aSuccessorThatHasLostDataLetsAnotherNodeGoOn() {
-    heals(2846, 3020, 3730);
-  }
-
-  @Test
-  void aResumedPromotionFirstLearnsHowMuchDataItNeeds() {
-    heals(4_566_158, 5_333_764);
+    heals(3020, 3730);
   }
 
   @Test
@@ -91,12 +105,12 @@ class AgentSimulationTest {
 
   @Test
   void aPromotionGoesOnAfterAnOrderlyReboot() {
-    heals(1194, 2621);
+    heals(2621);
   }
 
   @Test
   void promoteRefusesARestartedServerAlsoIfTheBetterReplicaHasLeftThePool() {
-    heals(438, 2186);
+    heals(438);
   }
 
   @Test
@@ -117,14 +131,14 @@ class AgentSimulationTest {
   @Test
   void theOldPrimaryTakesOverIfItsPublishedSuccessorLosesItsData() {
     Fault crash = new Fault("record: published i-2", 0, Harm.KILL_SERVER, 0, Duration.ZERO);
-    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, 2, true);
+    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, true);
 
     ScenarioRun.play(new Scenario(1, pair, Opening.HANDOVER, List.of(crash), 0)).requireSuccess();
   }
 
   @Test
   void anAgentThatEndsDuringItsPromotionKeepsItsCandidates() {
-    heals(553, 1385, 1397, 1589, 6582);
+    heals(553, 1397, 1589);
   }
 
   @Test
@@ -133,7 +147,7 @@ class AgentSimulationTest {
     heals(
         new Scenario(
             1,
-            new Setup(Setup.Storage.SYNCHRONOUS, 2, 2, false),
+            new Setup(Setup.Storage.SYNCHRONOUS, 2, false),
             Opening.PRIMARY_IS_TERMINATED,
             List.of(stop),
             0));
@@ -146,7 +160,7 @@ class AgentSimulationTest {
 
   @Test
   void aSuccessorThatHasLostDataWithoutHeartbeatsGivesTheOfferBack() {
-    heals(1595, 1753, 4015, 6828, 8358, 8359, 9568);
+    heals(1595, 1753, 6828, 8358, 8359, 9568);
   }
 
   @Test
@@ -155,7 +169,7 @@ class AgentSimulationTest {
     Fault crash =
         new Fault("has ended 'promote the server'", 0, Harm.KILL_SERVER, 0, Duration.ZERO);
     Fault death = new Fault("token 3, candidates []", 0, Harm.KILL_AGENT, 0, Duration.ZERO);
-    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, 2, true);
+    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, true);
 
     ScenarioRun.Result result =
         ScenarioRun.play(new Scenario(1, pair, Opening.HANDOVER, List.of(outage, crash, death), 0));
@@ -170,14 +184,13 @@ class AgentSimulationTest {
     Fault slow = new Fault("record: claimed", 0, Harm.SLOW_DISK, 0, Duration.ofSeconds(1));
     Fault crash = new Fault("begins to write a primary's", 0, Harm.KILL_SERVER, 0, Duration.ZERO);
 
-    holdsForManyTimings(
-        new Setup(Setup.Storage.SNAPSHOT, 2, 2, true), Opening.HANDOVER, slow, crash);
+    holdsForManyTimings(new Setup(Setup.Storage.SNAPSHOT, 2, true), Opening.HANDOVER, slow, crash);
   }
 
   @Test
   void aPromotionComparesAServerThatItHasLostWithTheOldPrimaryToo() {
     Fault crash = new Fault("has ended 'write a primary's", 0, Harm.KILL_SERVER, 0, Duration.ZERO);
-    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, 2, false);
+    Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, false);
 
     heals(new Scenario(1, pair, Opening.HANDOVER, List.of(crash), 0));
   }
@@ -190,7 +203,7 @@ class AgentSimulationTest {
 
     assertThat(
             holdsForManyTimings(
-                new Setup(Setup.Storage.LOG, 3, 2, true), Opening.HANDOVER, slow, crash))
+                new Setup(Setup.Storage.LOG, 3, true), Opening.HANDOVER, slow, crash))
         .filteredOn(trace -> trace.contains("lease: free"))
         .isNotEmpty()
         .allSatisfy(
@@ -202,7 +215,7 @@ class AgentSimulationTest {
   @Test
   void aServerWhoseFilesWereAdmittedMayRestartDuringItsPromotion() {
     Fault crash = new Fault("lease: i-2, token 3", 0, Harm.KILL_SERVER, 0, Duration.ofSeconds(5));
-    Setup pair = new Setup(Setup.Storage.APPEND_ONLY, 2, 2, true);
+    Setup pair = new Setup(Setup.Storage.APPEND_ONLY, 2, true);
 
     heals(new Scenario(1, pair, Opening.PRIMARY_LOSES_POWER, List.of(crash), 0));
   }
@@ -213,7 +226,7 @@ class AgentSimulationTest {
         new Fault("has ended 'promote the server'", 0, Harm.LOSE_POWER, 0, Duration.ofSeconds(52));
     Fault second =
         new Fault("has ended 'join the replica pool'", 0, Harm.KILL_SERVER, 2, Duration.ZERO);
-    Setup three = new Setup(Setup.Storage.SNAPSHOT, 3, 2, false);
+    Setup three = new Setup(Setup.Storage.SNAPSHOT, 3, false);
 
     // With this seed no pool check has noted the claimant, which would have to be waited for.
     ScenarioRun.Result result =

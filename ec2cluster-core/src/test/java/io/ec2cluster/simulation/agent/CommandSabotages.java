@@ -14,6 +14,7 @@ import static io.ec2cluster.simulation.runtime.Interception.invoke;
 import io.ec2cluster.dns.Change;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.simulation.runtime.Interception.Body;
 import io.ec2cluster.simulation.runtime.Interception.Call;
@@ -120,7 +121,10 @@ final class CommandSabotages {
             .by("ReplicaPool.settle", call -> null)
             .shows(NOT_HEALED, PAIR, Opening.FOUNDING),
         breaking("who leaves the pool makes sure of another that stays")
-            .by("Departure.changes", call -> ((List<?>) call.proceed()).stream().limit(1).toList())
+            .by(
+                "Departure.swap",
+                call ->
+                    new Swap(((Swap) call.proceed()).seen().stream().limit(1).toList(), List.of()))
             .shows(
                 EMPTY_POOL,
                 THREE,

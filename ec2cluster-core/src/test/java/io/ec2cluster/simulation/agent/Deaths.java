@@ -20,13 +20,13 @@ final class Deaths {
 
   static final ImmutableList<Setup> SETUPS =
       ImmutableList.of(
-          new Setup(Setup.Storage.LOG, 2, 1, false),
-          new Setup(Setup.Storage.SYNCHRONOUS, 3, 2, false),
-          new Setup(Setup.Storage.SNAPSHOT, 2, 2, true),
-          new Setup(Setup.Storage.SNAPSHOT, 3, 2, true),
-          new Setup(Setup.Storage.STRICT, 2, 2, false),
-          new Setup(Setup.Storage.APPEND_ONLY, 2, 2, true),
-          new Setup(Setup.Storage.APPEND_ONLY, 3, 2, true));
+          new Setup(Setup.Storage.LOG, 2, false),
+          new Setup(Setup.Storage.SYNCHRONOUS, 3, false),
+          new Setup(Setup.Storage.SNAPSHOT, 2, true),
+          new Setup(Setup.Storage.SNAPSHOT, 3, true),
+          new Setup(Setup.Storage.STRICT, 2, false),
+          new Setup(Setup.Storage.APPEND_ONLY, 2, true),
+          new Setup(Setup.Storage.APPEND_ONLY, 3, true));
 
   private static final Duration DOWNTIME = Duration.ofSeconds(5);
 

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 
 /** The rules that keep automatic failover from making a second primary, and from losing commits. */
 final class FailoverSabotages {
-  private static final Setup PAIR = new Setup(Storage.LOG, 2, 2, false);
-  private static final Setup THREE = new Setup(Storage.LOG, 3, 2, false);
-  private static final Setup SYNCHRONOUS = new Setup(Storage.SYNCHRONOUS, 3, 2, false);
+  private static final Setup PAIR = new Setup(Storage.LOG, 2, false);
+  private static final Setup THREE = new Setup(Storage.LOG, 3, false);
+  private static final Setup SYNCHRONOUS = new Setup(Storage.SYNCHRONOUS, 3, false);
   private static final Object SUCCESS = CompletableFuture.completedFuture(true);
   private static final Body DONE = call -> SUCCESS;
 
@@ -55,11 +55,10 @@ final class FailoverSabotages {
             .by("ReplicaProtocol.begin", FailoverSabotages::beginWithoutWrite)
             .shows(
                 TWO_WRITERS,
-                new Setup(Storage.LOG, 2, 1, false),
-                Opening.NOTHING,
-                Fault.of(Harm.CUT_FROM_TABLE, 1, 40),
-                Fault.of(Harm.KILL_AGENT, 1),
-                Fault.of(Harm.PARTITION, 1, 40)),
+                THREE,
+                Opening.HANDOVER,
+                Fault.of(Harm.KILL_AGENT, 2).at("record: published i-2"),
+                Fault.of(Harm.ISOLATE, 2, 40).afterMillis(1300)),
         breaking("the record is taken only if it bears a lower token")
             .by("Takeover.mayTake", call -> true)
             .shows(
@@ -71,10 +70,10 @@ final class FailoverSabotages {
             .by("RoleRecordBuilder.build", FailoverSabotages::buildWithToken)
             .shows(
                 TWO_WRITERS,
-                new Setup(Storage.LOG, 2, 1, false),
-                Opening.NOTHING,
-                Fault.of(Harm.CUT_FROM_TABLE, 1, 40),
-                Fault.of(Harm.PARTITION, 1, 40)));
+                THREE,
+                Opening.HANDOVER,
+                Fault.of(Harm.KILL_AGENT, 2).at("record: published i-2"),
+                Fault.of(Harm.ISOLATE, 2, 40).at("record: published i-2").afterMillis(50)));
   }
 
   private static List<Sabotage> ofWriteLease() {
@@ -168,7 +167,7 @@ final class FailoverSabotages {
             .by("PrimaryProtocol.stopEngine", DONE)
             .shows(
                 TWO_WRITERS,
-                new Setup(Storage.LOG, 2, 2, true),
+                new Setup(Storage.LOG, 2, true),
                 Opening.NOTHING,
                 Fault.of(Harm.SLOW_DISK, 1, 10),
                 Fault.of(Harm.KILL_SERVER, 1),

@@ -70,11 +70,11 @@ final class Guarantees {
 
   /**
    * Called when a primary confirms all that it has. A machine that has just woken may confirm
-   * writes that are lost, unless they are synchronous and the role is in the table.
+   * writes that are lost, unless they are synchronous.
    */
   void onConfirmed(Server primary) {
-    boolean promised = cluster.setup.isSynchronous() && cluster.stores.format() == 2;
-    if (!cluster.stores.wasEverPublished() || (primary.host.isUnguarded() && !promised)) {
+    if (!cluster.stores.wasEverPublished()
+        || (primary.host.isUnguarded() && !cluster.setup.isSynchronous())) {
       return;
     }
     if (!latest.equals(Optional.of(primary))) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.simulation.agent;
 
 import io.ec2cluster.role.FailoverPauseOptions;
+import io.ec2cluster.role.LeaseMoveOptions.Store;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PoolLeaveOptions;
 import java.time.Duration;
@@ -40,7 +41,9 @@ enum Harm {
   /** A person runs {@code failover pause --for}. */
   PAUSE_FAILOVER,
   /** A person runs {@code pool leave}. */
-  LEAVE_POOL;
+  LEAVE_POOL,
+  /** A person runs {@code lease move --to zone}, and moves the role back after the length. */
+  MOVE_ROLE;
 
   /** Whether it ends by itself, after the fault's length. */
   boolean lasts() {
@@ -99,6 +102,10 @@ enum Harm {
         host.command("failover pause", new FailoverPauseOptions(Optional.of(length)));
       }
       case LEAVE_POOL -> host.command("pool leave", new PoolLeaveOptions(false));
+      case MOVE_ROLE -> {
+        Operator.move(host, Store.ZONE);
+        cluster.loop.after(length, () -> Operator.move(host, Store.TABLE));
+      }
       case SLOW_DISK -> host.slowDisk.begin(length);
       case ISOLATE -> host.isolation.begin(length);
       case PARTITION -> host.partition.begin(length);

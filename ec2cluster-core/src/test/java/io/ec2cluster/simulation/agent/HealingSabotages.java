@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /** The rules by which the agents heal a cluster without a person. */
 final class HealingSabotages {
-  private static final Setup PAIR = new Setup(Storage.LOG, 2, 2, false);
-  private static final Setup THREE = new Setup(Storage.LOG, 3, 2, false);
+  private static final Setup PAIR = new Setup(Storage.LOG, 2, false);
+  private static final Setup THREE = new Setup(Storage.LOG, 3, false);
 
   private HealingSabotages() {}
 
@@ -78,7 +78,7 @@ final class HealingSabotages {
                         && HostProcess.calling().host.cluster.hosts.get(0).isUp())
             .shows(
                 NO_PRIMARY,
-                new Setup(Storage.SYNCHRONOUS, 2, 2, false),
+                new Setup(Storage.SYNCHRONOUS, 2, false),
                 Opening.HANDOVER,
                 Fault.of(Harm.PAUSE_FAILOVER, 2, 30),
                 Fault.of(Harm.TERMINATE, 1).at("record: handover")),

@@ -3,6 +3,8 @@ package io.ec2cluster.simulation.agent;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;
+import io.ec2cluster.role.LeaseMoveOptions;
+import io.ec2cluster.role.LeaseMoveOptions.Store;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PromoteOptions;
@@ -89,5 +91,9 @@ final class Operator {
       init.interrupt();
     }
     return init.succeeds();
+  }
+
+  static HostProcess move(Host host, Store to) {
+    return host.command("lease move", new LeaseMoveOptions(to, false));
   }
 }

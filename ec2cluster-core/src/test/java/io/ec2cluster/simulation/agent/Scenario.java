@@ -23,21 +23,23 @@ record Scenario(long seed, Setup setup, Opening opening, List<Fault> faults, dou
         random.nextBoolean()
             ? Setup.Storage.SNAPSHOT
             : List.of(Setup.Storage.values()).get(random.nextInt(3));
+    int nodes = random.nextInt(2, 4);
+    // Tests name seeds, whose faults depend on the number of draws.
+    int unused = random.nextInt(3);
     return drawn(
         seed,
-        new Setup(
-            storage, random.nextInt(2, 4), random.nextInt(3) == 0 ? 1 : 2, random.nextBoolean()),
+        new Setup(storage, nodes, random.nextBoolean()),
         random,
         List.copyOf(EnumSet.range(Opening.PRIMARY_CRASHES, Opening.PROMOTE)),
         Fault.HARMS);
   }
 
-  /** Machines freeze and single links fail, in a cluster whose role is in the table. */
+  /** Machines freeze and single links fail. */
   static Scenario withFreezes(long seed) {
     RandomGenerator random = new SplittableRandom(seed).split();
     return drawn(
         seed,
-        inTable(random),
+        anySetup(random),
         random,
         List.of(
             Opening.PRIMARY_FREEZES,
@@ -78,13 +80,40 @@ record Scenario(long seed, Setup setup, Opening opening, List<Fault> faults, dou
     faults.add(
         Fault.of(any(random, failures), 1, random.nextInt(5, 90))
             .afterMillis(random.nextInt(30_000)));
-    return new Scenario(seed, inTable(random), Opening.NOTHING, List.copyOf(faults), 0);
+    return new Scenario(seed, anySetup(random), Opening.NOTHING, List.copyOf(faults), 0);
+  }
+
+  /** The role record is moved to the zone and back, while machines and links fail. */
+  static Scenario withMoves(long seed) {
+    RandomGenerator random = new SplittableRandom(seed).split();
+    List<Harm> harms =
+        List.of(
+            Harm.KILL_PROCESS,
+            Harm.KILL_AGENT,
+            Harm.FREEZE_AGENT,
+            Harm.FREEZE_MACHINE,
+            Harm.LOSE_POWER,
+            Harm.ISOLATE,
+            Harm.CUT_FROM_TABLE,
+            Harm.PARTITION,
+            Harm.ZONE_OUTAGE);
+    Setup setup =
+        new Setup(
+            any(random, List.of(Setup.Storage.LOG, Setup.Storage.SYNCHRONOUS)),
+            random.nextInt(2, 4),
+            false);
+    Fault move = Fault.of(Harm.MOVE_ROLE, random.nextInt(1, 3), random.nextInt(1, 30));
+    List<Fault> faults = new ArrayList<>(List.of(move.at(Cluster.HEARTBEAT)));
+    Stream.generate(() -> Fault.draw(random, harms))
+        .limit(random.nextInt(1, 4))
+        .forEach(faults::add);
+    return new Scenario(seed, setup, Opening.NOTHING, List.copyOf(faults), 0);
   }
 
   /** One after the other, things fail that the primary can do without. */
   static Scenario withoutCause(long seed) {
     RandomGenerator random = new SplittableRandom(seed).split();
-    Setup setup = inTable(random);
+    Setup setup = anySetup(random);
     Supplier<Fault> trouble =
         () -> {
           int replica = random.nextInt(2, setup.nodes() + 1);
@@ -131,12 +160,11 @@ record Scenario(long seed, Setup setup, Opening opening, List<Fault> faults, dou
             Harm.LEAVE_POOL));
   }
 
-  private static Setup inTable(RandomGenerator random) {
+  private static Setup anySetup(RandomGenerator random) {
     Setup setup =
         new Setup(
             any(random, List.of(Setup.Storage.values())),
             random.nextInt(2, 4),
-            2,
             random.nextBoolean());
     return random.nextBoolean() ? setup.inOwnZones() : setup;
   }
@@ -157,8 +185,7 @@ record Scenario(long seed, Setup setup, Opening opening, List<Fault> faults, dou
 
   /** The same faults with append-only files in place of snapshots; empty for other storage. */
   Optional<Scenario> appendOnly() {
-    Setup other =
-        new Setup(Setup.Storage.APPEND_ONLY, setup.nodes(), setup.format(), setup.restarts());
+    Setup other = new Setup(Setup.Storage.APPEND_ONLY, setup.nodes(), setup.restarts());
     return setup.storage() == Setup.Storage.SNAPSHOT
         ? Optional.of(new Scenario(seed, other, opening, faults, flakiness))
         : Optional.empty();

@@ -1,6 +1,6 @@
 package io.ec2cluster.simulation.agent;
 
-import io.ec2cluster.role.LeaseMoveOptions;
+import io.ec2cluster.role.LeaseMoveOptions.Store;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.simulation.runtime.Fiber;
 import io.ec2cluster.simulation.runtime.SimulatedProcess;
@@ -93,6 +93,10 @@ final class ScenarioRun {
     if (heals(USUAL_HEALING)) {
       return;
     }
+    if (scenario.setup().automatic() && cluster.stores.format() == 1) {
+      // The move back was refused or killed.
+      Operator.move(cluster.hosts.get(0), Store.TABLE).await();
+    }
     for (int i = 0;
         !scenario.setup().automatic() && i < REPAIRS && !cluster.guarantees.mayWait();
         i++) {
@@ -148,10 +152,8 @@ final class ScenarioRun {
     require(
         await(cluster.guarantees::isHealed, Duration.ZERO, USUAL_HEALING),
         "the replicas do not join");
-    if (scenario.setup().automatic() && scenario.setup().format() == 1) {
-      first.command("lease move", new LeaseMoveOptions(LeaseMoveOptions.Store.ZONE, false)).await();
-    }
-    require(cluster.stores.format() == scenario.setup().format(), "the format is wrong");
+    require(
+        cluster.stores.format() == (scenario.setup().automatic() ? 2 : 1), "the format is wrong");
     cluster.servers().forEach(Server::save);
     for (int i = 0; i < UNSAVED; i++) {
       first.server.write();

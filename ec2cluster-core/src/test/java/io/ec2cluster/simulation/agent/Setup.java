@@ -8,13 +8,11 @@ import java.util.Map;
 /**
  * The kind of cluster that is simulated.
  *
- * @param format where the role record is: 1 in the zone, 2 in the table
  * @param restarts whether systemd restarts a crashed server, as Redis's unit does
  * @param automatic whether {@code failover} is {@code automatic}, or else {@code off}
  * @param ownZones whether each node has an Availability Zone of its own
  */
-record Setup(
-    Storage storage, int nodes, int format, boolean restarts, boolean automatic, boolean ownZones) {
+record Setup(Storage storage, int nodes, boolean restarts, boolean automatic, boolean ownZones) {
   /** The setting {@code failover-lag}, in writes. */
   static final int LAG = 60;
 
@@ -32,17 +30,17 @@ record Setup(
     APPEND_ONLY
   }
 
-  Setup(Storage storage, int nodes, int format, boolean restarts) {
-    this(storage, nodes, format, restarts, true, false);
+  Setup(Storage storage, int nodes, boolean restarts) {
+    this(storage, nodes, restarts, true, false);
   }
 
   /** A cluster with {@code failover: off}, whose role record is in the zone. */
   static Setup byHand(int nodes) {
-    return new Setup(Storage.LOG, nodes, 1, false, false, false);
+    return new Setup(Storage.LOG, nodes, false, false, false);
   }
 
   Setup inOwnZones() {
-    return new Setup(storage, nodes, format, restarts, automatic, true);
+    return new Setup(storage, nodes, restarts, automatic, true);
   }
 
   boolean isSynchronous() {

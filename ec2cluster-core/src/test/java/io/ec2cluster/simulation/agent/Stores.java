@@ -7,10 +7,9 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.authority.ItemReader;
 import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.RoleView;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeRecordTable;
 import java.util.List;
@@ -75,17 +74,8 @@ final class Stores {
     }
     stored = Optional.of(now);
     Optional<RoleRecord> before = record;
-    FakeHostedZone copy = FakeHostedZone.of("example.com");
-    copy.put(now);
-    record =
-        new RoleLease(
-                copy,
-                new RoleNames(PRIMARY, Optional.empty(), now.ttl(), now.ttl()),
-                any -> OwnerLife.NOT_PROVEN,
-                cluster.loop,
-                cluster.random)
-            .view()
-            .record();
+    RoleNames names = new RoleNames(PRIMARY, Optional.empty(), now.ttl(), now.ttl());
+    record = RoleView.of(names, List.of(now)).record();
     RoleRecord found = record();
     cluster.guarantees.onRecord(before, found);
     return Optional.of(

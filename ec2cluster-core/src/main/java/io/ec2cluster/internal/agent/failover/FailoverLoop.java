@@ -178,14 +178,10 @@ public final class FailoverLoop {
     this.readings = new RecordFeed(samples, record, node, time);
   }
 
-  /**
-   * Saves the state for the next agent, but only for a published primary in format 2. A promotion
-   * cannot be finished without the table, and in format 1 the next agent can disarm the record in
-   * the zone.
-   */
+  /** Saves a published primary's state for the next agent. A promotion needs the table anyway. */
   private void save(Optional<PrimaryState.Saved> state) {
     state
-        .filter(now -> seen.holdsRole() && samples.isPublished(now.record()))
+        .filter(now -> samples.isPublished(now.record()))
         .map(now -> PrimaryStateFile.Content.of(now, seen.nonces(), others.known()))
         .ifPresentOrElse(saved::write, saved::delete);
   }

@@ -250,7 +250,7 @@ final class PeerAgents implements Peers {
   private void checkReachability(Member member) {
     if (isReachable(member)) {
       attended.put(member.instanceId(), time.nanos());
-      if (heartbeats.holdsRole() && !zones.containsKey(member.instanceId())) {
+      if (!zones.containsKey(member.instanceId())) {
         facts(member).ifPresent(told -> zones.put(member.instanceId(), told.zone()));
       }
     }

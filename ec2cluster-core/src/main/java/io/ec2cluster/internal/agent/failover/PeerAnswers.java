@@ -45,6 +45,9 @@ public final class PeerAnswers {
       return Health.no(
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
     }
+    if (!seen.holdsRole()) {
+      return Health.no("cannot take over: the role record is not in the DynamoDB table");
+    }
     if (missesRestore()) {
       return Health.no("cannot take over: its data is from before the restore");
     }

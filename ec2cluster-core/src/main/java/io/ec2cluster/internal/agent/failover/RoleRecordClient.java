@@ -4,7 +4,6 @@ import static io.ec2cluster.internal.role.steps.RoleSteps.shows;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
@@ -18,9 +17,6 @@ import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.shared.TimeLimiter;
-import io.ec2cluster.internal.shared.member.Members;
-import io.ec2cluster.internal.shared.state.NodeFile;
-import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.PromotionVerdict;
@@ -38,8 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The role record for automatic failover. Each call waits for the answer and returns a completed
@@ -57,9 +51,6 @@ final class RoleRecordClient implements RoleRecordStore {
 
   private static final String SUBJECT = "role record for failover";
 
-  /** How many of this node's rewrites of a claim are remembered. Any of them may arrive. */
-  private static final int REWRITES = 8;
-
   /** The time limit for a reading and a write together. */
   private static final Duration LONGEST = Duration.ofSeconds(6);
 
@@ -70,7 +61,6 @@ final class RoleRecordClient implements RoleRecordStore {
   private final Supplier<Optional<Heartbeat>> heartbeat;
   private final Runnable rewritten;
   private final BiPredicate<EngineNode, Optional<RoleRecord>> isPredecessor;
-  private final StateFile rewrites;
   private final Time time;
   private final AgentLog log;
   private volatile RoleView last = new RoleView(Optional.empty(), Optional.empty(), List.of());
@@ -101,7 +91,6 @@ final class RoleRecordClient implements RoleRecordStore {
     this.heartbeat = heartbeat;
     this.rewritten = rewritten;
     this.isPredecessor = isPredecessor;
-    this.rewrites = NodeFile.TAKEOVER.of(context);
     this.time = context.time();
     this.log = log;
     this.written = time.nanos();
@@ -132,14 +121,9 @@ final class RoleRecordClient implements RoleRecordStore {
     return !record.isOwnedBy(self) || !(promotion || record.invitation().isPresent());
   }
 
-  /**
-   * Whether this node has claimed the record in a takeover. The token shows that, unless the claim
-   * was disarmed during an outage of the table, or by an earlier release. Any thread may call this.
-   */
+  /** Whether this node has claimed the record in a takeover, which the token shows. */
   boolean isTakeover(RoleRecord record) {
-    return record.isOwnedBy(self)
-        && RolePhase.isClaimed(record)
-        && (RolePhase.isArmed(record) || rewrites().contains(record.nonce()));
+    return record.isOwnedBy(self) && RolePhase.isClaimed(record) && RolePhase.isArmed(record);
   }
 
   /** Whether this claim continues an interrupted promotion. */
@@ -147,25 +131,9 @@ final class RoleRecordClient implements RoleRecordStore {
     return claim.epoch() == resumedEpoch;
   }
 
-  private List<String> rewrites() {
-    return rewrites.find().map(text -> text.lines().toList()).orElse(List.of());
-  }
-
-  private void noteRewrite(RoleRecord next) {
-    try {
-      rewrites.write(
-          Stream.concat(Stream.of(next.nonce()), rewrites().stream())
-              .limit(REWRITES)
-              .collect(Collectors.joining("\n", "", "\n")));
-    } catch (EnvironmentException unwritable) {
-      // The note is needed only if this write's answer is lost, or the agent dies once more.
-      log.warn(SUBJECT, String.valueOf(unwritable.getMessage()));
-    }
-  }
-
   @Override
   public CompletableFuture<Optional<RoleRecord>> read() {
-    return answer(() -> roleStore().view(), record -> isTakeover(record) || isSettled(record));
+    return answer(() -> roleStore().view(), this::isSettled);
   }
 
   @Override
@@ -173,9 +141,6 @@ final class RoleRecordClient implements RoleRecordStore {
     if (RolePhase.isArmed(next) && !isSettled(seen)) {
       // Arming can wait until the operation has ended. Disarming cannot.
       return read();
-    }
-    if (!RolePhase.isArmed(next) && isTakeover(seen)) {
-      noteRewrite(next);
     }
     written = time.nanos();
     RoleView known = last;
@@ -228,10 +193,6 @@ final class RoleRecordClient implements RoleRecordStore {
           transfer.judge(new RoleView(last.stored(), Optional.of(found), last.primary()));
       if (verdict instanceof PromotionVerdict.Allowed allowed) {
         if (allowed.resumed()) {
-          if (heartbeat.get().isEmpty() && engine.node().hasRestarted(Members.of(found.owner()))) {
-            // Only the heartbeat can show that a restarted server has lost nothing.
-            return Optional.empty();
-          }
           AdmissionFacts facts = new AdmissionFacts(context, engine.node()).withRecord(found);
           PrimaryAdmission.require(
               Cause.RESUME,

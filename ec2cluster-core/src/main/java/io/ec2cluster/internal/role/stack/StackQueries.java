@@ -1,7 +1,11 @@
 package io.ec2cluster.internal.role.stack;
 
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.role.status.FailoverReadiness;
+import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.spi.Operation;
+import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.RoleEngine;
 import java.util.List;
@@ -33,9 +37,25 @@ public final class StackQueries {
             FirstRestore.Options.class,
             (context, options) -> FirstRestore.judge(context, options).answer()),
         new Query<>(
+            "node may-upgrade",
+            "For the package: exit 0 if this version's agent may replace the running one, 10 if automatic failover would end",
+            NoSettings.class,
+            (context, options) -> mayUpgrade(context).answer()),
+        new Query<>(
             "node restore-size",
             "For a stack's scripts: print how many GiB a volume needs for a restore",
             NoSettings.class,
             (context, options) -> FirstRestore.size(context, engine).answer()));
+  }
+
+  /** Earlier agents take over with the role record in the zone too. */
+  private static Verdict mayUpgrade(OperationContext context) {
+    boolean ends =
+        context.settings().failover() == FailoverPolicy.AUTOMATIC
+            && RoleSteps.readRecord(context).isPresent()
+            && FailoverReadiness.isInZone(context);
+    return ends
+        ? new Verdict(10, FailoverReadiness.IN_ZONE)
+        : new Verdict(0, "the agent may be restarted");
   }
 }

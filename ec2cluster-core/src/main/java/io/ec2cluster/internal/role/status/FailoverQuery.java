@@ -107,6 +107,9 @@ public final class FailoverQuery {
       Heartbeat heartbeat,
       RoleRecord record,
       BiFunction<Heartbeat, RoleRecord, FailoverReport> armed) {
+    if (isAutomatic() && FailoverReadiness.isInZone(context)) {
+      return nobody(heartbeat, List.of(), FailoverReadiness.IN_ZONE);
+    }
     Optional<String> failure = FailoverReadiness.failure(heartbeat, record);
     if (failure.isPresent()) {
       return withoutSuccessor(heartbeat, List.of(), failure.get());

@@ -1,6 +1,9 @@
 package io.ec2cluster.internal.role.status;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.doctor.HealthCheck;
+import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.role.phase.RolePhase;
@@ -9,19 +12,33 @@ import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 
 /** Whether a replica would take over automatically, for {@code status}. */
-final class FailoverReadiness {
+public final class FailoverReadiness {
   /** For a role record without a token, which nobody may take over. */
   static final String UNARMED =
       "failover is not armed: start 'ec2cluster agent' on the primary. If it is running, wait until any 'init' or 'handover' has ended; if this lasts, the agent's log says why";
 
+  public static final String IN_ZONE =
+      "automatic failover needs the role record in DynamoDB, and it is in Route 53: run 'ec2cluster lease move --to table'";
+
   private FailoverReadiness() {}
 
+  /** Whether the role record, which has just been read, is where failover does not arm. */
+  public static boolean isInZone(OperationContext context) {
+    return RoleStorage.of(context).report().format() == 1;
+  }
+
   /** Why nobody would take over from the published primary although that is configured. */
-  static Optional<String> problem(OperationContext context, Optional<RoleRecord> record) {
+  static Optional<HealthFinding> problem(OperationContext context, Optional<RoleRecord> record) {
     Optional<RoleRecord> published = record.filter(RolePhase::isPublished);
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC || published.isEmpty()) {
       return Optional.empty();
     }
+    return isInZone(context)
+        ? Optional.of(HealthCheck.ROLE_IN_ZONE.saying(IN_ZONE))
+        : obstacle(context, published.get()).map(HealthCheck.FAILOVER_UNAVAILABLE::saying);
+  }
+
+  private static Optional<String> obstacle(OperationContext context, RoleRecord published) {
     TableHeartbeatStore stored = TableHeartbeatStore.of(context);
     Optional<Heartbeat> heartbeat = stored.read().join();
     if (heartbeat.isEmpty()) {
@@ -29,10 +46,10 @@ final class FailoverReadiness {
           "whether a replica would take over automatically is not known: "
               + stored.problem().orElse("no answer"));
     }
-    return failure(heartbeat.get(), published.get())
+    return failure(heartbeat.get(), published)
         .or(
             () ->
-                reason(context, heartbeat.get(), published.get())
+                reason(context, heartbeat.get(), published)
                     .map(why -> "no replica would take over automatically: " + why));
   }
 

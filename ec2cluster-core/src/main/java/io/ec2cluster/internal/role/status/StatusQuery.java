@@ -131,12 +131,7 @@ public final class StatusQuery {
                     StorageStatus.problem(lease, context.time().now())
                         .map(HealthCheck.DNS_OUTDATED::saying)
                         .stream(),
-                    StorageStatus.suggestion(lease, context.settings())
-                        .map(HealthCheck.ROLE_IN_ZONE::saying)
-                        .stream(),
-                    FailoverReadiness.problem(context, view.record())
-                        .map(HealthCheck.FAILOVER_UNAVAILABLE::saying)
-                        .stream())
+                    FailoverReadiness.problem(context, view.record()).stream())
                 .toList());
     int code = health.exitCode();
     StatusReport report =

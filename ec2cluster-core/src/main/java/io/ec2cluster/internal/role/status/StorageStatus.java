@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.status;
 
-import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.RoleView;
@@ -15,10 +14,6 @@ import java.util.Optional;
 final class StorageStatus {
   /** By then every agent has had its turn to copy. */
   private static final Duration OVERDUE = Duration.ofSeconds(30);
-
-  /** Candidates stop streaming before a takeover only if the role record is in the table. */
-  private static final String FROZEN_PRIMARY =
-      ", and with two or more replicas the takeover from a frozen primary could lose confirmed commits";
 
   private StorageStatus() {}
 
@@ -51,22 +46,6 @@ final class StorageStatus {
         .table()
         .filter(any -> storage.movingTo().isEmpty())
         .map(any -> behind(storage).orElse("current"));
-  }
-
-  /** For a cluster that has a table, and does not keep its role there. */
-  static Optional<String> suggestion(LeaseReport lease, ClusterSettings settings) {
-    return lease
-        .storage()
-        .filter(
-            storage ->
-                storage.format() == 1
-                    && lease.publishedAt().isPresent()
-                    && settings.failover() == ClusterSettings.FailoverPolicy.AUTOMATIC)
-        .map(
-            storage ->
-                "the role record is in Route 53, so an outage of Route 53 would block a failover"
-                    + (settings.synchronousReplicas() > 0 ? FROZEN_PRIMARY : "")
-                    + ". To move it to DynamoDB, see 'ec2cluster lease move --to table --dry-run'");
   }
 
   /** Clients of the names may be sent to the wrong node. */

@@ -157,11 +157,7 @@ public final class Membership {
 
   /** The record sets of the replica pool; none if the cluster has no replica name. */
   public static List<RecordSet> pool(OperationContext context) {
-    return context.names().replica().isEmpty()
-        ? List.of()
-        : RoleSteps.pool(context).members().stream()
-            .filter(set -> set.weighted().isPresent())
-            .toList();
+    return context.pool().stream().filter(set -> set.weighted().isPresent()).toList();
   }
 
   /**

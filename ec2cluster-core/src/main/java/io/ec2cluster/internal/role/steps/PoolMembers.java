@@ -33,15 +33,10 @@ public record PoolMembers(String self, List<Member> places, List<Member> pool) {
     Owner own = local.self(node);
     List<Member> places =
         List.of(Members.of(own), new Member(own.instanceId(), local.target(), own.port()));
-    if (context.names().replica().isEmpty()) {
-      return new PoolMembers(own.instanceId(), places, List.of());
-    }
     return new PoolMembers(
         own.instanceId(),
         places,
-        RoleSteps.pool(context).members().stream()
-            .flatMap(set -> member(set, own.port()).stream())
-            .toList());
+        context.pool().stream().flatMap(set -> member(set, own.port()).stream()).toList());
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.role.steps;
 
-import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.OperationContext;
@@ -25,13 +24,6 @@ public record PrimaryStandIn(OperationContext context) {
     if (!pool.isMember(members, primary, target)) {
       pool.join(primary, target);
     }
-    List<RecordSet> weighted =
-        last.stream().filter(set -> set.weighted().orElseThrow().weight() > 0).toList();
-    if (!weighted.isEmpty()) {
-      ChangeBatch.Builder batch =
-          ChangeBatch.commented("ec2cluster: " + primary + " serves the readers");
-      weighted.forEach(set -> batch.replace(set, set.weighted(set.key().setIdentifier(), 0)));
-      context.cloud().zone().apply(batch.build());
-    }
+    pool.idle(last);
   }
 }

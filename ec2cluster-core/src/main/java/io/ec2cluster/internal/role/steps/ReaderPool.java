@@ -4,10 +4,10 @@ import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.dns.Change;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.clusterconfig.NodeCopy;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.role.Departure;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.ReplicaPool;
@@ -70,7 +70,7 @@ public final class ReaderPool {
   }
 
   /**
-   * Reads the pool: one request to the zone and, if there are other members, one to the back end.
+   * Reads the pool: one request to the store and, if there are other members, one to the back end.
    */
   public View view() {
     List<RecordSet> members = records.members();
@@ -127,17 +127,17 @@ public final class ReaderPool {
   }
 
   /**
-   * The changes that take this node out of the pool, for use in a larger batch. They are based on a
-   * new reading. Empty if no other member is fit, so that the only member stays until another one
-   * joins. The batch publishes a primary, so it does without the back end if that cannot be asked.
+   * What takes this node out of the pool, by a new reading. Nothing does if no other member is fit,
+   * so that the only member stays until another one joins. It is part of a primary's publication,
+   * so it does without the back end if that cannot be asked.
    */
-  public List<Change> departing() {
+  public Swap departing() {
     View view = viewToPublish();
     FitMemberFinder others = others(view);
-    return Departure.of(others.members(), Set.of(self), others, false).changes();
+    return Departure.of(others.members(), Set.of(self), others, false).swap();
   }
 
-  /** The same as a batch of its own. */
+  /** The same as a change of its own. */
   public void leaveAsPrimary() throws InterruptedException {
     Departure.Kind unused = leave(viewToPublish(), false);
   }

@@ -4,9 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.dns.Change;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.clusterconfig.NodeCopy;
@@ -22,6 +20,8 @@ import io.ec2cluster.internal.shared.Nonces;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.state.StartPermit;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.ClusterChange.Swap;
+import io.ec2cluster.role.ClusterStore;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.role.Role;
@@ -106,12 +106,12 @@ public final class RoleSteps {
 
   /** The role lease of the configured cluster. It reads nothing yet. */
   public static RoleLease roleStore(OperationContext context) {
-    return roleStore(context, context.cloud().zone());
+    return roleStore(context, RoleStorage.of(context).store());
   }
 
-  /** The same, whose requests to the zone fail after a timeout instead of being repeated. */
+  /** The same, whose requests fail after a timeout instead of being repeated. */
   public static RoleLease roleStore(OperationContext context, Duration timeout) {
-    return roleStore(context, context.cloud().zone().answeringWithin(timeout));
+    return roleStore(context, RoleStorage.of(context).storeAnsweringWithin(timeout));
   }
 
   /**
@@ -130,9 +130,9 @@ public final class RoleSteps {
     }
   }
 
-  private static RoleLease roleStore(OperationContext context, HostedZone zone) {
+  private static RoleLease roleStore(OperationContext context, ClusterStore store) {
     return new RoleLease(
-        zone, context.names(), context.cloud().liveness(), context.time(), context.random());
+        store, context.names(), context.cloud().liveness(), context.time(), context.random());
   }
 
   /** Whether a reading shows this very write of the role record. */
@@ -143,7 +143,11 @@ public final class RoleSteps {
   /** Moves the role record to or from this node. */
   public static RoleTransfer transfer(OperationContext context, Candidate candidate) {
     return new RoleTransfer(
-        context.cloud().zone(), context.names(), candidate, context.time(), context.random());
+        RoleStorage.of(context).store(),
+        context.names(),
+        candidate,
+        context.time(),
+        context.random());
   }
 
   /** Prepares the engine for a role. */
@@ -243,14 +247,11 @@ public final class RoleSteps {
   /**
    * The step that publishes this node as the primary.
    *
-   * @param beside other changes for the same write
+   * @param beside what happens to the pool in the same write
    * @param ifLost runs if another node has taken the role
    */
   public Step publication(
-      Supplier<Tenure> tenure,
-      Predicate<Tenure> isDone,
-      Supplier<List<Change>> beside,
-      Action ifLost) {
+      Supplier<Tenure> tenure, Predicate<Tenure> isDone, Supplier<Swap> beside, Action ifLost) {
     return Step.named("publish the primary name")
         .description("Let " + context.names().primary() + " point at " + candidate.target())
         .check(step -> isDone.test(tenure.get()) ? Check.State.DONE : Check.State.DECIDED_BY_ACT)
@@ -334,7 +335,7 @@ public final class RoleSteps {
   /** The replica pool. The cluster must have a replica name. */
   public static ReplicaPool pool(OperationContext context) {
     return new ReplicaPool(
-        context.cloud().zone(),
+        RoleStorage.of(context).store(),
         context.names().replica().orElseThrow(),
         context.names().replicaTtl(),
         context.settings().dns().weight(),

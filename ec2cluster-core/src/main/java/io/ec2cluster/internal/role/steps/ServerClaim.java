@@ -13,11 +13,10 @@ import io.ec2cluster.internal.shared.Sha256;
 import io.ec2cluster.internal.shared.state.NodeFile;
 import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.metadata.InstanceMetadata;
+import io.ec2cluster.role.ClusterStore;
 import io.ec2cluster.role.NodeData;
-import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
@@ -179,28 +178,21 @@ public final class ServerClaim {
     } catch (UsageException cannotExist) {
       return false;
     }
-    Cloud cloud = context.cloud();
-    return new RoleLease(
-            RoleStorage.of(context, cluster, names).zone(),
-            names,
-            cloud.liveness(),
-            context.time(),
-            context.random())
-        .view()
+    ClusterStore store = RoleStorage.open(context, cluster, names).store();
+    return store
+        .read()
         .record()
         .filter(record -> record.cluster().equals(cluster) && !RolePhase.RELEASED.matches(record))
         .filter(record -> record.owner().port() == node.get().port())
-        .filter(record -> lists(record, names))
+        .filter(record -> lists(record, store))
         .isPresent();
   }
 
-  private boolean lists(RoleRecord record, RoleNames names) {
+  private boolean lists(RoleRecord record, ClusterStore store) {
     String self = context.cloud().metadata().instanceId();
     return record.isOwnedBy(self)
         || hasFollowed(record.cluster())
-        || names.replica().stream()
-            .flatMap(
-                pool -> RoleStorage.of(context, record.cluster(), names).zone().list(pool).stream())
+        || store.pool().stream()
             .flatMap(set -> set.weighted().stream())
             .anyMatch(member -> member.setIdentifier().equals(self))
         || Membership.follows(self, node.get(), record)

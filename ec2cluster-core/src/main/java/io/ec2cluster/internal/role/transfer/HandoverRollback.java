@@ -10,6 +10,7 @@ import io.ec2cluster.internal.role.admission.PrimaryAdmission.Moment;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.role.Decision;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleElection;
@@ -152,7 +153,10 @@ final class HandoverRollback {
     all.addAll(node.verify(Role.PRIMARY, assignment));
     all.add(
         steps.publication(
-            () -> tenure.orElseThrow(), this::isStillPublished, List::of, steps::stopEngine));
+            () -> tenure.orElseThrow(),
+            this::isStillPublished,
+            () -> Swap.NONE,
+            steps::stopEngine));
     return all;
   }
 

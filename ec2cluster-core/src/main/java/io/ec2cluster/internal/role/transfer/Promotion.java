@@ -4,7 +4,6 @@ import com.google.common.base.Suppliers;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.dns.Change;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.admission.AdmissionFacts;
@@ -25,6 +24,7 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
+import io.ec2cluster.role.ClusterChange.Swap;
 import io.ec2cluster.role.Leader;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.PromotionVerdict;
@@ -455,13 +455,12 @@ public final class Promotion {
    */
   private Step publication() {
     Supplier<Optional<ReaderPool>> pool = () -> ReaderPool.find(context, node);
-    Supplier<List<Change>> departure =
-        () -> pool.get().map(ReaderPool::departing).orElse(List.of());
+    Supplier<Swap> departure = () -> pool.get().map(ReaderPool::departing).orElse(Swap.NONE);
     Step publish =
         steps.publication(
             this::tenure,
             Tenure::isPublished,
-            agent.isPresent() ? List::of : departure,
+            agent.isPresent() ? () -> Swap.NONE : departure,
             steps::stopEngine);
     return publish.withAction(
         step -> {

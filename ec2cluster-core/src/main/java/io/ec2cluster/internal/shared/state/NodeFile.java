@@ -72,9 +72,6 @@ public enum NodeFile {
   /** Exists while a command holds clients in the pooler, so that the agent can release them. */
   CLIENTS_PAUSED,
 
-  /** The agent's note of its takeover, which the next agent reads after a crash. */
-  TAKEOVER,
-
   /** The epoch and token under which this primary last went back to its snapshot. Never deleted. */
   SNAPSHOT_START,
 

@@ -239,8 +239,9 @@ class FailoverLoopTest {
     runFor(6);
     assertThat(loop.requests()).contains(Request.PROMOTION);
 
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
     assertThat(loop.promote()).isFalse();
+    node.beforeTable = () -> {};
     runFor(1);
     assertThat(node.heartbeat().cause()).contains(TakeoverCause.CRASHED);
   }
@@ -275,7 +276,6 @@ class FailoverLoopTest {
     takeOver(MadeUpHeartbeats.of("i-3", 0, "i-1", "i-2"));
     node.sample();
     node.beforeTable = NodeInMemory.outage();
-    node.beforeZone = NodeInMemory.outage();
 
     runFor(12);
 
@@ -287,7 +287,7 @@ class FailoverLoopTest {
     takeOver(LEASE);
     node.pass(20);
     node.sampler.sample();
-    node.beforeZoneWrite = NodeInMemory.outage();
+    node.beforeRecordWrite = NodeInMemory.outage();
     loop = newAgent();
     runFor(3);
     Heartbeat last = node.heartbeat();
@@ -295,17 +295,6 @@ class FailoverLoopTest {
     runFor(15);
 
     assertThat(node.heartbeat()).isEqualTo(last);
-  }
-
-  @Test
-  void anIntactServerIsResumedThroughTheZoneWhileTheTableIsDown() {
-    takeOver(LEASE);
-    node.beforeTable = NodeInMemory.outage();
-    loop = newAgent();
-
-    runFor(2);
-
-    assertThat(loop.requests()).contains(Request.PROMOTION);
   }
 
   @Test
@@ -317,9 +306,9 @@ class FailoverLoopTest {
 
     runFor(2);
     assertThat(loop.requests()).isEmpty();
-    assertThat(node.record().token()).isPresent();
 
     node.beforeTable = () -> {};
+    assertThat(node.record().token()).isPresent();
     runFor(2);
     assertThat(loop.requests()).contains(Request.PROMOTION);
   }
@@ -391,7 +380,7 @@ class FailoverLoopTest {
   void aWriteLeaseIsRetiredOnlyForAServerThatIsSeenAsAReplicaAfterTheRoleWasLost() {
     takeOver(LEASE);
     node.endWatchdog();
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeRecordWrite = NodeInMemory.outage();
     node.pass(9);
     node.sampler.sample();
     round();
@@ -479,12 +468,12 @@ class FailoverLoopTest {
   }
 
   @Test
-  void withoutCandidatesTheyVouchOnlyWhileTheHeartbeatLeaseShowsThisNode() {
+  void withoutCandidatesTheyVouchUntilTheHeartbeatLeaseShowsAnotherNode() {
     lead();
-    long end = node.time.nanos() + NodeInMemory.AFTER.toNanos();
     node.beforeTable = NodeInMemory.outage();
     runFor(1);
-    assertThat(node.samples.failover().heldUntil()).contains(end);
+    assertThat(node.samples.failover().heldUntil())
+        .contains(node.time.nanos() + NodeInMemory.AFTER.toNanos());
 
     node.beforeTable = () -> {};
     node.write(node.heartbeat().granted("i-2", NodeInMemory.AFTER, Instant.EPOCH, "by-hand"));
@@ -525,7 +514,8 @@ class FailoverLoopTest {
     node.pass(60);
     node.initAsReplica();
     round();
-    assertThat(loop.answers().reachability().yes()).as("no heartbeat yet").isFalse();
+    runFor(20);
+    assertThat(loop.answers().reachability().yes()).as("no heartbeat since the founding").isFalse();
 
     node.write(MadeUpHeartbeats.of("i-2", 0, "i-3"));
     round();
@@ -571,7 +561,7 @@ class FailoverLoopTest {
     node.server.kill = List.of("touch", killed.toString());
     leadWithCandidate();
     node.beforeTable = NodeInMemory.outage();
-    node.beforeZone = NodeInMemory.outage();
+    node.agentStatus = 503;
 
     loop.end();
 
@@ -743,7 +733,7 @@ class FailoverLoopTest {
   void aLostWriteLeaseIsNotCalledHealthyOnceTheServerIsAReplica() {
     takeOver(LEASE);
     node.endWatchdog();
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeRecordWrite = NodeInMemory.outage();
     node.pass(9);
     round();
     node.pass(1);

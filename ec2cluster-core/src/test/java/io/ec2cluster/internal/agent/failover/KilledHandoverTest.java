@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.internal.role.RoleOperations;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.shared.state.NodeFile;
@@ -42,7 +43,7 @@ class KilledHandoverTest {
     OperationContext context = node.engine.context();
     RoleTransfer transfer =
         new RoleTransfer(
-            context.cloud().zone(),
+            RoleStorage.of(context).store(),
             context.names(),
             new LocalCandidate(context).of(node.engine.node()),
             node.time,

@@ -17,8 +17,6 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
-import io.ec2cluster.dns.ChangeBatch;
-import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -28,6 +26,10 @@ import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.authority.ItemReader;
+import io.ec2cluster.internal.authority.MirrorSchedule;
+import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.failover.BootClock;
 import io.ec2cluster.internal.failover.Eventually;
 import io.ec2cluster.internal.failover.Heartbeat;
@@ -67,6 +69,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -118,8 +121,7 @@ final class NodeInMemory {
   /** Called before each request; may throw. */
   volatile Runnable beforeTable = () -> {};
 
-  volatile Runnable beforeZone = () -> {};
-  volatile Runnable beforeZoneWrite = () -> {};
+  volatile Runnable beforeRecordWrite = () -> {};
 
   /** The nonces with which the promotion has asked for the role that was taken. */
   final List<Optional<String>> attempts = new ArrayList<>();
@@ -141,7 +143,8 @@ final class NodeInMemory {
                     FakeCommands.succeeded(inodes.orElse(shutsDown ? "stopping" : "running"))),
             log.steps(),
             List.of());
-    FakeCloud cloud = cloud(1, new UnreliableZone(), new UnreliableTable());
+    FakeCloud cloud = cloud(1, zone, new UnreliableTable());
+    SharedBackEnd backEnd = new SharedBackEnd(() -> cloud);
     engine =
         new ManagedEngine(
             server,
@@ -152,7 +155,7 @@ final class NodeInMemory {
                     operation,
                     settings(1).with(FailoverPolicy.AUTOMATIC),
                     new NoSettings(),
-                    () -> cloud,
+                    backEnd,
                     inputs));
     sampler = new ServerSampler(engine, samples, time, log);
     members = new MemberSampler(engine, samples, MaxAges.of(AgentSettings.defaults()), time);
@@ -196,8 +199,23 @@ final class NodeInMemory {
         assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
       }
     }
+    moveToTable();
     server.steps.clear();
     sampler.sample();
+  }
+
+  private void moveToTable() {
+    RoleStorage storage = RoleStorage.of(engine.context());
+    // No thread is to copy the names behind a test's back.
+    MirrorSchedule unused = storage.schedule("i-1", () -> {});
+    Heartbeat first = Heartbeat.none().renewed(Set.of(), "first");
+    storage
+        .move()
+        .beginFounding(
+            storage.store().read().stored().orElseThrow(),
+            first.stored(storage.items().key()),
+            new Random(1));
+    assertThat(storage.move().finish()).isTrue();
   }
 
   /** Tells the samplers that this node has the role, as the lease loop does. */
@@ -336,31 +354,6 @@ final class NodeInMemory {
         .records(table);
   }
 
-  private final class UnreliableZone implements HostedZone {
-    @Override
-    public String id() {
-      return zone.id();
-    }
-
-    @Override
-    public Optional<DnsName> name() {
-      return zone.name();
-    }
-
-    @Override
-    public List<RecordSet> list(DnsName top) {
-      beforeZone.run();
-      return zone.list(top);
-    }
-
-    @Override
-    public void apply(ChangeBatch batch) {
-      beforeZone.run();
-      beforeZoneWrite.run();
-      zone.apply(batch);
-    }
-  }
-
   private final class UnreliableTable implements RecordTable {
     @Override
     public String id() {
@@ -386,7 +379,16 @@ final class NodeInMemory {
     @Override
     public void put(Optional<StoredRecord> seen, StoredRecord next) {
       beforeTable.run();
+      if (!seen.flatMap(this::roleRecordIn).equals(roleRecordIn(next))) {
+        beforeRecordWrite.run();
+      }
       table.put(seen, next);
+    }
+
+    private Optional<RecordSet> roleRecordIn(StoredRecord stored) {
+      ItemReader item = new ItemReader();
+      item.read(stored);
+      return item.roleRecord();
     }
 
     @Override

@@ -181,7 +181,7 @@ class PrimaryServerTest {
 
   private void failToPromote(OptionalLong token) {
     node.server.running = Optional.of(Role.REPLICA);
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
     primary.run(claimedBy("i-1", 2).rewritten("taken", token));
     assertThat(node.promotion.attempt()).isPresent();
     assertThat(node.promotion.isDue()).isTrue();

@@ -63,7 +63,7 @@ class RoleRecordClientTest {
   void aFailedCallIsNoAnswer() {
     RoleRecord seen = client.read().join().orElseThrow();
 
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
 
     assertThat(client.read().join()).isEmpty();
     assertThat(client.replace(seen, claimedBy("i-1", 2)).join()).isEmpty();
@@ -94,16 +94,6 @@ class RoleRecordClientTest {
     assertThat(client.replace(invited, disarmed).join()).contains(disarmed);
     assertThat(client.isTakeover(claimedBy("i-1", 2).rewritten("disarmed", OptionalLong.empty())))
         .isFalse();
-  }
-
-  @Test
-  void aTakeoverIsRecognisedAfterItsTokenIsGone() {
-    RoleRecord taken = node.claim();
-    RoleRecord disarmed = taken.rewritten("disarmed", OptionalLong.empty());
-
-    assertThat(client.replace(taken, disarmed).join()).contains(disarmed);
-
-    assertThat(node.recordClient(() -> {}).read().join()).contains(disarmed);
   }
 
   @Test

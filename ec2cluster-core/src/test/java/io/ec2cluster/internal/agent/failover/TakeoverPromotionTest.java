@@ -110,7 +110,7 @@ class TakeoverPromotionTest {
   @Test
   void anUntouchedReplicaGivesUpAfterTenSecondsAndKeepsRunning() {
     node.hasSuccessor = false;
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
     failFor(9);
     assertThat(promotion.hasFailed()).isFalse();
 
@@ -160,7 +160,7 @@ class TakeoverPromotionTest {
 
   @Test
   void anEngineThatIsNotKnownToBeAReplicaKeepsTheRoleAndItsWriteLease() {
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
     node.server.running = Optional.of(Role.PRIMARY);
 
     failFor(10);
@@ -171,10 +171,10 @@ class TakeoverPromotionTest {
 
   @Test
   void theFailureOfAnEarlierOrderDoesNotEndALaterOne() {
-    node.beforeZone = NodeInMemory.outage();
+    node.beforeTable = NodeInMemory.outage();
     failFor(9);
     node.pass(1);
-    node.beforeZone =
+    node.beforeTable =
         () -> {
           promotion.order(taken.rewritten("later", OptionalLong.of(3)), false);
           NodeInMemory.outage().run();

@@ -15,7 +15,7 @@ import io.ec2cluster.config.ClusterSettingsBuilder;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.authority.RoleStorage;
-import io.ec2cluster.internal.authority.RoutedCloud;
+import io.ec2cluster.internal.authority.SharedBackEnd;
 import io.ec2cluster.internal.authority.TableUse;
 import io.ec2cluster.internal.failover.Heartbeat;
 import io.ec2cluster.internal.failover.Topology;
@@ -175,10 +175,7 @@ class MovePlanTest {
   }
 
   private String zone() {
-    return RoutedCloud.backEndOf(context().cloud())
-        .zone()
-        .list(DnsName.of("example.com"))
-        .toString();
+    return context().cloud().zone().list(DnsName.of("example.com")).toString();
   }
 
   private ClusterSettingsBuilder settings() {
@@ -200,8 +197,8 @@ class MovePlanTest {
     OperationInputs inputs =
         new OperationInputs(
             Time.system(), new Random(), FakeCommands.none(), ProgressListener.none(), List.of());
-    Cloud cloud = new RoutedCloud(BackEnds.open(settings, Optional.empty(), Map.of(), inputs));
-    return OperationRun.contextWithoutEngine(settings, () -> cloud, inputs);
+    Cloud cloud = BackEnds.open(settings, Optional.empty(), Map.of(), inputs);
+    return OperationRun.contextWithoutEngine(settings, new SharedBackEnd(() -> cloud), inputs);
   }
 
   private void on(int number, Consumer<Node> command) {

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;
@@ -121,10 +122,8 @@ public final class StandbyConfig {
   public Optional<String> safeName(Assignment assignment) {
     PrimaryLocation primary = assignment.primary();
     return primary.published()
-        ? server
-            .context()
-            .cloud()
-            .hostFor(assignment.names().primary(), primary.publishedAt())
+        ? RoleStorage.of(server.context())
+            .primaryHost(primary.publishedAt())
             .filter(
                 host ->
                     writtenHost().equals(Optional.of(host))

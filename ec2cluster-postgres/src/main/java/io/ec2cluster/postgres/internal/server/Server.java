@@ -184,10 +184,7 @@ public final class Server {
   }
 
   private Stream<RecordSet> readPool() {
-    return context.names().replica().stream()
-        .flatMap(
-            name ->
-                context.cloud().zone().list(name).stream().filter(set -> set.name().equals(name)));
+    return context.pool().stream();
   }
 
   /** A server's address with the credentials of the replication user. */

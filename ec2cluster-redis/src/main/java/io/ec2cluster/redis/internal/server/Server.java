@@ -5,12 +5,12 @@ import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.NodeMemory;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.internal.shared.FileNames;
 import io.ec2cluster.internal.shared.tls.ClusterAuthority;
@@ -494,20 +494,9 @@ public final class Server {
   }
 
   private List<Member> readPool() {
-    return context.names().replica().stream()
-        .flatMap(
-            name ->
-                context.cloud().zone().list(name).stream().filter(set -> set.name().equals(name)))
-        .flatMap(set -> member(set).stream())
+    return context.pool().stream()
+        .flatMap(set -> PoolMembers.member(set, layout.port()).stream())
         .toList();
-  }
-
-  private Optional<Member> member(RecordSet set) {
-    return set.weighted()
-        .flatMap(
-            weighted ->
-                set.target()
-                    .map(host -> new Member(weighted.setIdentifier(), host, layout.port())));
   }
 
   /** Creates the working directory and the log if ec2cluster's own layout lacks them. */

@@ -3,48 +3,48 @@ package io.ec2cluster.role;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.dns.ChangeBatch;
-import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.shared.ConditionalWrite;
 import io.ec2cluster.internal.shared.Nonces;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Reads the role record and the primary name in the hosted zone, and writes the record. After every
- * conflict or lost answer it reads the zone again, because neither is conclusive: a retry inside
- * the client reports its own earlier write as "already exists", and a missing nonce does not prove
- * that the write will not arrive later. So it sends the same record, with the same nonce, until the
- * zone shows who won.
+ * Writes the role record until the outcome is known. After every conflict or lost answer it reads
+ * the store again, because neither is conclusive: a retry inside the client reports its own earlier
+ * write as "already exists", and a missing nonce does not prove that the write will not arrive
+ * later. So it sends the same record, with the same nonce, until the store shows who won.
  */
-final class RoleStore {
-  private final HostedZone zone;
+final class RoleWriter {
+  private final ClusterStore store;
   private final RoleNames names;
   private final Time time;
   private final RandomGenerator random;
   private final ConditionalWrite<RoleView> write;
 
-  RoleStore(HostedZone zone, RoleNames names, Time time, RandomGenerator random) {
-    this.zone = zone;
+  RoleWriter(ClusterStore store, RoleNames names, Time time, RandomGenerator random) {
+    this.store = store;
     this.names = names;
     this.time = time;
     this.random = random;
-    this.write = new ConditionalWrite<>(this::read, time, random);
+    this.write = new ConditionalWrite<>(store::read, time, random);
   }
 
-  /** One request is enough, because the record's name lies below the primary name. */
   RoleView read() {
-    List<RecordSet> sets = zone.list(names.primary());
-    Optional<RecordSet> stored =
-        sets.stream().filter(set -> set.name().equals(names.record())).findFirst();
-    List<RecordSet> primary =
-        sets.stream().filter(set -> set.name().equals(names.primary())).toList();
-    return new RoleView(stored, stored.map(RoleRecordText::read), primary);
+    return store.read();
+  }
+
+  /** The change that replaces the record of a reading. */
+  ClusterChange change(String reason, RoleView seen, RoleRecord next) {
+    return ClusterChange.ofRole(reason, seen.stored(), stored(next));
+  }
+
+  /** Replaces the record in one attempt, for a write that keeps the nonce or cannot wait. */
+  void replaceOnce(String reason, RoleView seen, RoleRecord next) {
+    store.apply(change(reason, seen, next));
   }
 
   RecordSet stored(RoleRecord record) {
@@ -61,37 +61,34 @@ final class RoleStore {
   }
 
   /**
-   * Applies a batch that writes {@code next}.
+   * Makes a change that writes {@code next}.
    *
-   * @param again what to send after a failure, given a new reading: a batch that writes the same
-   *     {@code next}, or empty if the reading proves that no such batch can be applied any more
-   * @return empty if the batch was applied, else the reading that proves that it never will be
-   * @throws EnvironmentException if it is unknown whether the batch was or will be applied
+   * @param again what to send after a failure, given a new reading: a change that writes the same
+   *     {@code next}, or empty if the reading proves that no such change can be applied any more
+   * @return empty if the change was applied, else the reading that proves that it never will be
+   * @throws EnvironmentException if it is unknown whether the change was or will be applied
    */
   Optional<RoleView> write(
-      ChangeBatch first, RoleRecord next, Function<RoleView, Optional<ChangeBatch>> again)
+      ClusterChange first, RoleRecord next, Function<RoleView, Optional<ClusterChange>> again)
       throws InterruptedException {
     return write
         .send(
-            () -> zone.apply(first),
+            () -> store.apply(first),
             view ->
                 view.shows(next)
                     ? Optional.empty()
-                    : again.apply(view).map(batch -> () -> zone.apply(batch)))
+                    : again.apply(view).map(change -> () -> store.apply(change)))
         .filter(view -> !view.shows(next));
   }
 
   /**
    * Replaces the record that was judged with {@code next}.
    *
-   * @param batch other changes for the same batch
    * @throws RefusedException if the record has changed since
-   * @throws EnvironmentException if it is unknown whether the batch was or will be applied
+   * @throws EnvironmentException if it is unknown whether the change was or will be applied
    */
-  void replace(RoleView judged, RoleRecord next, ChangeBatch.Builder batch)
+  void replace(RoleView judged, RoleRecord next, ClusterChange writing)
       throws InterruptedException {
-    judged.stored().ifPresent(batch::delete);
-    ChangeBatch writing = batch.create(stored(next)).build();
     Optional<RoleView> superseded =
         write(
             writing, next, now -> isNoNewer(now, judged) ? Optional.of(writing) : Optional.empty());

@@ -4,9 +4,12 @@ import static io.ec2cluster.internal.authority.TwoStores.NAMES;
 import static io.ec2cluster.internal.authority.TwoStores.POOL;
 import static io.ec2cluster.internal.authority.TwoStores.TTL;
 import static io.ec2cluster.internal.authority.TwoStores.batch;
+import static io.ec2cluster.internal.authority.TwoStores.joining;
+import static io.ec2cluster.internal.authority.TwoStores.leaving;
 import static io.ec2cluster.internal.authority.TwoStores.member;
 import static io.ec2cluster.internal.authority.TwoStores.primary;
 import static io.ec2cluster.internal.authority.TwoStores.record;
+import static io.ec2cluster.internal.authority.TwoStores.replacing;
 import static io.ec2cluster.internal.authority.TwoStores.role;
 import static io.ec2cluster.internal.authority.TwoStores.view;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,12 +17,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.ChangeConflictException;
-import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.authority.TwoStores.Call;
-import io.ec2cluster.testing.FakeCloud;
-import java.lang.reflect.Method;
+import io.ec2cluster.role.ClusterChange;
+import io.ec2cluster.role.ClusterStore;
+import io.ec2cluster.role.RoleView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TableZoneTest {
+class DecidingStoreTest {
   private final TwoStores stores = new TwoStores();
-  private final ClusterStores process = stores.process();
+  private final ZoneAndTable process = stores.process();
 
   @Test
   void withoutATableEachCallIsOneRequestToTheZone() {
-    use(new TableZone(process, false, () -> {}));
+    use(view(process, false));
 
     assertThat(stores.calls).containsExactly(Call.LIST, Call.LIST, Call.APPLY, Call.APPLY);
   }
@@ -53,9 +55,9 @@ class TableZoneTest {
     stores.tableDown();
     use(view(process));
     stores.time.advance(RoleStoreLocator.RECENT);
-    view(process).apply(batch().delete(member(2)).build());
+    view(process).apply(leaving(member(2)));
 
-    assertThat(view(process).list(POOL)).containsExactly(member(3));
+    assertThat(view(process).pool()).containsExactly(member(3));
     assertThat(stores.calls).containsOnlyOnce(Call.READ);
   }
 
@@ -77,33 +79,26 @@ class TableZoneTest {
 
     use(view(process));
 
-    assertThat(view(stores.process()).list(POOL)).containsExactly(member(2), member(3));
+    assertThat(view(stores.process()).pool()).containsExactly(member(2), member(3));
   }
 
   @Test
   void aClientWithoutAutomaticFailoverFollowsTheMirror() {
     stores.promote(stores.move(stores.process(), true), 2);
 
-    assertThat(new TableZone(process, false, () -> {}).list(NAMES.primary()))
-        .containsExactlyInAnyOrder(record("i-2", 2), primary(2));
+    RoleView seen = view(process, false).read();
+
+    assertThat(seen.stored()).contains(record("i-2", 2));
+    assertThat(seen.primary()).containsExactly(primary(2));
   }
 
-  @Test
-  void theRoutedBackEndPassesOnDefaultMethodsToo() {
-    assertThat(RoutedCloud.class.getMethods()).noneMatch(Method::isDefault);
-  }
-
-  @Test
-  void anEngineReachesTheBackEndBehindTheRoutedOne() {
-    assertThat(new RoutedCloud(process.backEnd()).as(FakeCloud.class))
-        .containsSame((FakeCloud) process.backEnd());
-  }
-
-  private static void use(HostedZone zone) {
-    assertThat(zone.list(NAMES.primary())).containsExactlyInAnyOrder(record("i-1", 0), primary(1));
-    assertThat(zone.list(POOL)).containsExactly(member(2));
-    zone.apply(batch().replace(record("i-1", 0), record("i-1", 1)).build());
-    zone.apply(batch().create(member(3)).build());
+  private static void use(ClusterStore store) {
+    RoleView seen = store.read();
+    assertThat(seen.stored()).contains(record("i-1", 0));
+    assertThat(seen.primary()).containsExactly(primary(1));
+    assertThat(store.pool()).containsExactly(member(2));
+    store.apply(replacing(record("i-1", 0), record("i-1", 1)));
+    store.apply(joining(member(3)));
   }
 
   @ParameterizedTest
@@ -118,11 +113,11 @@ class TableZoneTest {
     }
     String why = itemIsLost ? "--to zone --force" : "no answer";
 
-    for (Supplier<ClusterStores> asking :
-        List.<Supplier<ClusterStores>>of(() -> process, stores::process)) {
+    for (Supplier<ZoneAndTable> asking :
+        List.<Supplier<ZoneAndTable>>of(() -> process, stores::process)) {
       assertThatThrownBy(() -> role(asking.get())).hasMessageContaining(why);
-      assertThatThrownBy(() -> view(asking.get()).list(POOL)).hasMessageContaining(why);
-      assertThatThrownBy(() -> view(asking.get()).apply(batch().create(member(3)).build()))
+      assertThatThrownBy(() -> view(asking.get()).pool()).hasMessageContaining(why);
+      assertThatThrownBy(() -> view(asking.get()).apply(joining(member(3))))
           .hasMessageContaining(why);
     }
     assertThatThrownBy(() -> process.items().replaceHeartbeat(Optional.empty(), stores.beat(1)))
@@ -143,17 +138,17 @@ class TableZoneTest {
     RecordSet read = role(stores.move(process, true));
     stores.calls.clear();
 
-    view(process).apply(batch().delete(read).create(record("i-2", 2)).build());
+    view(process).apply(replacing(read, record("i-2", 2)));
 
     assertThat(stores.calls).containsExactly(Call.PUT);
   }
 
   @Test
-  void anOutdatedReadingRefusesNoBatch() {
+  void anOutdatedReadingRefusesNoChange() {
     stores.move(process, true);
     stores.promote(stores.process(), 2);
 
-    view(process).apply(batch().delete(record("i-2", 2)).create(record("i-3", 3)).build());
+    view(process).apply(replacing(record("i-2", 2), record("i-3", 3)));
 
     assertThat(role(stores.process())).isEqualTo(record("i-3", 3));
   }
@@ -168,24 +163,32 @@ class TableZoneTest {
     assertThat(role(process)).isEqualTo(record("i-3", 3));
   }
 
-  @Test
-  void otherRecordsStayInTheZone() {
-    RecordSet other = RecordSet.pointing(DnsName.of("www.example.com"), TTL, "10.0.1.1");
-    stores.promote(stores.move(process, true), 2);
-    view(process).apply(batch().create(other).build());
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void bothStoresRefuseTheSameChangesAsAWhole(boolean inTable) {
+    stores.move(process, inTable);
+    RecordSet otherTtl = RecordSet.pointing(POOL, TTL.plus(TTL), "10.0.0.3").weighted("i-3", 10);
+    ClusterChange claim = replacing(record("i-1", 0), record("i-2", 2));
 
-    assertThat(stores.zone.contents()).contains(other);
-    assertThat(view(stores.process()).list(DnsName.of("example.com")))
-        .containsExactlyInAnyOrder(other, record("i-2", 2), primary(2), member(2));
-    assertThatThrownBy(() -> view(process).apply(batch().delete(other).delete(member(2)).build()))
-        .hasMessageContaining("two batches");
+    assertThat(
+            List.of(
+                joining(member(2)),
+                joining(otherTtl),
+                ClusterChange.ofRole("a second founder", Optional.empty(), record("i-2", 2)),
+                claim.withPool(leaving(member(3)).pool()),
+                claim.withPrimary(List.of(primary(3)), List.of(primary(2)))))
+        .allSatisfy(
+            change ->
+                assertThatThrownBy(() -> view(process).apply(change))
+                    .isInstanceOf(ChangeConflictException.class));
+    use(view(stores.process()));
   }
 
   @Test
   void aMirrorOfAnotherTableIsBadInput() {
     stores.move(process, true);
-    ClusterStores other =
-        new ClusterStores(
+    ZoneAndTable other =
+        new ZoneAndTable(
             process.backEnd(),
             "maindb",
             NAMES,

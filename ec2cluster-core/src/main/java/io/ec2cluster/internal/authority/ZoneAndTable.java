@@ -24,7 +24,7 @@ import java.util.Set;
  *     one
  * @param limit how long a call may take, if it is not to be retried as usual
  */
-record ClusterStores(
+record ZoneAndTable(
     Cloud backEnd,
     String cluster,
     RoleNames names,
@@ -37,8 +37,8 @@ record ClusterStores(
   static final Duration ONE_TRY = Duration.ofSeconds(10);
 
   /** The same stores with this limit, unless they have a shorter one. */
-  ClusterStores within(Duration longest) {
-    return new ClusterStores(
+  ZoneAndTable within(Duration longest) {
+    return new ZoneAndTable(
         backEnd,
         cluster,
         names,
@@ -50,8 +50,8 @@ record ClusterStores(
   }
 
   /** The same stores with the table that the mirror names. */
-  ClusterStores followingMirror() {
-    return new ClusterStores(backEnd, cluster, names, configuredTable, true, cache, time, limit);
+  ZoneAndTable followingMirror() {
+    return new ZoneAndTable(backEnd, cluster, names, configuredTable, true, cache, time, limit);
   }
 
   String table() {
