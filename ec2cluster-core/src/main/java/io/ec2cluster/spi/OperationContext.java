@@ -8,7 +8,6 @@ import io.ec2cluster.coordination.Coordination;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
-import io.ec2cluster.role.ZoneStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ public interface OperationContext {
    * mirror that is behind. Empty if the cluster has no replica name.
    */
   default List<RecordSet> pool() {
-    return new ZoneStore(cloud().zone(), names()).pool();
+    return names().poolIn(names().replica().map(cloud().zone()::list).orElse(List.of()));
   }
 
   /** Core's settings. */
