@@ -100,6 +100,11 @@ public record RoleRecord(
     return isOwnedBy(instanceId) && everPublished && previous.isEmpty();
   }
 
+  /** Whether a reading shows this very write. */
+  public boolean isStoredAs(Optional<RoleRecord> stored) {
+    return stored.isPresent() && stored.get().nonce.equals(nonce);
+  }
+
   /** Whether an instance is the owner, whatever the state. */
   public boolean isOwnedBy(String instanceId) {
     return owner.instanceId().equals(instanceId);

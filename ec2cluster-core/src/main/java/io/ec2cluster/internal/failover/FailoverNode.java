@@ -4,7 +4,6 @@ import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The part that one node takes in automatic failover, as primary or replica. For use by one thread.
@@ -18,35 +17,26 @@ public final class FailoverNode {
   private final PrimaryProtocol primary;
   private final ReplicaProtocol replica;
 
-  private FailoverNode(FailoverContext context, PrimaryState state) {
+  /** A node whose agent has just started. */
+  public FailoverNode(FailoverContext context, PrimaryState state) {
     this.clock = context.clock();
     this.state = state;
     this.primary = new PrimaryProtocol(context, state);
     this.replica = new ReplicaProtocol(context, state, primary);
   }
 
-  /** A node whose agent has just started. */
-  public static FailoverNode of(FailoverContext context, PrimaryState state) {
-    return new FailoverNode(context, state);
-  }
-
-  /**
-   * Runs one round. The next one must not start before this one has ended and the returned pause
-   * has passed.
-   */
-  public CompletableFuture<Duration> round() {
+  /** Runs one round. Returns the pause before the next one. */
+  public Duration round() {
     long begun = clock.nanos();
     // After a restart of the agent the write lease may still last, but only the record shows who
     // has the role.
     if (!state.hasRecord() || !state.writes().lasts(begun)) {
-      return replica
-          .round()
-          .thenApply(
-              leads ->
-                  leads && state.writes().lasts(clock.nanos()) ? SHORT_PAUSE : replica.interval());
+      return replica.round() && state.writes().lasts(clock.nanos())
+          ? SHORT_PAUSE
+          : replica.interval();
     }
     replica.onNamedByRecord();
-    return primary.round().thenApply(goesOn -> interval(begun, goesOn));
+    return interval(begun, primary.round());
   }
 
   private Duration interval(long begun, boolean goesOn) {
@@ -82,7 +72,7 @@ public final class FailoverNode {
    *
    * @return whether this node has the role now
    */
-  public CompletableFuture<Boolean> takeOffer(RoleRecord offered) {
+  public boolean takeOffer(RoleRecord offered) {
     return replica.takeOffer(offered);
   }
 
@@ -92,15 +82,13 @@ public final class FailoverNode {
   }
 
   /** Withdraws the candidates when the agent exits, so that nobody replaces a running server. */
-  public CompletableFuture<Boolean> onAgentExit() {
-    return state.hasRecord() && state.writes().lasts(clock.nanos())
-        ? primary.onAgentExit()
-        : CompletableFuture.completedFuture(true);
+  public boolean onAgentExit() {
+    return role().isEmpty() || primary.onAgentExit();
   }
 
   /** Gives the role up after the engine was stopped in order, so that a candidate need not wait. */
-  public CompletableFuture<Boolean> resign() {
-    return role().isPresent() ? primary.resign() : CompletableFuture.completedFuture(false);
+  public void resign() {
+    role().ifPresent(any -> primary.resign());
   }
 
   /** The nodes that may take over from this one; empty unless it has the role. */
@@ -122,7 +110,7 @@ public final class FailoverNode {
   public void onRecord(RoleRecord read) {
     Optional<RoleRecord> own = role();
     if (own.isPresent()
-        && !(PrimaryProtocol.isSameWrite(own.get(), read) && own.get().token().equals(read.token()))
+        && !(read.isStoredAs(own) && own.get().token().equals(read.token()))
         && read.entitles(state.record().owner().instanceId())) {
       state.onRecord(read);
       if (state.heartbeat().isPresent() && !read.token().equals(state.token())) {

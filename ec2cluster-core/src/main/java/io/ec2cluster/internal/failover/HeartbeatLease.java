@@ -3,13 +3,10 @@ package io.ec2cluster.internal.failover;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Takes the heartbeat lease for the primary. */
 final class HeartbeatLease {
-  private static final CompletableFuture<Optional<Heartbeat>> NOT_DONE =
-      CompletableFuture.completedFuture(Optional.empty());
 
   private final HeartbeatStore store;
   private final String self;
@@ -36,12 +33,9 @@ final class HeartbeatLease {
    *
    * @return the new grant; empty unless the store has confirmed it
    */
-  CompletableFuture<Optional<Heartbeat>> take() {
-    return store.read().thenCompose(old -> old.isPresent() ? replace(old.get()) : NOT_DONE);
-  }
-
-  private CompletableFuture<Optional<Heartbeat>> replace(Heartbeat old) {
-    Heartbeat mine = old.granted(self, ttl, wall.get(), nonces.get());
-    return store.replace(old, mine).thenApply(now -> now.filter(mine::isSameWrite));
+  Optional<Heartbeat> take() {
+    Optional<Heartbeat> old = store.read();
+    return old.map(found -> found.granted(self, ttl, wall.get(), nonces.get()))
+        .filter(mine -> store.write(old.orElseThrow(), mine));
   }
 }

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.failover;
 
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The shared store of the heartbeat lease. Each call makes one attempt and takes at most one
@@ -9,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface HeartbeatStore {
   /** The stored heartbeat lease; empty if no answer came in time. */
-  CompletableFuture<Optional<Heartbeat>> read();
+  Optional<Heartbeat> read();
 
   /**
    * Writes {@code next} if the store still holds {@code seen}.
@@ -17,7 +16,12 @@ public interface HeartbeatStore {
    * @return what the store holds afterwards; empty if that is unknown, in which case the write may
    *     still arrive
    */
-  CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next);
+  Optional<Heartbeat> replace(Heartbeat seen, Heartbeat next);
+
+  /** Like {@link #replace}. Returns whether the store has confirmed {@code next}. */
+  default boolean write(Heartbeat seen, Heartbeat next) {
+    return next.isStoredAs(replace(seen, next));
+  }
 
   /**
    * Whether, by the last answer, the role record is in this store too, as automatic failover needs.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -12,8 +11,6 @@ import java.util.function.Supplier;
  * replicas watch it. Nothing but the heartbeat lease is written. For use by one thread.
  */
 public final class ObserveModeProtocol {
-  private static final CompletableFuture<Boolean> NOT_DONE =
-      CompletableFuture.completedFuture(false);
 
   private final String self;
   private final HeartbeatStore store;
@@ -49,26 +46,16 @@ public final class ObserveModeProtocol {
    * Runs one round of the primary, which sends one heartbeat.
    *
    * @param candidates the nodes that would take over
-   * @return whether the store has confirmed the heartbeat
    */
-  public CompletableFuture<Boolean> lead(Set<String> candidates) {
-    return held.isPresent()
-        ? beat(held.get(), candidates)
-        : lease
-            .take()
-            .thenCompose(mine -> mine.isPresent() ? beat(mine.get(), candidates) : NOT_DONE);
+  public void lead(Set<String> candidates) {
+    held.or(lease::take).ifPresent(mine -> beat(mine, candidates));
   }
 
-  private CompletableFuture<Boolean> beat(Heartbeat mine, Set<String> candidates) {
+  private void beat(Heartbeat mine, Set<String> candidates) {
     Heartbeat next = mine.renewed(candidates, nonces.get());
-    return store
-        .replace(mine, next)
-        .thenApply(
-            now -> {
-              // Keep an earlier heartbeat of this node's grant, but never one of another grant.
-              held = now.isPresent() ? now.filter(next::isSameGrant) : Optional.of(mine);
-              return next.isStoredAs(now);
-            });
+    Optional<Heartbeat> now = store.replace(mine, next);
+    // Keep an earlier heartbeat of this node's grant, but never one of another grant.
+    held = now.isPresent() ? now.filter(next::isSameGrant) : Optional.of(mine);
   }
 
   /**
@@ -77,7 +64,7 @@ public final class ObserveModeProtocol {
    */
   public void onAgentExit() {
     if (held.isPresent() && !held.get().candidates().isEmpty()) {
-      boolean unused = beat(held.get(), Set.of()).join();
+      beat(held.get(), Set.of());
     }
     held = Optional.empty();
   }
@@ -87,16 +74,11 @@ public final class ObserveModeProtocol {
    *
    * @return the heartbeat lease if this node could take it now, otherwise empty
    */
-  public CompletableFuture<Optional<Heartbeat>> follow() {
+  public Optional<Heartbeat> follow() {
     held = Optional.empty();
-    return store
-        .read()
-        .thenApply(
-            now -> {
-              long moment = clock.nanos();
-              now.ifPresent(found -> expiry.onHeartbeat(found, moment));
-              return now.filter(found -> expiry.isOver(found, moment))
-                  .filter(found -> found.candidates().contains(self));
-            });
+    Optional<Heartbeat> now = store.read();
+    long moment = clock.nanos();
+    now.ifPresent(found -> expiry.onHeartbeat(found, moment));
+    return now.filter(found -> expiry.isOver(found, moment) && found.candidates().contains(self));
   }
 }

@@ -1,14 +1,11 @@
 package io.ec2cluster.internal.failover;
 
-import com.google.common.collect.Maps;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Position;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** The other nodes of the cluster. */
 public interface Peers {
@@ -38,20 +35,20 @@ public interface Peers {
    * @param heartbeat the heartbeat lease, which names the candidates
    * @param record the role record, which names the old primary
    */
-  CompletableFuture<TakeoverPriority> turn(Heartbeat heartbeat, RoleRecord record);
+  TakeoverPriority turn(Heartbeat heartbeat, RoleRecord record);
 
   /**
-   * Asks a candidate not to take over for {@code failover-after}.
+   * Asks candidates not to take over for {@code failover-after}, all at once.
    *
-   * @return whether it promised; also false if no answer came within a second
+   * @return those that have promised it within a second
    */
-  CompletableFuture<Boolean> promise(String instanceId, Heartbeat heartbeat);
+  Set<String> promising(Set<String> instanceIds);
 
-  /** Asks a candidate for a {@link Waiver}. Completes with false if no answer comes in time. */
-  CompletableFuture<Boolean> waive(String instanceId, Waiver waiver);
+  /** The same for a {@link Waiver}. */
+  Set<String> waiving(Set<String> instanceIds, Waiver waiver);
 
-  /** Whether another candidate's agent says within a second that it has promised nothing. */
-  CompletableFuture<Boolean> approvesTakeover(String instanceId, Heartbeat heartbeat);
+  /** The same for the word that they have promised nothing, so that this node may take over. */
+  Set<String> approving(Set<String> instanceIds, Heartbeat heartbeat);
 
   /**
    * Keeps this replica from confirming more commits of the old primary. Returns whether that is
@@ -64,12 +61,4 @@ public interface Peers {
 
   /** What the back end proves about the owner's instance; nothing if it does not answer soon. */
   OwnerLife lifeOf(RoleRecord record);
-
-  /** Asks these nodes at once, and returns those that say yes. */
-  static CompletableFuture<Set<String>> agreeing(
-      Set<String> instanceIds, Function<String, CompletableFuture<Boolean>> question) {
-    Map<String, CompletableFuture<Boolean>> answers = Maps.toMap(instanceIds, question::apply);
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-        .thenApply(all -> Maps.filterValues(answers, CompletableFuture::join).keySet());
-  }
 }

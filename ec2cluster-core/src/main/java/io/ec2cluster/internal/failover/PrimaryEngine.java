@@ -2,7 +2,6 @@ package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.role.RoleRecord;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** This node's engine in the role of the primary. */
 public interface PrimaryEngine {
@@ -17,8 +16,8 @@ public interface PrimaryEngine {
   void run(RoleRecord record);
 
   /**
-   * Completes when the engine has stopped, with whether that is proven. The caller ends the write
-   * lease first, which makes the engine stop.
+   * Waits until the engine has stopped, and returns whether that is proven. The caller ends the
+   * write lease first, which makes the engine stop.
    */
-  CompletableFuture<Boolean> stopped(TakeoverCause cause);
+  boolean stopped(TakeoverCause cause);
 }

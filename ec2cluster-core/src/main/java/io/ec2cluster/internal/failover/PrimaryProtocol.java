@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The primary's part in failover. It renews the heartbeat lease, and it accepts writes only while
@@ -19,8 +18,6 @@ import java.util.function.Function;
  * and heartbeats name nobody. For use by one thread, one round at a time.
  */
 final class PrimaryProtocol {
-  private static final CompletableFuture<Boolean> NOT_DONE =
-      CompletableFuture.completedFuture(false);
 
   /** For how long an outage is bridged by promises, which keep failover armed. */
   private static final Duration PROMISES = Duration.ofSeconds(30);
@@ -57,10 +54,10 @@ final class PrimaryProtocol {
     return context.heartbeats().holdsRole() && state.canResume(context.clock().nanos());
   }
 
-  /** Lets a new agent go on as the primary without the table. Completes with true. */
-  CompletableFuture<Boolean> resume() {
+  /** Lets a new agent go on as the primary without the table. */
+  void resume() {
     state.resume();
-    return askWaivers().thenApply(any -> true);
+    askWaivers();
   }
 
   private void onConfirmed() {
@@ -74,10 +71,11 @@ final class PrimaryProtocol {
    *
    * @return false if this node has given up the role, otherwise true
    */
-  CompletableFuture<Boolean> round() {
+  boolean round() {
     Optional<TakeoverCause> illness = context.engine().illness();
     if (illness.isPresent() && state.heartbeat().isPresent() && !state.named().isEmpty()) {
-      return giveBack(illness.get());
+      giveBack(illness.get());
+      return false;
     }
     if (epoch != state.record().epoch()) {
       epoch = state.record().epoch();
@@ -90,37 +88,29 @@ final class PrimaryProtocol {
     if (state.isDisarmed()) {
       quorum.adapt(context.peers().fit(), CandidateSet.NOBODY);
     }
-    CompletableFuture<Boolean> armed =
-        state.heartbeat().isPresent() ? CompletableFuture.completedFuture(true) : arm();
-    return armed.thenCompose(done -> done ? lead() : NOT_DONE).thenApply(any -> true);
-  }
-
-  private CompletableFuture<Boolean> lead() {
-    return beat()
-        .thenCompose(
-            now ->
-                now.isPresent()
-                    ? CompletableFuture.completedFuture(now)
-                    : bridgeOutage().thenApply(any -> now))
-        // Without the table the record is out of reach too, and trying would use up the write
-        // lease.
-        .thenCompose(now -> now.isPresent() ? checkGrant(now.get()) : NOT_DONE);
+    if (state.heartbeat().isPresent() || arm()) {
+      // Without the table the record is out of reach too, and trying would use up the write lease.
+      beat().ifPresentOrElse(this::checkGrant, this::bridgeOutage);
+    }
+    return true;
   }
 
   /** Ends a grant that another node has taken, or that no longer fits the record. */
-  private CompletableFuture<Boolean> checkGrant(Heartbeat now) {
+  private void checkGrant(Heartbeat now) {
     boolean over = !now.isHeldBy(context.self()) || state.isDisarming();
     if (RolePhase.PROMOTING.matches(state.record()) && RolePhase.isArmed(state.record())) {
       // The claim keeps its token, so that this node can resume it, or a candidate take it.
       if (over) {
         state.onRoleLost();
       }
-      return NOT_DONE;
+      return;
     }
     boolean movedToZone = !context.heartbeats().holdsRole() && RolePhase.isArmed(state.record());
     boolean runsOut =
         writes.isShorterThan(heartbeat().writeLease().dividedBy(2), context.clock().nanos());
-    return over || movedToZone || runsOut ? disarm() : NOT_DONE;
+    if (over || movedToZone || runsOut) {
+      disarm();
+    }
   }
 
   private Heartbeat heartbeat() {
@@ -132,38 +122,26 @@ final class PrimaryProtocol {
    *
    * @return whether it is certain that nobody can take over
    */
-  CompletableFuture<Boolean> onAgentExit() {
+  boolean onAgentExit() {
     // Deferred candidates are withdrawn too: they may fall behind while no agent watches them.
     if (state.heartbeat().isEmpty() || (state.named().isEmpty() && !defers())) {
-      return CompletableFuture.completedFuture(true);
+      return true;
     }
-    return beat(CandidateSet.NOBODY)
-        .thenCompose(
-            now -> {
-              if (state.named().isEmpty()) {
-                return CompletableFuture.completedFuture(true);
-              }
-              return now.isEmpty() ? askWaivers() : disarm();
-            });
+    Optional<Heartbeat> now = beat(CandidateSet.NOBODY);
+    return state.named().isEmpty() || (now.isEmpty() ? askWaivers() : disarm());
   }
 
-  private CompletableFuture<Optional<Heartbeat>> beat() {
+  private Optional<Heartbeat> beat() {
     Set<String> fit = context.peers().fit();
     CandidateSet next = attending(quorum.next(fit));
-    return beat(waiving || !isArmed() ? CandidateSet.NOBODY : next)
-        .thenApply(
-            now -> {
-              if (now.isPresent() && state.isNamed(now.get())) {
-                quorum.adapt(
-                    fit,
-                    now.get().candidates().isEmpty()
-                        ? now.get().deferred()
-                        : CandidateSet.by(now.get()));
-              } else if (waiving && state.named().isEmpty() && !defers()) {
-                quorum.adapt(fit, CandidateSet.NOBODY);
-              }
-              return now;
-            });
+    Optional<Heartbeat> now = beat(waiving || !isArmed() ? CandidateSet.NOBODY : next);
+    if (now.isPresent() && state.isNamed(now.get())) {
+      Heartbeat sent = now.get();
+      quorum.adapt(fit, sent.candidates().isEmpty() ? sent.deferred() : CandidateSet.by(sent));
+    } else if (waiving && state.named().isEmpty() && !defers()) {
+      quorum.adapt(fit, CandidateSet.NOBODY);
+    }
+    return now;
   }
 
   private boolean isArmed() {
@@ -194,7 +172,7 @@ final class PrimaryProtocol {
   }
 
   /** Sends one heartbeat. The candidates that it names may take over even if no answer arrives. */
-  private CompletableFuture<Optional<Heartbeat>> beat(CandidateSet named) {
+  private Optional<Heartbeat> beat(CandidateSet named) {
     long sent = context.clock().nanos();
     boolean paused = isPaused();
     if (!paused && !named.candidates().isEmpty()) {
@@ -215,10 +193,7 @@ final class PrimaryProtocol {
             : last.renewed(named.candidates(), named.quorum(), addresses, nonce)
                 .seconded(needsSecond(named));
     state.onSending(next);
-    return context
-        .heartbeats()
-        .replace(heartbeat(), next)
-        .thenCompose(now -> beaten(now, next, named, sent));
+    return beaten(context.heartbeats().replace(heartbeat(), next), next, named, sent);
   }
 
   /**
@@ -233,7 +208,7 @@ final class PrimaryProtocol {
         && (named.quorum() > 1 || context.peers().areInOwnZones(named.candidates()));
   }
 
-  private CompletableFuture<Optional<Heartbeat>> beaten(
+  private Optional<Heartbeat> beaten(
       Optional<Heartbeat> now, Heartbeat next, CandidateSet named, long sent) {
     if (next.isStoredAs(now)) {
       state.beat(next);
@@ -245,68 +220,50 @@ final class PrimaryProtocol {
       }
     } else if (now.isPresent() && next.isSameGrant(now.get())) {
       state.adoptEarlierHeartbeat(now.get());
-      return writes.lasts(context.clock().nanos())
-          ? beat(named)
-          : CompletableFuture.completedFuture(Optional.empty());
+      return writes.lasts(context.clock().nanos()) ? beat(named) : Optional.empty();
     }
-    return CompletableFuture.completedFuture(now);
+    return now;
   }
 
   /** Keeps the write lease by promises or waivers while the heartbeats' store does not answer. */
-  private CompletableFuture<Boolean> bridgeOutage() {
+  private void bridgeOutage() {
     long now = context.clock().nanos();
     patience = patience.set() ? patience : Deadline.at(now).plus(PROMISES);
     boolean caughtUp = context.peers().areCaughtUp(state.named());
-    if (caughtUp && !waiving && patience.isAhead(now)) {
-      return askPromises(true);
+    boolean early = caughtUp && !waiving && patience.isAhead(now);
+    // A candidate whose disk is full cannot waive, but can still promise.
+    if (early || !askWaivers()) {
+      askPromises(caughtUp);
     }
-    // A candidate whose disk is full can still promise.
-    return askWaivers()
-        .thenCompose(
-            done -> done ? CompletableFuture.completedFuture(true) : askPromises(caughtUp));
   }
 
   /**
    * Extends the write lease if enough candidates promise to wait. Promises do not count while a
    * candidate falls behind, because that candidate could take over afterwards.
    */
-  private CompletableFuture<Boolean> askPromises(boolean caughtUp) {
+  private void askPromises(boolean caughtUp) {
     long sent = context.clock().nanos();
-    return ask(id -> context.peers().promise(id, heartbeat()))
-        .thenApply(
-            agreed -> {
-              if (agreed && caughtUp) {
-                writes.extend(sent, heartbeat().writeLease());
-              }
-              return agreed && caughtUp;
-            });
+    if (agree(context.peers()::promising) && caughtUp) {
+      writes.extend(sent, heartbeat().writeLease());
+    }
   }
 
-  private CompletableFuture<Boolean> askWaivers() {
+  private boolean askWaivers() {
     waiving = true;
     Waiver waiver = Waiver.after(heartbeat());
-    return ask(id -> context.peers().waive(id, waiver))
-        .thenApply(
-            agreed -> {
-              if (agreed) {
-                state.markWaived();
-              }
-              return agreed;
-            });
+    boolean agreed = agree(ids -> context.peers().waiving(ids, waiver));
+    if (agreed) {
+      state.markWaived();
+    }
+    return agreed;
   }
 
   /** Whether enough candidates say yes, whichever heartbeat the store holds. */
-  private CompletableFuture<Boolean> ask(Function<String, CompletableFuture<Boolean>> question) {
+  private boolean agree(UnaryOperator<Set<String>> question) {
     // A successor is among its own candidates until its first heartbeat after the promotion.
-    return Peers.agreeing(
-            state.named(),
-            id ->
-                id.equals(context.self())
-                    ? CompletableFuture.completedFuture(true)
-                    : question.apply(id))
-        .thenApply(
-            agreed ->
-                isInTime() && state.electorates().stream().allMatch(one -> areEnough(agreed, one)));
+    Set<String> self = Set.of(context.self());
+    Set<String> agreed = Sets.union(self, question.apply(Sets.difference(state.named(), self)));
+    return isInTime() && state.electorates().stream().allMatch(one -> areEnough(agreed, one));
   }
 
   /**
@@ -328,23 +285,18 @@ final class PrimaryProtocol {
    * take over such a record. A node does this when it becomes the primary, and when it cannot keep
    * the heartbeat lease.
    */
-  CompletableFuture<Boolean> disarm() {
+  boolean disarm() {
     state.beginDisarming();
     RoleRecord seen = state.record();
     RoleRecord next = seen.rewritten(context.nonces().get(), OptionalLong.empty());
-    return context
-        .records()
-        .replace(seen, next)
-        .thenApply(
-            now -> {
-              if (now.isPresent() && isSameWrite(now.get(), next)) {
-                state.markDisarmed(next);
-                return true;
-              }
-              // An earlier write of this node may have arrived late. The next round tries again.
-              now.ifPresent(this::onRecord);
-              return false;
-            });
+    Optional<RoleRecord> now = context.records().replace(seen, next);
+    if (next.isStoredAs(now)) {
+      state.markDisarmed(next);
+      return true;
+    }
+    // An earlier write of this node may have arrived late. The next round tries again.
+    now.ifPresent(this::onRecord);
+    return false;
   }
 
   private void onRecord(RoleRecord now) {
@@ -360,72 +312,55 @@ final class PrimaryProtocol {
    * even from another holder, and then writes the new token into the record. It names no candidates
    * before that. A record in the zone gets no token.
    */
-  private CompletableFuture<Boolean> arm() {
+  private boolean arm() {
     return new HeartbeatLease(
             context.heartbeats(), context.self(), context.ttl(), context.wall(), context.nonces())
         .take()
-        .thenCompose(mine -> mine.isPresent() ? writeToken(mine.get()) : NOT_DONE);
+        .filter(this::writeToken)
+        .isPresent();
   }
 
-  private CompletableFuture<Boolean> writeToken(Heartbeat mine) {
+  private boolean writeToken(Heartbeat mine) {
     if (!context.heartbeats().holdsRole()) {
       state.onGrant(mine, Set.of());
-      return CompletableFuture.completedFuture(true);
+      return true;
     }
     RoleRecord next =
         state.record().rewritten(context.nonces().get(), OptionalLong.of(mine.token()));
-    return context
-        .records()
-        .replace(state.record(), next)
-        .thenApply(
-            now -> {
-              now.ifPresent(this::onRecord);
-              boolean armed = now.isPresent() && isSameWrite(now.get(), next);
-              if (armed) {
-                state.onGrant(mine, Set.of());
-              }
-              return armed;
-            });
+    Optional<RoleRecord> now = context.records().replace(state.record(), next);
+    now.ifPresent(this::onRecord);
+    if (next.isStoredAs(now)) {
+      state.onGrant(mine, Set.of());
+    }
+    return next.isStoredAs(now);
   }
 
   /** Gives the heartbeat lease back, if there is a candidate that could take it. */
-  CompletableFuture<Boolean> resign() {
-    return state.heartbeat().isPresent() && !state.named().isEmpty()
-        ? giveBack(TakeoverCause.SHUTDOWN)
-        : NOT_DONE;
+  void resign() {
+    if (state.heartbeat().isPresent() && !state.named().isEmpty()) {
+      giveBack(TakeoverCause.SHUTDOWN);
+    }
   }
 
   /**
    * Gives the heartbeat lease back, because the engine has failed while the agent still works. The
    * candidates then need not wait.
    */
-  private CompletableFuture<Boolean> giveBack(TakeoverCause cause) {
+  private void giveBack(TakeoverCause cause) {
     Heartbeat held = heartbeat();
-    return stopEngine(cause)
-        .thenCompose(
-            stopped ->
-                stopped
-                    ? context
-                        .heartbeats()
-                        .replace(held, held.givenBack(cause, context.nonces().get()))
-                    : CompletableFuture.completedFuture(Optional.<Heartbeat>empty()))
-        .thenApply(
-            any -> {
-              writes.end();
-              return false;
-            });
+    if (stopEngine(cause)) {
+      Optional<Heartbeat> unused =
+          context.heartbeats().replace(held, held.givenBack(cause, context.nonces().get()));
+    }
+    writes.end();
   }
 
   /**
    * Ends the write lease, which makes the engine stop, and waits until it has stopped. This must
    * happen before the heartbeat lease is given back.
    */
-  private CompletableFuture<Boolean> stopEngine(TakeoverCause cause) {
+  private boolean stopEngine(TakeoverCause cause) {
     writes.end();
     return context.engine().stopped(cause);
-  }
-
-  static boolean isSameWrite(RoleRecord one, RoleRecord other) {
-    return one.nonce().equals(other.nonce());
   }
 }

@@ -6,9 +6,8 @@ import io.ec2cluster.role.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * The part of a node that may not accept writes. It watches the heartbeat lease and takes over when
@@ -29,9 +28,6 @@ final class ReplicaProtocol {
 
   /** After so many failed attempts to resume a promotion, the other candidates get their turn. */
   private static final int RESUMPTIONS = 3;
-
-  private static final CompletableFuture<Boolean> NOT_DONE =
-      CompletableFuture.completedFuture(false);
 
   private final FailoverContext context;
   private final PrimaryState state;
@@ -88,20 +84,17 @@ final class ReplicaProtocol {
    * Runs one round, once a second while this node has no valid write lease. Returns whether it has
    * the role now.
    */
-  CompletableFuture<Boolean> round() {
+  boolean round() {
     wanted.getAndSet(Optional.empty()).filter(expiry::isLatest).ifPresent(this::endStream);
     // A write lease that runs out leaves no time to find out whether the table answers.
-    if (state.writes().left(context.clock().nanos()).isPresent() && primary.canResume()) {
-      return primary.resume();
+    boolean hurries =
+        state.writes().left(context.clock().nanos()).isPresent() && primary.canResume();
+    Optional<Heartbeat> heartbeat = hurries ? Optional.empty() : context.heartbeats().read();
+    if (hurries || (heartbeat.isEmpty() && primary.canResume())) {
+      primary.resume();
+      return true;
     }
-    return context
-        .heartbeats()
-        .read()
-        .thenCompose(
-            heartbeat ->
-                heartbeat.isEmpty() && primary.canResume()
-                    ? primary.resume()
-                    : evaluate(heartbeat));
+    return evaluate(heartbeat);
   }
 
   /** How long to wait until the next round. */
@@ -115,29 +108,30 @@ final class ReplicaProtocol {
     return othersFollow ? ASK_AGAIN : expiry.interval(now);
   }
 
-  private CompletableFuture<Boolean> evaluate(Optional<Heartbeat> heartbeat) {
+  private boolean evaluate(Optional<Heartbeat> heartbeat) {
     long now = context.clock().nanos();
     if (heartbeat.isPresent()) {
       Heartbeat found = heartbeat.get();
       expiry.onHeartbeat(found, now);
       if (isNamed(found) && endsSoon(now) && !isPreparedFor(found)) {
-        return prepare(found);
+        prepare(found);
+        return false;
       }
     }
     boolean over = heartbeat.isPresent() && expiry.isOver(heartbeat.get(), now);
     boolean mayTake = over && isNamed(heartbeat.get()) && isFree(heartbeat.get(), now);
     boolean doubtful = over && isOld(heartbeat.get().ttl(), now);
     if (!(mayTake || mustReadRecord || doubtful) || suspended.isAhead(now)) {
-      return NOT_DONE;
+      return false;
     }
     lastRead = Deadline.at(now);
     if (doubtful && !mustReadRecord && isDeferred(heartbeat.get(), now)) {
       return releaseIfAbandoned(heartbeat.get());
     }
     Optional<Heartbeat> free = mayTake ? heartbeat : Optional.empty();
-    return record(mayTake && !mustReadRecord && isPreparedFor(heartbeat.get()))
-        .thenCompose(
-            record -> record.isPresent() ? decide(record.get(), heartbeat, free) : NOT_DONE);
+    Optional<RoleRecord> record =
+        record(mayTake && !mustReadRecord && isPreparedFor(heartbeat.get()));
+    return record.isPresent() && decide(record.get(), heartbeat, free);
   }
 
   private boolean isDeferred(Heartbeat heartbeat, long now) {
@@ -151,24 +145,18 @@ final class ReplicaProtocol {
    * end, so its silence proves nothing, and the back end is asked. If that primary boots later, it
    * disarms the record before it starts.
    */
-  private CompletableFuture<Boolean> releaseIfAbandoned(Heartbeat silent) {
-    return context
-        .records()
-        .read()
-        .thenCompose(
-            record -> {
-              if (record.isEmpty()) {
-                return NOT_DONE;
-              }
-              return silent.isHeldBy(record.get().owner().instanceId())
-                      && RolePhase.isArmedBy(record.get(), silent.token())
-                      && silent.isAbandoned(context.peers().lifeOf(record.get()))
-                  ? context
-                      .heartbeats()
-                      .replace(silent, silent.abandoned(context.nonces().get()))
-                      .thenApply(any -> false)
-                  : decide(record.get(), Optional.of(silent), Optional.empty());
-            });
+  private boolean releaseIfAbandoned(Heartbeat silent) {
+    Optional<RoleRecord> record = context.records().read();
+    if (record.isEmpty()) {
+      return false;
+    }
+    if (silent.isHeldBy(record.get().owner().instanceId())
+        && RolePhase.isArmedBy(record.get(), silent.token())
+        && silent.isAbandoned(context.peers().lifeOf(record.get()))) {
+      boolean unused = context.heartbeats().write(silent, silent.abandoned(context.nonces().get()));
+      return false;
+    }
+    return decide(record.get(), Optional.of(silent), Optional.empty());
   }
 
   private boolean endsSoon(long now) {
@@ -184,28 +172,21 @@ final class ReplicaProtocol {
    * Reads what a takeover needs before the heartbeat lease is over, which saves time then. This
    * also warms up the takeover's code.
    */
-  private CompletableFuture<Boolean> prepare(Heartbeat silent) {
+  private void prepare(Heartbeat silent) {
     known = Optional.of(new Prepared(silent, Optional.empty()));
-    return context
-        .records()
-        .read()
-        .thenCompose(
-            record -> {
-              known = Optional.of(new Prepared(silent, record));
-              return record.isPresent()
-                  ? context.peers().turn(silent, record.get()).thenApply(any -> false)
-                  : NOT_DONE;
-            });
+    Optional<RoleRecord> record = context.records().read();
+    known = Optional.of(new Prepared(silent, record));
+    record.ifPresent(found -> context.peers().turn(silent, found));
   }
 
   /**
    * Reads the role record, or reuses the reading of {@link #prepare}. An outdated reading is safe,
    * because the claim is a conditional write.
    */
-  private CompletableFuture<Optional<RoleRecord>> record(boolean prepared) {
+  private Optional<RoleRecord> record(boolean prepared) {
     Optional<RoleRecord> read = prepared ? known.flatMap(Prepared::record) : Optional.empty();
     known = Optional.empty();
-    return read.isPresent() ? CompletableFuture.completedFuture(read) : context.records().read();
+    return read.or(context.records()::read);
   }
 
   /**
@@ -226,24 +207,19 @@ final class ReplicaProtocol {
    * the rival without anyone's agreement: they will take the end of the new grant as proof that
    * nobody writes.
    */
-  private CompletableFuture<Boolean> resume(
-      RoleRecord claim, Heartbeat heartbeat, boolean mayTake) {
+  private boolean resume(RoleRecord claim, Heartbeat heartbeat, boolean mayTake) {
     boolean own =
         heartbeat.isHeldBy(context.self()) || RolePhase.isArmedBy(claim, heartbeat.token());
     if (!own && !expiry.isOver(heartbeat, context.clock().nanos())) {
-      return NOT_DONE;
+      return false;
     }
     Heartbeat naming = own || (mayTake && !heartbeat.seconded()) ? heartbeat : Heartbeat.none();
-    return take(() -> takeover.resume(heartbeat, naming, claim))
-        .thenApply(
-            done -> {
-              // Each new grant restarts the candidates' wait, so repeated failures must leave them
-              // time.
-              if (!done && ++failedResumptions % RESUMPTIONS == 0) {
-                suspend(context.ttl().multipliedBy(2));
-              }
-              return done;
-            });
+    boolean done = take(() -> takeover.resume(heartbeat, naming, claim));
+    // Each new grant restarts the candidates' wait, so repeated failures must leave them time.
+    if (!done && ++failedResumptions % RESUMPTIONS == 0) {
+      suspend(context.ttl().multipliedBy(2));
+    }
+    return done;
   }
 
   /**
@@ -252,25 +228,23 @@ final class ReplicaProtocol {
    * @param heartbeat empty if the store has not answered
    * @param named the same heartbeat lease, if this node may take it as a candidate
    */
-  private CompletableFuture<Boolean> decide(
+  private boolean decide(
       RoleRecord record, Optional<Heartbeat> heartbeat, Optional<Heartbeat> named) {
     Optional<Heartbeat> free = named.or(() -> heartbeat.filter(own -> mayRetry(own, record)));
     mustReadRecord = isPrimaryBy(record);
     if (isOwnPromotion(record)) {
-      return heartbeat.isPresent() ? resume(record, heartbeat.get(), free.isPresent()) : NOT_DONE;
+      return heartbeat.isPresent() && resume(record, heartbeat.get(), free.isPresent());
     }
     if (mustReadRecord) {
       state.onRecord(record);
       return begin();
     }
     if (free.isEmpty() || !RolePhase.isArmed(record) || !context.heartbeats().holdsRole()) {
-      return NOT_DONE;
+      return false;
     }
     endStream(free.get());
-    return context
-        .peers()
-        .turn(free.get(), record)
-        .thenCompose(turn -> isDue(turn, free.get()) ? takeOver(free.get(), record) : NOT_DONE);
+    return isDue(context.peers().turn(free.get(), record), free.get())
+        && takeOver(free.get(), record);
   }
 
   /**
@@ -313,42 +287,30 @@ final class ReplicaProtocol {
         || expiry.isOver(free, PRECEDENCE, context.clock().nanos());
   }
 
-  private CompletableFuture<Boolean> takeOver(Heartbeat free, RoleRecord record) {
+  private boolean takeOver(Heartbeat free, RoleRecord record) {
     Deadline before = promised();
-    if (!isFree(free, context.clock().nanos())) {
-      return NOT_DONE;
-    }
-    return isSeconded(free, record)
-        .thenCompose(
-            seconded ->
-                seconded && beginsToTake(free, before)
-                    ? take(() -> takeover.run(free, record))
-                    : NOT_DONE);
+    return isFree(free, context.clock().nanos())
+        && isSeconded(free, record)
+        && beginsToTake(free, before)
+        && take(() -> takeover.run(free, record));
   }
 
   /**
    * Gets another candidate's agreement, if the heartbeat demands one. The primary's write lease is
    * certain to be over once two candidates are free of promises at the same time.
    */
-  private CompletableFuture<Boolean> isSeconded(Heartbeat free, RoleRecord record) {
+  private boolean isSeconded(Heartbeat free, RoleRecord record) {
     if (!free.seconded()) {
-      return CompletableFuture.completedFuture(true);
+      return true;
     }
     Set<String> self = Set.of(context.self());
-    return Peers.agreeing(
-            Sets.difference(free.candidates(), self),
-            id -> context.peers().approvesTakeover(id, free))
-        .thenCompose(
-            agreed -> {
-              if (agreed.isEmpty() || !free.needsEndedStreams()) {
-                return CompletableFuture.completedFuture(!agreed.isEmpty());
-              }
-              // Compare again: positions are final only now that streaming has stopped.
-              return context
-                  .peers()
-                  .turn(free.among(Sets.union(agreed, self)), record)
-                  .thenApply(turn -> turn != TakeoverPriority.NEVER);
-            });
+    Set<String> agreed = context.peers().approving(Sets.difference(free.candidates(), self), free);
+    if (agreed.isEmpty() || !free.needsEndedStreams()) {
+      return !agreed.isEmpty();
+    }
+    // Compare again: positions are final only now that streaming has stopped.
+    return context.peers().turn(free.among(Sets.union(agreed, self)), record)
+        != TakeoverPriority.NEVER;
   }
 
   /**
@@ -356,38 +318,29 @@ final class ReplicaProtocol {
    * is waited for: the token of the offer shows that the holder of that grant has stopped, and it
    * needs a new grant to go on.
    */
-  CompletableFuture<Boolean> takeOffer(RoleRecord offered) {
-    return context
-        .heartbeats()
-        .read()
-        .thenCompose(
-            heartbeat ->
-                heartbeat.isPresent()
-                        && offered.isOfferedTo(context.self())
-                        && context.heartbeats().holdsRole()
-                        && isEndedBy(heartbeat.get(), offered)
-                        && !heartbeat.get().isPaused(context.wall().get())
-                    ? take(() -> takeover.takeOffer(heartbeat.get(), offered))
-                    : NOT_DONE);
+  boolean takeOffer(RoleRecord offered) {
+    Optional<Heartbeat> heartbeat = context.heartbeats().read();
+    return heartbeat.isPresent()
+        && offered.isOfferedTo(context.self())
+        && context.heartbeats().holdsRole()
+        && isEndedBy(heartbeat.get(), offered)
+        && !heartbeat.get().isPaused(context.wall().get())
+        && take(() -> takeover.takeOffer(heartbeat.get(), offered));
   }
 
   private static boolean isEndedBy(Heartbeat heartbeat, RoleRecord offered) {
     return RolePhase.isArmedBy(offered, heartbeat.token());
   }
 
-  private CompletableFuture<Boolean> take(Supplier<CompletableFuture<Boolean>> attempt) {
+  private boolean take(BooleanSupplier attempt) {
     // After a crash or a lost answer, only the record shows who has the role.
     mustReadRecord = true;
-    return attempt
-        .get()
-        .thenApply(
-            done -> {
-              endTakeover();
-              if (done) {
-                primary.onTakeover();
-              }
-              return done;
-            });
+    boolean done = attempt.getAsBoolean();
+    endTakeover();
+    if (done) {
+      primary.onTakeover();
+    }
+    return done;
   }
 
   private synchronized Deadline promised() {
@@ -412,7 +365,7 @@ final class ReplicaProtocol {
    * Starts as the primary by writing the record. Reading it is not enough, because the answer may
    * be out of date.
    */
-  private CompletableFuture<Boolean> begin() {
+  private boolean begin() {
     return primary.disarm();
   }
 

@@ -2,7 +2,6 @@ package io.ec2cluster.internal.failover;
 
 import io.ec2cluster.role.RoleRecord;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads and changes the role record for failover. Each call makes one attempt and takes at most one
@@ -10,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface RoleRecordStore {
   /** The stored record, which may be out of date; empty if no answer came in time. */
-  CompletableFuture<Optional<RoleRecord>> read();
+  Optional<RoleRecord> read();
 
   /**
    * Writes {@code next} if the store still holds {@code seen}.
@@ -18,7 +17,7 @@ public interface RoleRecordStore {
    * @return what the store holds afterwards; empty if that is unknown, in which case the write may
    *     still arrive
    */
-  CompletableFuture<Optional<RoleRecord>> replace(RoleRecord seen, RoleRecord next);
+  Optional<RoleRecord> replace(RoleRecord seen, RoleRecord next);
 
   /**
    * The record that a promotion of this node would write; empty if the rules forbid the promotion.

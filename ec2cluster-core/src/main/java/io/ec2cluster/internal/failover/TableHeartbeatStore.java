@@ -13,13 +13,9 @@ import io.ec2cluster.internal.authority.RoleStorage;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * Stores the heartbeat lease as a small record of the back end. Each call waits for the answer and
- * returns a completed future. Thread-safe.
- */
+/** Stores the heartbeat lease as a small record of the back end. Thread-safe. */
 public final class TableHeartbeatStore implements HeartbeatStore {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -90,7 +86,7 @@ public final class TableHeartbeatStore implements HeartbeatStore {
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> read() {
+  public Optional<Heartbeat> read() {
     return answer(() -> parsed(items.heartbeat()));
   }
 
@@ -100,7 +96,7 @@ public final class TableHeartbeatStore implements HeartbeatStore {
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
+  public Optional<Heartbeat> replace(Heartbeat seen, Heartbeat next) {
     return answer(
         () -> {
           Optional<StoredRecord> old =
@@ -137,7 +133,7 @@ public final class TableHeartbeatStore implements HeartbeatStore {
     return stored.map(Heartbeat::of).orElseGet(Heartbeat::none);
   }
 
-  private CompletableFuture<Optional<Heartbeat>> answer(Supplier<Heartbeat> call) {
+  private Optional<Heartbeat> answer(Supplier<Heartbeat> call) {
     Optional<Heartbeat> answer = Optional.empty();
     try {
       answer = Optional.of(call.get());
@@ -145,6 +141,6 @@ public final class TableHeartbeatStore implements HeartbeatStore {
     } catch (EnvironmentException unanswered) {
       problem = Optional.of(String.valueOf(unanswered.getMessage()));
     }
-    return CompletableFuture.completedFuture(answer);
+    return answer;
   }
 }

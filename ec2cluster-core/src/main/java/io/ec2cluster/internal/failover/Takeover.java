@@ -15,15 +15,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Takes the heartbeat lease and then the role record, which makes this node the primary. If it dies
  * on the way, the next candidate continues. For use by one thread.
  */
 final class Takeover {
-  private static final CompletableFuture<Boolean> NOT_DONE =
-      CompletableFuture.completedFuture(false);
 
   /** How often the claim is sent. The write is conditional, so repeating it does no harm. */
   private static final int ATTEMPTS = 3;
@@ -43,7 +40,7 @@ final class Takeover {
    * @param record the record as last read
    * @return whether this node has the role now
    */
-  CompletableFuture<Boolean> run(Heartbeat free, RoleRecord record) {
+  boolean run(Heartbeat free, RoleRecord record) {
     return takeLease(
         free, free.takenOver(context.self(), context.wall().get(), context.nonces().get()), record);
   }
@@ -51,7 +48,7 @@ final class Takeover {
   /**
    * Takes an offered role. From the first write on, other candidates can take this node's place.
    */
-  CompletableFuture<Boolean> takeOffer(Heartbeat ended, RoleRecord offered) {
+  boolean takeOffer(Heartbeat ended, RoleRecord offered) {
     Owner old = offered.owner();
     Map<String, String> addresses = new HashMap<>(ended.addresses());
     addresses.put(old.instanceId(), HostAndPort.fromParts(old.address(), old.port()).toString());
@@ -89,10 +86,10 @@ final class Takeover {
    *
    * @param naming the heartbeat whose candidates may take this node's place
    */
-  CompletableFuture<Boolean> resume(Heartbeat stored, Heartbeat naming, RoleRecord claim) {
+  boolean resume(Heartbeat stored, Heartbeat naming, RoleRecord claim) {
     Optional<RoleRecord> admitted = context.records().promotion(claim);
     if (admitted.isEmpty()) {
-      return NOT_DONE;
+      return false;
     }
     Heartbeat mine =
         stored.resumed(
@@ -104,63 +101,37 @@ final class Takeover {
       // No waiver that the last agent has collected covers the new grant.
       state.writes().limit(sent, mine.writeLease());
     }
-    return context
-        .heartbeats()
-        .replace(stored, mine)
-        .thenCompose(
-            now ->
-                mine.isStoredAs(now)
-                    ? context
-                        .records()
-                        .replace(claim, next)
-                        .thenApply(
-                            found ->
-                                found.isPresent()
-                                    && PrimaryProtocol.isSameWrite(found.get(), next)
-                                    && begin(next, mine, sent))
-                    : NOT_DONE);
+    return context.heartbeats().write(stored, mine)
+        && next.isStoredAs(context.records().replace(claim, next))
+        && begin(next, mine, sent);
   }
 
-  private CompletableFuture<Boolean> takeLease(Heartbeat free, Heartbeat mine, RoleRecord record) {
+  private boolean takeLease(Heartbeat free, Heartbeat mine, RoleRecord record) {
     long sent = context.clock().nanos();
-    return context
-        .heartbeats()
-        .replace(free, mine)
-        .thenCompose(
-            now ->
-                mine.isStoredAs(now)
-                    ? take(record, mine, context.nonces().get(), sent, ATTEMPTS)
-                    : NOT_DONE);
+    return context.heartbeats().write(free, mine) && takeRecord(record, mine, sent);
   }
 
-  private CompletableFuture<Boolean> take(
-      RoleRecord found, Heartbeat mine, String nonce, long sent, int attempts) {
-    if (!mayTake(found, mine)) {
-      return NOT_DONE;
+  private boolean takeRecord(RoleRecord read, Heartbeat mine, long sent) {
+    String nonce = context.nonces().get();
+    RoleRecord found = read;
+    int unanswered = 0;
+    while (mayTake(found, mine)) {
+      Optional<RoleRecord> admitted = context.records().promotion(found);
+      if (admitted.isEmpty()) {
+        return false;
+      }
+      RoleRecord next = admitted.get().rewritten(nonce, OptionalLong.of(mine.token()));
+      Optional<RoleRecord> now = context.records().replace(found, next);
+      if (next.isStoredAs(now)) {
+        return begin(now.orElseThrow(), mine, sent);
+      }
+      // Giving up costs a whole failover-after, until this node's own grant is over.
+      if (now.isEmpty() && (++unanswered == ATTEMPTS || !hasTime(mine, sent))) {
+        return false;
+      }
+      found = now.orElse(found);
     }
-    Optional<RoleRecord> next =
-        context
-            .records()
-            .promotion(found)
-            .map(record -> record.rewritten(nonce, OptionalLong.of(mine.token())));
-    if (next.isEmpty()) {
-      return NOT_DONE;
-    }
-    return context
-        .records()
-        .replace(found, next.get())
-        .thenCompose(
-            now -> {
-              if (now.isEmpty()) {
-                // Giving up costs a whole failover-after, until this node's own grant is over.
-                return attempts > 1 && hasTime(mine, sent)
-                    ? take(found, mine, nonce, sent, attempts - 1)
-                    : NOT_DONE;
-              }
-              return PrimaryProtocol.isSameWrite(now.get(), next.get())
-                  ? CompletableFuture.completedFuture(begin(now.get(), mine, sent))
-                  : take(now.get(), mine, nonce, sent, attempts);
-            });
+    return false;
   }
 
   /** Whether half of the write lease that this grant gives is left. */

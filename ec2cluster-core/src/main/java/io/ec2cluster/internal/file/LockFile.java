@@ -4,18 +4,14 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -25,14 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class LockFile {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rw-------");
-
-  /**
-   * A line of /proc/locks (proc_locks(5)), with the process id and, after the device, the inode.
-   */
-  private static final Pattern LOCK =
-      Pattern.compile("\\d+: \\S+ +\\S+ +\\S+ +(-?\\d+) [0-9a-f]+:[0-9a-f]+:(\\d+) .*");
-
-  private static final Path PROC = Path.of("/proc");
 
   private LockFile() {}
 
@@ -86,32 +74,6 @@ public final class LockFile {
         folder.attributes(name).filter(PosixFileAttributes::isRegularFile);
     if (file.isPresent() && !file.get().permissions().equals(PRIVATE)) {
       folder.view(name).setPermissions(PRIVATE);
-    }
-  }
-
-  /**
-   * Whether all processes that hold a lock on the file belong to other users, not counting root.
-   * They may have opened it while it was still readable for everybody.
-   */
-  public static boolean isHeldByOtherUsers(Path file) throws IOException {
-    String inode = String.valueOf(Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS));
-    try (Stream<String> lines = Files.lines(PROC.resolve("locks"))) {
-      List<String> holders =
-          lines
-              .map(LOCK::matcher)
-              .filter(line -> line.matches() && line.group(2).equals(inode))
-              .map(line -> line.group(1))
-              .toList();
-      return !holders.isEmpty() && holders.stream().allMatch(LockFile::isOtherUser);
-    }
-  }
-
-  private static boolean isOtherUser(String process) {
-    try {
-      Object user = Files.getAttribute(PROC.resolve(process), "unix:uid");
-      return !user.equals(0) && !user.equals(Files.getAttribute(PROC.resolve("self"), "unix:uid"));
-    } catch (IOException unknown) {
-      return false;
     }
   }
 }

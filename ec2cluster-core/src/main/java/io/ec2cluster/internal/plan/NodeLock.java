@@ -23,8 +23,7 @@ import java.util.Optional;
  * too.
  *
  * <p>The file itself is never deleted, because another process may have opened it and be about to
- * lock it. There is one exception: if an unrelated user has locked the file, it is replaced with a
- * new one, which that user cannot open.
+ * lock it.
  */
 public final class NodeLock implements AutoCloseable {
 
@@ -63,7 +62,7 @@ public final class NodeLock implements AutoCloseable {
     String holder = "%s in process %s, since %s".formatted(name, Caller.process(), since);
     StringBuilder other = new StringBuilder();
     try {
-      return ProcessLock.tryAcquire(file, holder, true, other::append)
+      return ProcessLock.tryAcquire(file, holder, other::append)
           .map(NodeLock::new)
           .orElseThrow(() -> new HeldException(cluster, instance, other.toString(), file));
     } catch (IOException failure) {

@@ -30,7 +30,6 @@ final class LostWrites {
             step ->
                 TableHeartbeatStore.of(context)
                     .read()
-                    .join()
                     .flatMap(Heartbeat::minimumPosition)
                     .filter(minimumPosition -> !saved.reaches(minimumPosition))
                     .ifPresent(

@@ -38,7 +38,7 @@ public final class ProcessLock implements AutoCloseable {
   public static Optional<ProcessLock> tryAcquire(Path file) {
     try {
       Path folder = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
-      return tryAcquire(folder.toRealPath().resolve(file.getFileName()), "", false, other -> {});
+      return tryAcquire(folder.toRealPath().resolve(file.getFileName()), "", other -> {});
     } catch (IOException failure) {
       throw FileAccess.failed("locking", file, failure);
     }
@@ -48,11 +48,10 @@ public final class ProcessLock implements AutoCloseable {
    * Takes the lock without waiting; empty if the lock is held.
    *
    * @param file a real path, so that different paths to the same file use the same lock
-   * @param evict whether to replace a file that only other users than root have locked
    * @param heldBy receives the name of the present holder
    */
-  public static Optional<ProcessLock> tryAcquire(
-      Path file, String holder, boolean evict, Consumer<String> heldBy) throws IOException {
+  public static Optional<ProcessLock> tryAcquire(Path file, String holder, Consumer<String> heldBy)
+      throws IOException {
     String other = HELD.putIfAbsent(file, holder);
     if (other != null) {
       heldBy.accept(other);
@@ -61,7 +60,7 @@ public final class ProcessLock implements AutoCloseable {
     Optional<ProcessLock> lock = Optional.empty();
     boolean interrupted = Thread.interrupted();
     try {
-      lock = lock(file, holder, evict, heldBy);
+      lock = lock(file, holder, heldBy);
       return lock;
     } finally {
       if (lock.isEmpty()) {
@@ -71,8 +70,8 @@ public final class ProcessLock implements AutoCloseable {
     }
   }
 
-  private static Optional<ProcessLock> lock(
-      Path file, String holder, boolean evict, Consumer<String> heldBy) throws IOException {
+  private static Optional<ProcessLock> lock(Path file, String holder, Consumer<String> heldBy)
+      throws IOException {
     FileChannel channel = LockFile.open(file);
     boolean held = false;
     try {
@@ -80,10 +79,6 @@ public final class ProcessLock implements AutoCloseable {
         sign(channel, holder);
         held = true;
         return Optional.of(new ProcessLock(file, channel));
-      }
-      if (evict && LockFile.isHeldByOtherUsers(file)) {
-        Files.delete(file);
-        return lock(file, holder, evict, heldBy);
       }
       heldBy.accept(holderIn(channel));
       return Optional.empty();

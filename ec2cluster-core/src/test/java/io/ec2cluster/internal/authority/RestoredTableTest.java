@@ -54,8 +54,7 @@ class RestoredTableTest {
     Heartbeat other = Heartbeat.none().granted("i-3", TTL, Instant.EPOCH.plusSeconds(60), "new");
     restore(other.stored(stores.key));
 
-    assertThat(holder.replace(heartbeat, heartbeat.renewed(Set.of(), "late")).join())
-        .contains(other);
+    assertThat(holder.replace(heartbeat, heartbeat.renewed(Set.of(), "late"))).contains(other);
   }
 
   @Test
@@ -103,7 +102,7 @@ class RestoredTableTest {
   }
 
   private void write(Heartbeat next) {
-    assertThat(holder.replace(heartbeat, next).join()).contains(next);
+    assertThat(holder.replace(heartbeat, next)).contains(next);
     heartbeat = next;
   }
 

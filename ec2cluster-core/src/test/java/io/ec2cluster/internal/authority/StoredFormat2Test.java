@@ -65,7 +65,7 @@ class StoredFormat2Test {
 
   @Test
   void theItemHoldsTheHeartbeat() {
-    Heartbeat heartbeat = TableHeartbeatStore.of(process()).read().join().orElseThrow();
+    Heartbeat heartbeat = TableHeartbeatStore.of(process()).read().orElseThrow();
 
     assertThat(heartbeat.holder()).contains("i-1");
     assertThat(heartbeat.token()).isEqualTo(2);

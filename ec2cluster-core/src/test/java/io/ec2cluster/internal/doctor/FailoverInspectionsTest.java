@@ -82,7 +82,7 @@ class FailoverInspectionsTest {
 
     assertThat(check("heartbeat lease", node).verdict()).isEqualTo(Verdict.OK);
 
-    assertThat(TableHeartbeatStore.of(node).read().join()).contains(Heartbeat.none());
+    assertThat(TableHeartbeatStore.of(node).read()).contains(Heartbeat.none());
   }
 
   private FakeOperationContext node(String lines) {

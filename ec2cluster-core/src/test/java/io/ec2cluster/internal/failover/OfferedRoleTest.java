@@ -78,6 +78,6 @@ class OfferedRoleTest {
             .record()
             .orElseThrow()
             .rewritten("offer", token);
-    return node.protocol().takeOffer(node.record).join();
+    return node.protocol().takeOffer(node.record);
   }
 }

@@ -49,7 +49,7 @@ class PausedFailoverTest {
     assertThat(node.heartbeat.deferred().candidates()).containsOnly("i-3");
     assertThat(node.hasEndlessLease()).isTrue();
 
-    assertThat(node.protocol().onAgentExit()).isCompletedWithValue(true);
+    assertThat(node.protocol().onAgentExit()).isTrue();
     assertThat(node.heartbeat.deferred().candidates()).isEmpty();
   }
 

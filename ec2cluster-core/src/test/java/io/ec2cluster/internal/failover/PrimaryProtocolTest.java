@@ -343,8 +343,8 @@ class PrimaryProtocolTest {
     for (ScriptedNode irreplaceable : List.of(alone, node)) {
       irreplaceable.illness = Optional.of(TakeoverCause.HUNG);
       irreplaceable.runFor(1);
-      assertThat(irreplaceable.protocol().resign().join()).isFalse();
-      assertThat(irreplaceable.protocol().onAgentExit().join()).isTrue();
+      irreplaceable.protocol().resign();
+      assertThat(irreplaceable.protocol().onAgentExit()).isTrue();
       assertThat(irreplaceable.hasEndlessLease()).isTrue();
     }
   }
@@ -355,7 +355,7 @@ class PrimaryProtocolTest {
     late.pass(9);
 
     for (ScriptedNode resigning : List.of(node, late)) {
-      boolean unused = resigning.protocol().resign().join();
+      resigning.protocol().resign();
     }
 
     assertThat(node.heartbeat.cause()).contains(TakeoverCause.SHUTDOWN);
@@ -364,7 +364,7 @@ class PrimaryProtocolTest {
 
   @Test
   void anAgentThatEndsWithdrawsItsCandidates() {
-    assertThat(node.protocol().onAgentExit().join()).isTrue();
+    assertThat(node.protocol().onAgentExit()).isTrue();
 
     assertThat(node.heartbeat.candidates()).isEmpty();
     assertThat(node.record.token()).isPresent();
@@ -375,11 +375,11 @@ class PrimaryProtocolTest {
   void anAgentThatEndsDisarmsFailoverIfItCannotWithdrawThem() {
     node.heartbeat = node.heartbeat.takenOver("i-2", Instant.EPOCH, "taken");
     node.recordFault = Fault.UNREACHABLE;
-    assertThat(node.protocol().onAgentExit().join()).isFalse();
+    assertThat(node.protocol().onAgentExit()).isFalse();
     assertThat(node.hasEndlessLease()).isFalse();
 
     node.recordFault = Fault.NONE;
-    assertThat(node.protocol().onAgentExit().join()).isTrue();
+    assertThat(node.protocol().onAgentExit()).isTrue();
     assertThat(node.record.token()).isEmpty();
   }
 
@@ -387,7 +387,7 @@ class PrimaryProtocolTest {
   void anAgentThatEndsAfterItsWriteLeaseDoesNotReviveIt() {
     node.pass(9);
 
-    assertThat(node.protocol().onAgentExit().join()).isTrue();
+    assertThat(node.protocol().onAgentExit()).isTrue();
 
     assertThat(node.acceptsWrites()).isFalse();
   }

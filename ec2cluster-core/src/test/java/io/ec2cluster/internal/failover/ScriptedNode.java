@@ -93,7 +93,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   }
 
   private FailoverNode start() {
-    return FailoverNode.of(
+    return new FailoverNode(
         new FailoverContext(
             "i-1",
             AFTER,
@@ -119,7 +119,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   }
 
   void round() {
-    Duration unused = protocol.round().join();
+    Duration unused = protocol.round();
   }
 
   /** One round after each second. */
@@ -151,8 +151,8 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
     return writes.left(now);
   }
 
-  private static <T> CompletableFuture<Optional<T>> answer(boolean arrives, T value) {
-    return completedFuture(arrives ? Optional.of(value) : Optional.empty());
+  private static <T> Optional<T> answer(boolean arrives, T value) {
+    return arrives ? Optional.of(value) : Optional.empty();
   }
 
   private static boolean isWritten(Fault fault) {
@@ -160,12 +160,12 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> read() {
+  public Optional<Heartbeat> read() {
     return answer(leaseFault != Fault.UNREACHABLE, heartbeat);
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
+  public Optional<Heartbeat> replace(Heartbeat seen, Heartbeat next) {
     beforeLeaseWrite.run();
     if (isWritten(leaseFault) && heartbeat.nonce().equals(seen.nonce())) {
       heartbeat = next;
@@ -175,13 +175,13 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
 
   private final class Records implements RoleRecordStore {
     @Override
-    public CompletableFuture<Optional<RoleRecord>> read() {
+    public Optional<RoleRecord> read() {
       recordReads++;
       return answer(recordFault != Fault.UNREACHABLE, record);
     }
 
     @Override
-    public CompletableFuture<Optional<RoleRecord>> replace(RoleRecord seen, RoleRecord next) {
+    public Optional<RoleRecord> replace(RoleRecord seen, RoleRecord next) {
       assertThat(++recordWrites).as("writes of the role record").isLessThan(100);
       beforeRecordWrite.run();
       if (isWritten(recordFault) && record.nonce().equals(seen.nonce())) {
@@ -222,29 +222,29 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   }
 
   @Override
-  public CompletableFuture<TakeoverPriority> turn(Heartbeat free, RoleRecord read) {
+  public TakeoverPriority turn(Heartbeat free, RoleRecord read) {
     whileComparing.run();
-    return completedFuture(priority);
+    return priority;
   }
 
   @Override
-  public CompletableFuture<Boolean> promise(String instanceId, Heartbeat held) {
-    return ask(instanceId, promising);
+  public Set<String> promising(Set<String> instanceIds) {
+    return ask(instanceIds, promising);
   }
 
   @Override
-  public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
-    return ask(instanceId, waiving);
+  public Set<String> waiving(Set<String> instanceIds, Waiver waiver) {
+    return ask(instanceIds, waiving);
   }
 
   @Override
-  public CompletableFuture<Boolean> approvesTakeover(String instanceId, Heartbeat free) {
-    return ask(instanceId, seconding);
+  public Set<String> approving(Set<String> instanceIds, Heartbeat free) {
+    return ask(instanceIds, seconding);
   }
 
-  private CompletableFuture<Boolean> ask(String instanceId, Set<String> agreeing) {
-    whileAsking.run();
-    return completedFuture(agreeing.contains(instanceId));
+  private Set<String> ask(Set<String> instanceIds, Set<String> agreeing) {
+    instanceIds.forEach(any -> whileAsking.run());
+    return Sets.intersection(instanceIds, agreeing);
   }
 
   @Override
@@ -271,8 +271,8 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   public void run(RoleRecord own) {}
 
   @Override
-  public CompletableFuture<Boolean> stopped(TakeoverCause cause) {
-    return completedFuture(stops.getAsBoolean());
+  public boolean stopped(TakeoverCause cause) {
+    return stops.getAsBoolean();
   }
 
   @Override

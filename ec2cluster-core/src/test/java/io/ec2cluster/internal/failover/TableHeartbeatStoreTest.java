@@ -31,21 +31,18 @@ class TableHeartbeatStoreTest {
     Heartbeat rival = Heartbeat.none().granted("i-2", ofSeconds(10), Instant.EPOCH, "b");
     Heartbeat next = first.renewed(Set.of("i-2"), "c");
 
-    assertThat(store.replace(Heartbeat.none(), first).join()).contains(first);
-    assertThat(store.replace(Heartbeat.none(), rival).join()).contains(first);
-    assertThat(store.replace(first, next).join()).contains(next);
-    assertThat(store.replace(first, first.takenOver("i-2", Instant.EPOCH, "d")).join())
-        .contains(next);
+    assertThat(store.replace(Heartbeat.none(), first)).contains(first);
+    assertThat(store.replace(Heartbeat.none(), rival)).contains(first);
+    assertThat(store.replace(first, next)).contains(next);
+    assertThat(store.replace(first, first.takenOver("i-2", Instant.EPOCH, "d"))).contains(next);
   }
 
   @Test
   void neitherAnObserverNorANamesakeSharesTheLease() {
-    assertThat(store.replace(Heartbeat.none(), first).join()).contains(first);
+    assertThat(store.replace(Heartbeat.none(), first)).contains(first);
 
-    assertThat(store("example.com", FailoverPolicy.OBSERVE).read().join())
-        .contains(Heartbeat.none());
-    assertThat(store("example.org", FailoverPolicy.AUTOMATIC).read().join())
-        .contains(Heartbeat.none());
+    assertThat(store("example.com", FailoverPolicy.OBSERVE).read()).contains(Heartbeat.none());
+    assertThat(store("example.org", FailoverPolicy.AUTOMATIC).read()).contains(Heartbeat.none());
   }
 
   @Test
@@ -54,7 +51,7 @@ class TableHeartbeatStoreTest {
     table.put(Optional.empty(), new StoredRecord(key, "damaged", 1, "a"));
     TableHeartbeatStore damaged = new TableHeartbeatStore(table, key);
 
-    assertThat(damaged.read().join()).isEmpty();
+    assertThat(damaged.read()).isEmpty();
     assertThat(damaged.problem()).isPresent();
   }
 

@@ -60,7 +60,7 @@ class TableOutageTest {
   @Test
   void anAgentThatEndsGetsWaiversAtOnce() {
     ScriptedNode node = cutOffPrimary(false, "i-2", "i-3");
-    assertThat(node.protocol().onAgentExit().join()).isTrue();
+    assertThat(node.protocol().onAgentExit()).isTrue();
     assertThat(node.hasEndlessLease()).isTrue();
   }
 

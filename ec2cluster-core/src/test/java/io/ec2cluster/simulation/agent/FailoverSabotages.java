@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The rules that keep automatic failover from making a second primary, and from losing commits. */
@@ -30,8 +29,7 @@ final class FailoverSabotages {
   private static final Setup PAIR = new Setup(Storage.LOG, 2, false);
   private static final Setup THREE = new Setup(Storage.LOG, 3, false);
   private static final Setup SYNCHRONOUS = new Setup(Storage.SYNCHRONOUS, 3, false);
-  private static final Object SUCCESS = CompletableFuture.completedFuture(true);
-  private static final Body DONE = call -> SUCCESS;
+  private static final Body DONE = call -> true;
 
   private FailoverSabotages() {}
 
@@ -332,7 +330,7 @@ final class FailoverSabotages {
   private static Object beginWithoutWrite(Call call) throws Throwable {
     Object state = call.field("state");
     invoke(state, "markDisarmed", Objects.requireNonNull(invoke(state, "record")));
-    return SUCCESS;
+    return true;
   }
 
   private static Object buildWithToken(Call call) throws Throwable {

@@ -161,7 +161,7 @@ public final class FailoverLoop {
       others.inherit(inherited.get().members());
     }
     this.node =
-        FailoverNode.of(
+        new FailoverNode(
             new FailoverContext(
                 samples.self(),
                 ttl,
@@ -216,7 +216,7 @@ public final class FailoverLoop {
     if (node.role().isEmpty() && !serverRuns() && !resumes && !standsBy()) {
       // Without a running server a node can neither be the primary nor become it, but may come
       // back.
-      seen.read().join().ifPresent(readings::checkForNewPrimary);
+      seen.read().ifPresent(readings::checkForNewPrimary);
       shareState();
       time.sleep(IDLE);
       return;
@@ -226,7 +226,7 @@ public final class FailoverLoop {
     }
     samples.reading().ifPresent(readings::applyReading);
     awaited.checkPromotion();
-    Duration pause = node.round().join();
+    Duration pause = node.round();
     seen.problem()
         .ifPresentOrElse(
             why -> log.warn(HEARTBEAT, "a request to the coordination table has failed: " + why),
@@ -481,9 +481,9 @@ public final class FailoverLoop {
       return false;
     }
     record.assume(view);
-    boolean atOnce = node.takeOffer(offered).join();
+    boolean atOnce = node.takeOffer(offered);
     // The old primary's last heartbeat may come between the reading and the write.
-    if (!atOnce && !node.takeOffer(offered).join()) {
+    if (!atOnce && !node.takeOffer(offered)) {
       return false;
     }
     shareState();
@@ -599,7 +599,7 @@ public final class FailoverLoop {
       handOn();
     } else if (needsCandidates()) {
       boolean unused = promotion.spareUntouchedServer();
-    } else if (!node.onAgentExit().join() && !writeLease.isRetired()) {
+    } else if (!node.onAgentExit() && !writeLease.isRetired()) {
       // A node that has just handed over fails too, but it has no role to lose.
       log.warn(
           "the other nodes could not be notified that this agent ends: unless it is "
@@ -632,11 +632,11 @@ public final class FailoverLoop {
     CompletableFuture<Boolean> stopped = CompletableFuture.supplyAsync(primary::leave);
     try {
       while (!stopped.isDone()) {
-        Duration unused = node.round().join();
+        Duration unused = node.round();
         time.sleep(IDLE);
       }
       if (stopped.join()) {
-        boolean unused = node.resign().join();
+        node.resign();
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -61,9 +61,9 @@ public final class ObserveModeLoop {
     Observation now = observation.orElseGet(this::begin);
     observation = Optional.of(now);
     if (samples.isPrimaryWithin(maxAges.probe(), time.nanos())) {
-      boolean unused = now.observer().lead(candidates.fit().keySet()).join();
+      now.observer().lead(candidates.fit().keySet());
     } else if (isReplica()) {
-      evaluate(now.observer().follow().join());
+      evaluate(now.observer().follow());
     }
     now.lease()
         .problem()

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.failover;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
@@ -176,13 +177,9 @@ final class PeerAgents implements Peers {
   }
 
   private boolean isAnyRestarting(Set<String> instanceIds) {
-    List<CompletableFuture<Boolean>> answers =
-        instanceIds.stream()
-            .map(
-                id ->
-                    ask(id, member -> facts(member).map(CandidateFacts::restarting).orElse(false)))
-            .toList();
-    return answers.stream().anyMatch(CompletableFuture::join);
+    return !askAll(
+            instanceIds, member -> facts(member).filter(CandidateFacts::restarting).isPresent())
+        .isEmpty();
   }
 
   private Optional<CandidateFacts> facts(Member member) {
@@ -307,14 +304,14 @@ final class PeerAgents implements Peers {
   }
 
   @Override
-  public CompletableFuture<TakeoverPriority> turn(Heartbeat heartbeat, RoleRecord record) {
-    return CompletableFuture.completedFuture(comparison.turn(heartbeat, record));
+  public TakeoverPriority turn(Heartbeat heartbeat, RoleRecord record) {
+    return comparison.turn(heartbeat, record);
   }
 
   @Override
-  public CompletableFuture<Boolean> promise(String instanceId, Heartbeat heartbeat) {
-    return ask(
-        instanceId,
+  public Set<String> promising(Set<String> instanceIds) {
+    return askAll(
+        instanceIds,
         member ->
             isYes(
                 "asking " + member + " to put off a takeover",
@@ -322,9 +319,9 @@ final class PeerAgents implements Peers {
   }
 
   @Override
-  public CompletableFuture<Boolean> waive(String instanceId, Waiver waiver) {
-    return ask(
-        instanceId,
+  public Set<String> waiving(Set<String> instanceIds, Waiver waiver) {
+    return askAll(
+        instanceIds,
         member ->
             isYes(
                 "asking " + member + " not to take over",
@@ -332,10 +329,10 @@ final class PeerAgents implements Peers {
   }
 
   @Override
-  public CompletableFuture<Boolean> approvesTakeover(String instanceId, Heartbeat heartbeat) {
+  public Set<String> approving(Set<String> instanceIds, Heartbeat heartbeat) {
     comparison.others().forEach(other -> addresses.put(other.instanceId(), other));
-    return ask(
-        instanceId,
+    return askAll(
+        instanceIds,
         member ->
             isYes(
                 "asking " + member + " to agree to a takeover",
@@ -357,7 +354,14 @@ final class PeerAgents implements Peers {
     return comparison.stopStreaming();
   }
 
-  /** Asks on another thread, so that all agents are asked at once. A second of silence means no. */
+  /** Asks these nodes at once, and returns those that say yes. */
+  private Set<String> askAll(Set<String> instanceIds, Predicate<Member> question) {
+    Map<String, CompletableFuture<Boolean>> answers =
+        Maps.toMap(instanceIds, id -> ask(id, question));
+    return ImmutableSet.copyOf(Maps.filterValues(answers, CompletableFuture::join).keySet());
+  }
+
+  /** A second of silence means no. */
   private CompletableFuture<Boolean> ask(String instanceId, Predicate<Member> question) {
     Member member = addresses.get(instanceId);
     return member == null

@@ -18,7 +18,6 @@ import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Probe;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** This node's server as the protocol sees it: judged by samples, without waiting for it. */
@@ -126,7 +125,7 @@ final class PrimaryServer implements PrimaryEngine {
   }
 
   @Override
-  public CompletableFuture<Boolean> stopped(TakeoverCause cause) {
+  public boolean stopped(TakeoverCause cause) {
     boolean untouched = promotion.hasFailed() && !promotion.isRequested();
     log.warn(
         cause.description()
@@ -135,7 +134,7 @@ final class PrimaryServer implements PrimaryEngine {
                 ? "its server stays a replica"
                 : "the watchdog kills the server if it still runs"));
     promotion.cancel();
-    return CompletableFuture.completedFuture(untouched || Interruptible.ask(this::awaitEnd));
+    return untouched || Interruptible.ask(this::awaitEnd);
   }
 
   private boolean awaitEnd() throws InterruptedException {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -48,20 +47,16 @@ final class RecentHeartbeats implements HeartbeatStore {
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> read() {
-    return timed(store::read).thenApply(this::remember);
+  public Optional<Heartbeat> read() {
+    return remember(timed(store::read));
   }
 
   @Override
-  public CompletableFuture<Optional<Heartbeat>> replace(Heartbeat seen, Heartbeat next) {
-    return timed(() -> store.replace(seen, next))
-        .thenApply(
-            answer -> {
-              boolean done = next.isStoredAs(answer);
-              Samples.Counters counters = samples.counters();
-              (done ? counters.heartbeats : counters.failedHeartbeats).incrementAndGet();
-              return remember(answer);
-            });
+  public Optional<Heartbeat> replace(Heartbeat seen, Heartbeat next) {
+    Optional<Heartbeat> answer = timed(() -> store.replace(seen, next));
+    Samples.Counters counters = samples.counters();
+    (next.isStoredAs(answer) ? counters.heartbeats : counters.failedHeartbeats).incrementAndGet();
+    return remember(answer);
   }
 
   @Override
@@ -69,15 +64,14 @@ final class RecentHeartbeats implements HeartbeatStore {
     return store.holdsRole();
   }
 
-  private CompletableFuture<Optional<Heartbeat>> timed(
-      Supplier<CompletableFuture<Optional<Heartbeat>>> call) {
+  private Optional<Heartbeat> timed(Supplier<Optional<Heartbeat>> call) {
     try {
-      CompletableFuture<Optional<Heartbeat>> answer = calls.within(TIMEOUT, call);
+      Optional<Heartbeat> answer = calls.within(TIMEOUT, call);
       problem = store.problem();
       return answer;
     } catch (EnvironmentException late) {
       problem = Optional.of(String.valueOf(late.getMessage()));
-      return CompletableFuture.completedFuture(Optional.empty());
+      return Optional.empty();
     }
   }
 

@@ -30,15 +30,11 @@ import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * The role record for automatic failover. Each call waits for the answer and returns a completed
- * future. For use by one thread.
- */
+/** The role record for automatic failover. For use by one thread. */
 final class RoleRecordClient implements RoleRecordStore {
   /**
    * The time limit for one request. Longer than for the heartbeat lease, because Route 53 takes
@@ -132,32 +128,30 @@ final class RoleRecordClient implements RoleRecordStore {
   }
 
   @Override
-  public CompletableFuture<Optional<RoleRecord>> read() {
+  public Optional<RoleRecord> read() {
     return answer(() -> roleStore().view(), this::isSettled);
   }
 
   @Override
-  public CompletableFuture<Optional<RoleRecord>> replace(RoleRecord seen, RoleRecord next) {
+  public Optional<RoleRecord> replace(RoleRecord seen, RoleRecord next) {
     if (RolePhase.isArmed(next) && !isSettled(seen)) {
       // Arming can wait until the operation has ended. Disarming cannot.
       return read();
     }
     written = time.nanos();
     RoleView known = last;
-    return answer(
+    Optional<RoleRecord> stored =
+        answer(
             () -> {
               RoleLease roleStore = roleStore();
               RoleView now = shows(known, seen) ? known : roleStore.view();
               return shows(now, seen) ? roleStore.swap(now, next) : now;
             },
-            any -> true)
-        .thenApply(
-            now -> {
-              if (shows(last, next)) {
-                rewritten.run();
-              }
-              return now;
-            });
+            any -> true);
+    if (shows(last, next)) {
+      rewritten.run();
+    }
+    return stored;
   }
 
   /**
@@ -171,8 +165,7 @@ final class RoleRecordClient implements RoleRecordStore {
         .orElse(LONGEST);
   }
 
-  private CompletableFuture<Optional<RoleRecord>> answer(
-      Supplier<RoleView> call, Predicate<RoleRecord> counts) {
+  private Optional<RoleRecord> answer(Supplier<RoleView> call, Predicate<RoleRecord> counts) {
     Optional<RoleRecord> answer = Optional.empty();
     try {
       last = calls.within(timeout(), call);
@@ -181,7 +174,7 @@ final class RoleRecordClient implements RoleRecordStore {
     } catch (Ec2ClusterException unanswered) {
       log.warn(SUBJECT, "a request has failed: " + unanswered.getMessage());
     }
-    return CompletableFuture.completedFuture(answer);
+    return answer;
   }
 
   @Override

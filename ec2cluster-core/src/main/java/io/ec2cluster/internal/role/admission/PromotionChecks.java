@@ -126,7 +126,7 @@ public final class PromotionChecks {
     if (!commits.fallsBack() || commits.isKeptByOperations()) {
       return Optional.empty();
     }
-    Optional<Heartbeat> last = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT).read().join();
+    Optional<Heartbeat> last = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT).read();
     return last.filter(heartbeat -> heartbeat.names(facts.self())).isPresent()
         ? Optional.empty()
         : Optional.of(

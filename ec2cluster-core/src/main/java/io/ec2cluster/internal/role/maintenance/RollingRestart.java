@@ -191,7 +191,6 @@ public final class RollingRestart {
         || (settings.failover() == FailoverPolicy.AUTOMATIC
             && TableHeartbeatStore.of(context)
                 .read()
-                .join()
                 .filter(last -> last.quorum() > 0)
                 .isPresent());
   }
@@ -379,7 +378,6 @@ public final class RollingRestart {
               replicas.size() == 1
                   || heartbeats
                       .read()
-                      .join()
                       .filter(
                           last ->
                               last.isPaused(step.time().now())

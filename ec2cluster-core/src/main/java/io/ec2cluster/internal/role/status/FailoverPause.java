@@ -99,7 +99,7 @@ public final class FailoverPause {
         return;
       }
       Heartbeat next = seen.paused(until, Nonces.fresh(context.random()));
-      Optional<Heartbeat> stored = heartbeats.replace(seen, next).join();
+      Optional<Heartbeat> stored = heartbeats.replace(seen, next);
       if (next.isStoredAs(stored)) {
         return;
       }
@@ -116,7 +116,6 @@ public final class FailoverPause {
   private Heartbeat read() {
     return heartbeats
         .read()
-        .join()
         .orElseThrow(() -> new EnvironmentException(heartbeats.problem().orElse("no answer")));
   }
 }

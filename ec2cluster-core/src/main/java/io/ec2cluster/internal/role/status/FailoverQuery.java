@@ -99,7 +99,6 @@ public final class FailoverQuery {
     TableHeartbeatStore stored = TableHeartbeatStore.of(context, TIMEOUT);
     return stored
         .read()
-        .join()
         .orElseThrow(() -> new EnvironmentException(stored.problem().orElse("no answer")));
   }
 

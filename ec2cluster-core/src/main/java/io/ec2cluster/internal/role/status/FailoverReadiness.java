@@ -40,7 +40,7 @@ public final class FailoverReadiness {
 
   private static Optional<String> obstacle(OperationContext context, RoleRecord published) {
     TableHeartbeatStore stored = TableHeartbeatStore.of(context);
-    Optional<Heartbeat> heartbeat = stored.read().join();
+    Optional<Heartbeat> heartbeat = stored.read();
     if (heartbeat.isEmpty()) {
       return Optional.of(
           "whether a replica would take over automatically is not known: "

@@ -44,7 +44,7 @@ public record CommitPolicy(OperationContext context, EngineNode node) {
   }
 
   private boolean wasNeverArmed() {
-    Optional<Heartbeat> stored = TableHeartbeatStore.of(context).read().join();
+    Optional<Heartbeat> stored = TableHeartbeatStore.of(context).read();
     return stored.isPresent() && stored.get().token() == 0;
   }
 

@@ -318,7 +318,7 @@ public final class HandoverPlan {
   }
 
   private boolean hasOtherCandidate(String chosen) {
-    return TableHeartbeatStore.of(context).read().join().stream()
+    return TableHeartbeatStore.of(context).read().stream()
         .flatMap(heartbeat -> heartbeat.candidates().stream())
         .anyMatch(id -> !id.equals(chosen));
   }

@@ -123,8 +123,7 @@ public enum StartPermit {
     Path file = file(context);
     Path folder = TrustedPath.resolve(file.resolveSibling(""));
     LockFile.createFolder(folder);
-    return ProcessLock.tryAcquire(
-        folder.toRealPath().resolve(file.getFileName()), holder, true, heldBy);
+    return ProcessLock.tryAcquire(folder.toRealPath().resolve(file.getFileName()), holder, heldBy);
   }
 
   /** The lock is gone even if closing it fails, so the operation keeps its own result. */

@@ -248,7 +248,7 @@ final class NodeInMemory {
   /** Takes the role record from i-2, and begins a write lease. */
   RoleRecord claim() {
     RoleRecordClient client = recordClient(() -> {});
-    RoleRecord seen = client.read().join().orElseThrow();
+    RoleRecord seen = client.read().orElseThrow();
     write(client.promotion(seen).orElseThrow().rewritten("taken", OptionalLong.of(2)));
     WriteLeases.begin(writeLease, clock.nanos(), Duration.ofMinutes(1));
     return record();
@@ -275,12 +275,11 @@ final class NodeInMemory {
   }
 
   Heartbeat heartbeat() {
-    return TableHeartbeatStore.of(engine.context()).read().join().orElseThrow();
+    return TableHeartbeatStore.of(engine.context()).read().orElseThrow();
   }
 
   void write(Heartbeat next) {
-    assertThat(TableHeartbeatStore.of(engine.context()).replace(heartbeat(), next).join())
-        .contains(next);
+    assertThat(TableHeartbeatStore.of(engine.context()).replace(heartbeat(), next)).contains(next);
   }
 
   void pass(int seconds) {

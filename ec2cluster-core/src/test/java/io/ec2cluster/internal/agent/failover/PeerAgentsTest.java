@@ -207,13 +207,15 @@ class PeerAgentsTest {
   @Test
   void onlyAYesOfTheAgentThatWasMeantIsAPromise() {
     lead();
-    assertThat(peers.promise("i-2", LEASE).join()).as("its place is not known").isFalse();
+    assertThat(peers.promising(Set.of("i-2")).contains("i-2"))
+        .as("its place is not known")
+        .isFalse();
     assertThat(peers.fit()).isEqualTo(REPLICAS);
-    Eventually.holds(() -> peers.promise("i-2", LEASE).join());
+    Eventually.holds(() -> peers.promising(Set.of("i-2")).contains("i-2"));
 
-    assertThat(peers.promise("i-3", LEASE).join()).isFalse();
+    assertThat(peers.promising(Set.of("i-3")).contains("i-3")).isFalse();
     node.agentStatus = 503;
-    assertThat(peers.promise("i-2", LEASE).join()).isFalse();
+    assertThat(peers.promising(Set.of("i-2")).contains("i-2")).isFalse();
   }
 
   @Test
@@ -234,6 +236,6 @@ class PeerAgentsTest {
   }
 
   private TakeoverPriority turn(Heartbeat heartbeat) {
-    return peers.turn(heartbeat, node.record()).join();
+    return peers.turn(heartbeat, node.record());
   }
 }

@@ -119,21 +119,21 @@ class PrimaryServerTest {
 
   @Test
   void onlyAProbeThatFindsNoServerProvesItStopped() {
-    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isFalse();
+    assertThat(primary.stopped(TakeoverCause.HUNG)).isFalse();
     node.server.hangs = true;
-    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isFalse();
+    assertThat(primary.stopped(TakeoverCause.HUNG)).isFalse();
 
     node.server.hangs = false;
     node.time.after(ofSeconds(9), node.server::crash);
 
-    assertThat(primary.stopped(TakeoverCause.HUNG).join()).isTrue();
+    assertThat(primary.stopped(TakeoverCause.HUNG)).isTrue();
   }
 
   @Test
   void aReplicaThatWasNeverAskedToPromoteItselfNeedNotStop() {
     failToPromote(OptionalLong.of(2));
 
-    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isTrue();
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED)).isTrue();
     assertThat(node.promotion.isPending()).isFalse();
   }
 
@@ -141,7 +141,7 @@ class PrimaryServerTest {
   void aReplicaThatGoesOnIsNotSaidToBeKilled() {
     failToPromote(OptionalLong.of(2));
 
-    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isTrue();
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED)).isTrue();
 
     assertThat(node.logged).last().asString().endsWith("its server stays a replica");
   }
@@ -176,7 +176,7 @@ class PrimaryServerTest {
   void aReplicaThatMayStillPromoteItselfHasToStop() {
     failToPromote(OptionalLong.empty());
 
-    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED).join()).isFalse();
+    assertThat(primary.stopped(TakeoverCause.PROMOTION_FAILED)).isFalse();
   }
 
   private void failToPromote(OptionalLong token) {

@@ -38,7 +38,7 @@ class RoleRecordClientTest {
   void aRecordThatHasNotChangedIsReplaced() {
     RoleRecord next = claimedBy("i-1", 2).rewritten("taken", OptionalLong.of(2));
 
-    assertThat(client.replace(node.record(), next).join()).contains(next);
+    assertThat(client.replace(node.record(), next)).contains(next);
 
     assertThat(rewritten).hasValue(1);
     assertThat(client.written("taken")).isPresent();
@@ -47,12 +47,12 @@ class RoleRecordClientTest {
 
   @Test
   void aRecordThatAnotherNodeHasWrittenSinceIsNotReplaced() {
-    RoleRecord seen = client.read().join().orElseThrow();
+    RoleRecord seen = client.read().orElseThrow();
     RoleRecord rival = claimedBy("i-3", 2);
     node.write(rival);
 
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThat(client.replace(seen, seen.rewritten("late", OptionalLong.empty())).join())
+      assertThat(client.replace(seen, seen.rewritten("late", OptionalLong.empty())))
           .contains(rival);
     }
 
@@ -61,12 +61,12 @@ class RoleRecordClientTest {
 
   @Test
   void aFailedCallIsNoAnswer() {
-    RoleRecord seen = client.read().join().orElseThrow();
+    RoleRecord seen = client.read().orElseThrow();
 
     node.beforeTable = NodeInMemory.outage();
 
-    assertThat(client.read().join()).isEmpty();
-    assertThat(client.replace(seen, claimedBy("i-1", 2)).join()).isEmpty();
+    assertThat(client.read()).isEmpty();
+    assertThat(client.replace(seen, claimedBy("i-1", 2))).isEmpty();
     assertThat(rewritten).hasValue(0);
   }
 
@@ -75,9 +75,8 @@ class RoleRecordClientTest {
     RoleRecord claim = claimedBy("i-1", 2);
     node.write(claim);
 
-    assertThat(client.read().join()).isEmpty();
-    assertThat(client.replace(claim, claim.rewritten("early", OptionalLong.of(2))).join())
-        .isEmpty();
+    assertThat(client.read()).isEmpty();
+    assertThat(client.replace(claim, claim.rewritten("early", OptionalLong.of(2)))).isEmpty();
     assertThat(node.record()).isEqualTo(claim);
     assertThat(client.isSettled(claimedBy("i-3", 2))).isTrue();
     assertThat(client.isSettled(claim.rewritten("taken", OptionalLong.of(2)))).isTrue();
@@ -89,9 +88,8 @@ class RoleRecordClientTest {
     RoleRecord disarmed = invited.rewritten("disarmed", OptionalLong.empty());
     node.write(invited);
 
-    assertThat(client.replace(invited, invited.rewritten("early", OptionalLong.of(2))).join())
-        .isEmpty();
-    assertThat(client.replace(invited, disarmed).join()).contains(disarmed);
+    assertThat(client.replace(invited, invited.rewritten("early", OptionalLong.of(2)))).isEmpty();
+    assertThat(client.replace(invited, disarmed)).contains(disarmed);
     assertThat(client.isTakeover(claimedBy("i-1", 2).rewritten("disarmed", OptionalLong.empty())))
         .isFalse();
   }
