@@ -48,11 +48,11 @@ public record ClusterSurvey(
     Topology known =
         first.answers().stream()
             .map(SeedSurvey.Answer::topology)
-            .filter(answer -> primaryName.map(answer::isOf).orElse(answer.contact().isPresent()))
+            .filter(answer -> primaryName.map(answer::isOf).orElse(true))
             .filter(answer -> answer.primary().isPresent())
             .max(Comparator.comparingLong(answer -> answer.primary().orElseThrow().epoch()))
             .orElseThrow(() -> unanswered(addresses, primaryName, first));
-    Topology.Contact contact = known.contact().orElseThrow();
+    Topology.Contact contact = known.contact();
     Primary primary = known.primary().orElseThrow();
     // A replica may not know all members.
     Topology all =

@@ -35,11 +35,6 @@ public final class RoleLease {
     return writer.read();
   }
 
-  /** Releases the record as it is now, like {@link #release(RoleView, String, boolean)}. */
-  public RoleRecord release(String instanceId, boolean force) throws InterruptedException {
-    return release(view(), instanceId, force);
-  }
-
   /**
    * Releases the record. The owner may do this once its engine is proven stopped. Anyone may do it
    * with force, which proves nothing: the person who forces it vouches that the owner does not run

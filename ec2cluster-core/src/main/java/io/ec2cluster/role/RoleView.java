@@ -28,16 +28,6 @@ public record RoleView(
     return new RoleView(stored, stored.map(RoleRecordText::read), primary);
   }
 
-  /**
-   * What a reading will show once the owner has made an offer with {@link RoleTransfer#offer}. This
-   * view must show a record.
-   */
-  public RoleView withOffer(Handover offer, String nonce) {
-    RoleRecord next = record.orElseThrow().offering(offer, nonce);
-    return new RoleView(
-        stored.map(set -> RoleRecordText.write(set.name(), next)), Optional.of(next), primary);
-  }
-
   /** Whether the stored record is the result of this very write. */
   boolean shows(RoleRecord written) {
     return record.isPresent() && record.get().nonce().equals(written.nonce());

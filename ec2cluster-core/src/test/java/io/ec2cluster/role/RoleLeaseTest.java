@@ -27,7 +27,7 @@ class RoleLeaseTest {
   void ownerGivesTheRecordBackAndKeepsEpochAndName() throws InterruptedException {
     stands(RoleState.PUBLISHED, true);
 
-    RoleRecord free = lease(NOT_ASKED).release("i-1", false);
+    RoleRecord free = release("i-1", false);
 
     assertThat(zone.record()).isEqualTo(free);
     assertThat(free.state()).isEqualTo(RoleState.FREE);
@@ -76,7 +76,7 @@ class RoleLeaseTest {
   void othersNeedForce() {
     stands(RoleState.CLAIMED, false);
 
-    assertThatThrownBy(() -> lease(NOT_ASKED).release("i-2", false))
+    assertThatThrownBy(() -> release("i-2", false))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("the role record names i-1 (host1.example.com:5432)")
         .hasMessageContaining("--force");
@@ -87,7 +87,7 @@ class RoleLeaseTest {
   void forceIsRememberedAndRaisesTheEpoch() throws InterruptedException {
     stands(RoleState.CLAIMED, false);
 
-    RoleRecord free = lease(NOT_ASKED).release("i-2", true);
+    RoleRecord free = release("i-2", true);
 
     assertThat(zone.record()).isEqualTo(free);
     assertThat(free.forced()).isTrue();
@@ -114,7 +114,7 @@ class RoleLeaseTest {
   void freeRecordStaysAsItIs() throws InterruptedException {
     stands(RoleState.FREE, true);
 
-    RoleRecord free = lease(NOT_ASKED).release("i-2", false);
+    RoleRecord free = release("i-2", false);
 
     assertThat(free).isEqualTo(record(RoleState.FREE, true));
     assertThat(zone.sent()).isEmpty();
@@ -124,12 +124,12 @@ class RoleLeaseTest {
   void handoverIsGivenBack() throws InterruptedException {
     stands(RoleState.HANDOVER, true);
 
-    assertThat(lease(NOT_ASKED).release("i-1", false).handover()).isEmpty();
+    assertThat(release("i-1", false).handover()).isEmpty();
   }
 
   @Test
   void nothingToReleaseIsRefused() {
-    assertThatThrownBy(() -> lease(NOT_ASKED).release("i-1", true))
+    assertThatThrownBy(() -> release("i-1", true))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("there is no role record at " + Fixture.NAMES.record());
   }
@@ -139,7 +139,7 @@ class RoleLeaseTest {
     stands(RoleState.CLAIMED, false);
     zone.writing(ECHO);
 
-    assertThat(lease(NOT_ASKED).release("i-1", false)).isEqualTo(zone.record());
+    assertThat(release("i-1", false)).isEqualTo(zone.record());
   }
 
   @Test
@@ -157,7 +157,7 @@ class RoleLeaseTest {
   @Test
   void releaseByForceIsNoProofForRefounding() throws InterruptedException {
     stands(RoleState.PUBLISHED, true);
-    lease(NOT_ASKED).release("i-2", true);
+    release("i-2", true);
 
     assertThatThrownBy(() -> lease(NOT_PROVEN).refound("i-2")).isInstanceOf(RefusedException.class);
   }
@@ -207,6 +207,10 @@ class RoleLeaseTest {
   private void stands(RoleState state, boolean everPublished) {
     zone.put(stored(record(state, everPublished)));
     zone.put(name(host(1)));
+  }
+
+  private RoleRecord release(String instanceId, boolean force) throws InterruptedException {
+    return lease(NOT_ASKED).release(lease(NOT_ASKED).view(), instanceId, force);
   }
 
   private RoleLease lease(OwnerLiveness liveness) {

@@ -1,6 +1,7 @@
 package io.ec2cluster.role;
 
 import io.ec2cluster.dns.RecordSet;
+import java.util.OptionalLong;
 
 /** The written form of role records, for tests outside this package. */
 public final class StoredRecords {
@@ -18,6 +19,11 @@ public final class StoredRecords {
   /** As it was read. */
   public static RoleRecord read(RecordSet stored) {
     return RoleRecordText.read(stored);
+  }
+
+  /** The record after its owner has offered the role, with or without a token. */
+  public static RoleRecord offered(RoleRecord before, Handover offer, OptionalLong token) {
+    return before.offering(offer, "offer").rewritten("offer", token);
   }
 
   /** The record after its owner has restored the cluster. */

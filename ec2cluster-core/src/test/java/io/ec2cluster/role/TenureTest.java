@@ -131,7 +131,7 @@ class TenureTest {
   @Test
   void publishAfterAForcedReleaseRefuses() throws InterruptedException {
     Tenure tenure = won(candidate(1, EMPTY));
-    lease().release("i-2", true);
+    lease().release(lease().view(), "i-2", true);
 
     assertThatThrownBy(() -> tenure.publish(IDENTITY, () -> Swap.NONE))
         .isInstanceOf(RefusedException.class)

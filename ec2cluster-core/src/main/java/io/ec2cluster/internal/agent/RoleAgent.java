@@ -45,6 +45,7 @@ import io.ec2cluster.internal.role.maintenance.Requests;
 import io.ec2cluster.internal.role.status.MemberResponse;
 import io.ec2cluster.internal.role.status.NodeChecks;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
+import io.ec2cluster.internal.shared.DaemonThreads.Work;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -203,7 +204,7 @@ final class RoleAgent {
         loop("role", records::round, records::awaitNextRound));
   }
 
-  private Worker.Loop loop(String name, Worker.Work round, Worker.Work awaitNextRound) {
+  private Worker.Loop loop(String name, Work round, Work awaitNextRound) {
     return new Worker.Loop(engine.id() + " " + name, round, awaitNextRound);
   }
 
@@ -231,7 +232,7 @@ final class RoleAgent {
       loops.add(loop("siblings", siblings::round, siblings::awaitNextRound));
     }
     loops.add(loop("disks", disks::round, disks::awaitNextRound));
-    Worker.Work beat = () -> time.sleep(Heartbeat.interval(settings.failoverAfter()));
+    Work beat = () -> time.sleep(Heartbeat.interval(settings.failoverAfter()));
     observer.ifPresent(watch -> loops.add(loop("failover", watch::round, beat)));
     return loops;
   }

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.internal.agent.common.AgentLog;
+import io.ec2cluster.internal.shared.DaemonThreads.Work;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -24,12 +25,6 @@ final class Worker {
 
   /** Needed beside the interrupt, which a round may mistake for the cancellation of an action. */
   private volatile boolean ending;
-
-  /** Work that can be interrupted. */
-  @FunctionalInterface
-  interface Work {
-    void run() throws InterruptedException;
-  }
 
   /** What a thread repeats, and how it waits between two rounds. */
   record Loop(String name, Work round, Work awaitNextRound) {}

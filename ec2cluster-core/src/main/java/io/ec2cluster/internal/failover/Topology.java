@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param servesReaders whether {@code /replica} does
  * @param members the nodes that the agent knows
  * @param table empty if the agent cannot use format 2
- * @param contact empty from an earlier release
  * @param clients empty if the agent cannot forward clients
  */
 public record Topology(
@@ -29,7 +28,7 @@ public record Topology(
     boolean servesReaders,
     List<Member> members,
     Optional<TableUse> table,
-    Optional<Contact> contact,
+    Contact contact,
     Optional<Clients> clients) {
   /** The last word of the path. */
   public static final String PATH = "topology";
@@ -56,7 +55,7 @@ public record Topology(
 
   /** Whether this topology is about the cluster with this primary name. */
   public boolean isOf(String primaryName) {
-    return contact.map(Contact::primaryName).equals(Optional.of(primaryName));
+    return contact.primaryName().equals(primaryName);
   }
 
   /** The owner of a record as the primary. */

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.plan;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.shared.DaemonThreads.Work;
 import io.ec2cluster.internal.shared.Durations;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,11 +18,6 @@ import java.util.concurrent.TimeoutException;
  * @param bound the time after which the work is given up
  */
 public record UninterruptedWork(Duration bound) {
-
-  /** The work to run. */
-  public interface Work {
-    void run() throws InterruptedException;
-  }
 
   /** Runs the work on a new thread, and waits for its end. Returns what it threw, if it failed. */
   public Optional<Throwable> run(Work work) {

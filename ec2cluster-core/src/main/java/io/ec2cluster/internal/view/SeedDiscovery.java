@@ -185,7 +185,7 @@ public final class SeedDiscovery {
 
   private void turnTo(String primaryName) {
     wanted
-        .or(() -> first.flatMap(Topology::contact).map(Topology.Contact::primaryName))
+        .or(() -> first.map(Topology::contact).map(Topology.Contact::primaryName))
         .ifPresent(left::add);
     wanted = Optional.of(primaryName);
     tracker.leave();
@@ -235,7 +235,7 @@ public final class SeedDiscovery {
     if (first.filter(ours -> isSameCluster(ours, answer)).isEmpty()) {
       return Optional.of(seed + ": it belongs to another cluster, " + name(answer));
     }
-    agentPort = answer.contact().map(Topology.Contact::agentPort).orElse(seed.port());
+    agentPort = answer.contact().agentPort();
     tracker.learn(answer);
     return answer.members().isEmpty()
         ? Optional.of(seed + ": its agent knows no member yet")
@@ -263,13 +263,11 @@ public final class SeedDiscovery {
   }
 
   private static boolean isSameCluster(Topology one, Topology other) {
-    return (one.contact().isPresent() && other.contact().isPresent())
-        ? name(one).equals(name(other))
-        : one.cluster().equals(other.cluster());
+    return name(one).equals(name(other));
   }
 
   private static String name(Topology answer) {
-    return answer.cluster() + answer.contact().map(its -> " at " + its.primaryName()).orElse("");
+    return answer.cluster() + " at " + answer.contact().primaryName();
   }
 
   private void follow(Member member, Consumer<Topology> answers)

@@ -15,6 +15,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.shared.DaemonThreads.Work;
 import io.ec2cluster.role.PoolCheckOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,7 +121,7 @@ class AgentMessagesTest {
     assertThat(logged).isEmpty();
   }
 
-  private Worker started(Worker.Work round) {
+  private Worker started(Work round) {
     Worker worker =
         new Worker(
             new Worker.Loop("work", round, () -> Thread.sleep(Long.MAX_VALUE)),

@@ -148,7 +148,7 @@ class PrimaryTrackerTest {
         readers,
         members,
         Optional.empty(),
-        Optional.empty(),
+        new Topology.Contact("primary.maindb.example.com", 8008, Optional.empty()),
         Optional.empty());
   }
 

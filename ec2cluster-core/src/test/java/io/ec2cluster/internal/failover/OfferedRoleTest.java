@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.RoleView;
+import io.ec2cluster.role.StoredRecords;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -72,12 +71,8 @@ class OfferedRoleTest {
   }
 
   private boolean take(String candidate, OptionalLong token) {
-    node.record =
-        new RoleView(Optional.empty(), Optional.of(node.record), List.of())
-            .withOffer(new Handover(Standings.at(70).recorded(), candidate, Instant.EPOCH), "offer")
-            .record()
-            .orElseThrow()
-            .rewritten("offer", token);
+    Handover offer = new Handover(Standings.at(70).recorded(), candidate, Instant.EPOCH);
+    node.record = StoredRecords.offered(node.record, offer, token);
     return node.protocol().takeOffer(node.record);
   }
 }

@@ -60,7 +60,7 @@ public final class AgentStandIns implements AutoCloseable {
             primary.isPresent() && !own,
             members,
             Optional.empty(),
-            Optional.of(new Topology.Contact(primaryName, port, Optional.empty())),
+            new Topology.Contact(primaryName, port, Optional.empty()),
             Optional.of(new Topology.Clients(Optional.empty()))));
     if (!servers.containsKey(agent.host())) {
       servers.put(agent.host(), start(agent.host()));
@@ -70,8 +70,7 @@ public final class AgentStandIns implements AutoCloseable {
   /** Lets one agent say that its cluster forwards to the cluster of another. */
   public void forward(Member agent, Member other) {
     Topology was = Objects.requireNonNull(answers.get(agent.host()));
-    String name =
-        Objects.requireNonNull(answers.get(other.host())).contact().orElseThrow().primaryName();
+    String name = Objects.requireNonNull(answers.get(other.host())).contact().primaryName();
     ClusterAddress to = new ClusterAddress(name, Optional.empty(), other.host(), port);
     answers.put(
         agent.host(),

@@ -92,7 +92,7 @@ public final class TopologyFeed {
             .distinct()
             .toList(),
         table.map(Supplier::get),
-        Optional.of(contact),
+        contact,
         forwarding.map(other -> new Topology.Clients(other.get())));
   }
 }

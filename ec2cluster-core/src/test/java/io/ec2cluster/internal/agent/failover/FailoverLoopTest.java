@@ -27,6 +27,7 @@ import io.ec2cluster.role.Handover;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleLease;
 import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.role.StoredRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -783,12 +784,7 @@ class FailoverLoopTest {
     follow(LEASE);
     RoleLease role = RoleSteps.roleStore(node.engine.context());
     Handover offer = new Handover(Standings.at(finalOffset).recorded(), "i-1", Instant.EPOCH);
-    node.write(
-        role.view()
-            .withOffer(offer, "offer")
-            .record()
-            .orElseThrow()
-            .rewritten("offer", OptionalLong.of(1)));
+    node.write(StoredRecords.offered(node.record(), offer, OptionalLong.of(1)));
     return loop.takeOffer(role.view(), Optional.empty(), () -> {});
   }
 

@@ -161,7 +161,7 @@ class MovePlanTest {
             false,
             List.of(),
             table,
-            Optional.empty(),
+            new Topology.Contact("primary.maindb.example.com", 8008, Optional.empty()),
             Optional.empty()));
   }
 
