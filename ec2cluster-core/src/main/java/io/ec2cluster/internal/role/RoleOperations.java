@@ -22,11 +22,11 @@ import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.RoleSteps;
+import io.ec2cluster.internal.role.transfer.DelegatedHandover;
 import io.ec2cluster.internal.role.transfer.HandoverPlan;
 import io.ec2cluster.internal.role.transfer.PlannedStop;
 import io.ec2cluster.internal.role.transfer.PromotePlan;
 import io.ec2cluster.internal.role.transfer.Promotion;
-import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
 import io.ec2cluster.internal.role.transfer.RemotePromotePlan;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.role.Candidate;
@@ -121,7 +121,7 @@ public final class RoleOperations {
                     Suppliers.memoize(() -> RoleSteps.roleStore(context).view());
                 return Membership.self(context, engine, view).isPresent()
                     ? handover(engine, context, options)
-                    : RemoteHandoverPlan.fromOutside(context, engine.id(), view.get(), options);
+                    : DelegatedHandover.fromOutside(context, engine.id(), view.get(), options);
               }
             }),
         byHand(

@@ -6,31 +6,27 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.failover.AgentClient;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.Membership;
-import io.ec2cluster.internal.role.steps.PlannedLosses;
 import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.role.transfer.RemoteHandoverPlan;
+import io.ec2cluster.internal.role.transfer.DelegatedHandover;
+import io.ec2cluster.internal.role.transfer.PrimaryCall;
+import io.ec2cluster.internal.role.transfer.RemotePrimary;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
-import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.internal.shared.process.ExitText;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleView;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.EngineNode;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
-import io.ec2cluster.spi.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +61,9 @@ public final class RequestedWork {
     Optional<String> self = Membership.self(context, engine, () -> view);
     if (self.isEmpty()) {
       return Optional.of(
-          asking(context, engine, NodeRestart.published(view), options, options.to()));
+          DelegatedHandover.through(
+              new RequestedPrimary(context, engine, NodeRestart.published(view), options),
+              options));
     }
     if (view.record().isEmpty()) {
       return Optional.empty();
@@ -82,83 +80,13 @@ public final class RequestedWork {
     if (!asks) {
       return Optional.empty();
     }
-    Optional<String> to = options.to().or(() -> self);
-    if (!remote) {
-      return Optional.of(asking(context, engine, found, options, to));
-    }
-    checkLosses(
-        context,
-        engine,
-        found,
-        new Requests(context, context.cloud().records()),
-        options.withSuccessor(to));
+    // If this node is the candidate, its agent takes the role, and needs the node's lock to do so.
+    PrimaryCall primary =
+        remote
+            ? new RemotePrimary(context, engine.id(), found)
+            : new RequestedPrimary(context, engine, found, options);
     return Optional.of(
-        RemoteHandoverPlan.toAgent(context, engine.id(), found, options.withSuccessor(to)));
-  }
-
-  /** A failed question does not stop the handover, because the primary checks again. */
-  private static void checkLosses(
-      OperationContext context,
-      RoleEngine engine,
-      RoleRecord record,
-      Requests requests,
-      HandoverOptions options) {
-    Member primary = Members.of(record.owner());
-    Optional<MemberFacts> report = Optional.empty();
-    try {
-      report =
-          Optional.of(
-              Interruptible.ask(() -> requests.report(engine.id(), primary, record.epoch())));
-    } catch (DeadlineException | EnvironmentException | RefusedException | UsageException unasked) {
-      context.progress().note(PlannedLosses.unasked(primary, unasked));
-    }
-    new PlannedLosses(context, options.acceptDataLoss())
-        .check(new PrimarySlots(context, engine, primary).lossesOfHandover(report, options.to()));
-  }
-
-  private static Plan asking(
-      OperationContext context,
-      RoleEngine engine,
-      RoleRecord record,
-      HandoverOptions options,
-      Optional<String> to) {
-    if (!options.deadline().equals(HandoverOptions.plain().deadline())) {
-      throw new UsageException(
-          "--deadline: a request to the primary's agent has none; leave it out, or run this on "
-              + record.owner());
-    }
-    Requests requests = new Requests(context, context.cloud().records(), options.acceptDataLoss());
-    if (to.filter(record::isOwnedBy).isEmpty()) {
-      checkLosses(context, engine, record, requests, options.withSuccessor(to));
-    }
-    context.conclude(
-        () ->
-            Optional.of(
-                NodeRestart.published(context).owner()
-                    + " is the primary of "
-                    + context.cluster()));
-    return Plan.builder()
-        .step(
-            Step.named("let the primary hand over")
-                .description(
-                    "Ask the agent of %s to hand over to %s"
-                        .formatted(record.owner(), to.orElse("the most advanced replica")))
-                .check(
-                    step ->
-                        to.isPresent() && record.isOwnedBy(to.get())
-                            ? Check.State.DONE
-                            : Check.State.NEEDED)
-                .action(
-                    step ->
-                        Requests.require(
-                            requests.ask(
-                                engine.id(),
-                                WorkRequest.Kind.HANDOVER,
-                                Members.of(record.owner()),
-                                record.epoch(),
-                                to,
-                                step))))
-        .build();
+        DelegatedHandover.through(primary, options.withSuccessor(options.to().or(() -> self))));
   }
 
   /**

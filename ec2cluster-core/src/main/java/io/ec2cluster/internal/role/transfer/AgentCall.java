@@ -6,6 +6,7 @@ import io.ec2cluster.internal.failover.AgentClient.CallResult;
 import io.ec2cluster.internal.failover.AgentClient.Status;
 import io.ec2cluster.internal.shared.Nonces;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,7 +117,12 @@ final class AgentCall implements CandidateCall {
   }
 
   @Override
-  public void end(StepContext step) throws InterruptedException {
+  public void addTo(Plan.Builder plan, boolean offered) {
+    plan.finalizer("end the call", this::end);
+  }
+
+  /** Notes the agent's failure. */
+  void end(StepContext step) throws InterruptedException {
     // The role record shows a failed promotion before the agent can say why.
     long begun = step.time().nanos();
     while (offered && !ended && step.time().nanos() - begun < LAST_REPLY_TIMEOUT.toNanos()) {

@@ -1,19 +1,38 @@
 package io.ec2cluster.internal.role.transfer;
 
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.StepContext;
 
-/** How a primary that hands its role over makes the candidate do its part. */
+/**
+ * How a primary that hands its role over makes the candidate do its part: by its agent, by {@code
+ * remote} or by hand.
+ */
 interface CandidateCall {
+  /** For a candidate that has already taken the offer. */
+  CandidateCall NONE = () -> "It is promoting itself";
+
   /** What happens on the candidate, in a sentence. */
   String described();
+
+  /** Whether the call reaches the chosen node. Otherwise any replica may turn up. */
+  default boolean isAddressed() {
+    return true;
+  }
 
   /** Whether the candidate's agent has accepted: it takes the role only with the final position. */
   default boolean checksItself() {
     return false;
   }
 
+  /**
+   * Adds what the call needs in a plan.
+   *
+   * @param offered whether an earlier run has already offered the role, so that none is invited
+   */
+  default void addTo(Plan.Builder plan, boolean offered) {}
+
   /** Called when the role record invites the candidate. */
-  void onInvited(StepContext step) throws InterruptedException;
+  default void onInvited(StepContext step) throws InterruptedException {}
 
   /** Called when the role record offers the candidate the role. */
   default void onOffered(StepContext step) throws InterruptedException {}
@@ -24,11 +43,10 @@ interface CandidateCall {
   }
 
   /** Whether the candidate has given up. */
-  boolean hasFailed();
+  default boolean hasFailed() {
+    return false;
+  }
 
   /** Throws the candidate's failure, if it has given up. */
-  void requireNotFailed();
-
-  /** Ends the call, and notes its failure. */
-  void end(StepContext step) throws InterruptedException;
+  default void requireNotFailed() {}
 }

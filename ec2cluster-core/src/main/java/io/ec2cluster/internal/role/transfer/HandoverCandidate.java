@@ -20,6 +20,7 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -282,20 +283,29 @@ final class HandoverCandidate {
    * How the candidate is called: by its agent if that may promote it, else by 'remote' if that is
    * set. The call is made before anything is stopped, so that the candidate is known to be there.
    */
-  Optional<CandidateCall> call(Member chosen) {
+  CandidateCall call(Member chosen) {
     if (asksAgents() && hasAgent(chosen)) {
-      return Optional.of(new AgentCall(context, AgentClient.of(context, engine, chosen)));
+      return new AgentCall(context, AgentClient.of(context, engine, chosen));
     }
     if (options.candidateWaits() || !OtherNode.isReachable(context.settings())) {
-      return Optional.empty();
+      return new ManualCall(
+          "Within %s run on %s, unless it waits there already: %s"
+              .formatted(
+                  TimeLimit.rounded(options.deadline()),
+                  whom(chosen, options.to().isPresent()),
+                  waiting()));
     }
     Duration timeout = options.deadline().plus(CALL_TIMEOUT);
-    return Optional.of(
-        new RemoteCall(
-            OtherNode.of(context, chosen),
-            command,
-            List.of("promote", "--await-offer", timeout.toSeconds() + "s"),
-            timeout.plus(context.settings().roleDeadline())));
+    return new RemoteCall(
+        OtherNode.of(context, chosen),
+        command,
+        List.of("promote", "--await-offer", timeout.toSeconds() + "s"),
+        timeout.plus(context.settings().roleDeadline()));
+  }
+
+  /** Who may accept an invitation, for people. */
+  static String whom(Member chosen, boolean only) {
+    return only ? chosen.toString() : chosen + " or another replica";
   }
 
   /** The command that makes a replica wait for the offer, for people. */

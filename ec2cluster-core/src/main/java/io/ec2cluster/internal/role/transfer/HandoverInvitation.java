@@ -26,7 +26,7 @@ final class HandoverInvitation {
   private final RoleTransfer transfer;
   private final HandoverCandidate candidates;
   private final HandoverOptions options;
-  private final Optional<CandidateCall> call;
+  private final CandidateCall call;
   private final Optional<String> asked;
   private Member chosen;
   private Optional<RoleView> accepted = Optional.empty();
@@ -35,7 +35,7 @@ final class HandoverInvitation {
    * Creates an invitation.
    *
    * @param preferred the node that takes the role, unless another one accepts
-   * @param call the command that makes the preferred node wait, if it is called
+   * @param call makes the preferred node wait
    */
   HandoverInvitation(
       OperationContext context,
@@ -43,7 +43,7 @@ final class HandoverInvitation {
       HandoverCandidate candidates,
       HandoverOptions options,
       Member preferred,
-      Optional<CandidateCall> call) {
+      CandidateCall call) {
     this.context = context;
     this.transfer = transfer;
     this.candidates = candidates;
@@ -51,7 +51,7 @@ final class HandoverInvitation {
     this.chosen = preferred;
     this.call = call;
     this.asked =
-        call.isPresent() || options.to().isPresent()
+        call.isAddressed() || options.to().isPresent()
             ? Optional.of(preferred.instanceId())
             : Optional.empty();
   }
@@ -70,7 +70,11 @@ final class HandoverInvitation {
    * The step that invites a candidate. It also tells the user at once which command to run where.
    */
   Step step(RoleView view) {
-    context.progress().progress(instructions());
+    context
+        .progress()
+        .progress(
+            "this primary keeps running until a replica is ready to take over. "
+                + call.described());
     return Step.named("see that the candidate is there")
         .description(
             "Wait until %s is ready to take over, for at most %s; this primary keeps running meanwhile"
@@ -96,17 +100,13 @@ final class HandoverInvitation {
             });
   }
 
-  private String instructions() {
-    String goesOn = "this primary keeps running until a replica is ready to take over. ";
-    return call.isPresent()
-        ? goesOn + call.get().described()
-        : goesOn
-            + "Within %s run on %s, unless it waits there already: %s"
-                .formatted(TimeLimit.rounded(options.deadline()), whom(), candidates.waiting());
+  /** Whether any replica may accept. */
+  boolean isOpen() {
+    return asked.isEmpty();
   }
 
   private String whom() {
-    return asked.isPresent() ? chosen.toString() : chosen + " or another replica";
+    return HandoverCandidate.whom(chosen, asked.isPresent());
   }
 
   /**
@@ -129,12 +129,10 @@ final class HandoverInvitation {
 
   private void invite(RoleView view, StepContext step) throws InterruptedException {
     write(view);
-    if (call.isPresent()) {
-      call.get().onInvited(step);
-    }
+    call.onInvited(step);
     TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
     while (accepted.isEmpty()) {
-      call.ifPresent(CandidateCall::requireNotFailed);
+      call.requireNotFailed();
       RoleView now = transfer.observe();
       requireNoTakeover(view, now);
       Optional<String> by =
@@ -148,7 +146,7 @@ final class HandoverInvitation {
                 .formatted(TimeLimit.rounded(options.deadline()), candidates.waiting(), whom()));
       } else {
         step.progress(limit.words("waiting for " + whom() + " to get ready to take over"));
-        RoleOffer.pause(call, step);
+        call.pause(step);
       }
     }
     step.note(chosen + " is ready to take over");

@@ -123,22 +123,33 @@ public final class HandoverPlan {
   /** The plan, based on the present state of the zone and the members. */
   public Plan plan() {
     RoleView view = transfer.observe();
-    RoleRecord record = RemoteHandoverPlan.record(context, view);
+    RoleRecord record = DelegatedHandover.record(context, view);
     Plan.Builder plan = Plan.builder();
-    RemoteHandoverPlan elsewhere =
-        new RemoteHandoverPlan(
-            context, local.id(), options, candidate.self().instanceId(), this::promotion);
-    if (elsewhere.isTakenUpHere(record)) {
+    if (isTakenUpHere(record)) {
       return promotion().plan();
     }
     boolean takesPart =
         isOwn(record) ? addAsOwner(plan, view, record) : addAsFormerOwner(plan, view, record);
-    if (takesPart) {
-      steps.endHandover(plan);
-    } else {
-      elsewhere.add(plan, record, node);
+    if (!takesPart) {
+      return DelegatedHandover.onReplica(
+          local, candidate.self().instanceId(), record, options, this::promotion);
     }
+    steps.endHandover(plan);
     return plan.build();
+  }
+
+  /**
+   * Whether an earlier run died after the role was offered to this node or taken by it. Then only
+   * this node's promotion has to be finished.
+   */
+  private boolean isTakenUpHere(RoleRecord record) {
+    String self = candidate.self().instanceId();
+    if (!options.to().orElse(self).equals(self)) {
+      return false;
+    }
+    boolean promoting = RolePhase.PROMOTING.matches(record);
+    boolean promoted = RolePhase.isPublished(record) && options.to().isPresent();
+    return record.isOwnedBy(self) ? promoting || promoted : record.isOfferedTo(self);
   }
 
   /** Returns whether the owner has a handover to begin or to finish. */
@@ -169,7 +180,7 @@ public final class HandoverPlan {
             .instanceId()
             .equals(candidate.self().instanceId())) {
       plan.steps(node.stop());
-      awaitTaken(plan, () -> Members.of(record.owner()), Optional.empty());
+      awaitTaken(plan, () -> Members.of(record.owner()), CandidateCall.NONE);
     } else if (isTaken(view) && candidate.data().madeFor().equals(Optional.of(Role.PRIMARY))) {
       recordOutcome(view, record);
       plan.steps(node.stop());
@@ -199,19 +210,16 @@ public final class HandoverPlan {
     if (RolePhase.isPublished(record)) {
       checkLosses(preferred);
     }
-    Optional<CandidateCall> remote = other.call(preferred);
-    remote.ifPresent(call -> plan.finalizer("end the call", call::end));
+    CandidateCall call = other.call(preferred);
+    call.addTo(plan, !RolePhase.isPublished(record));
     HandoverInvitation invitation =
-        new HandoverInvitation(context, transfer, other, options, preferred, remote);
+        new HandoverInvitation(context, transfer, other, options, preferred, call);
     if (RolePhase.isPublished(record)) {
       other.connecting(preferred).ifPresent(plan::step);
       plan.step(invitation.step(view).withUndo(step -> withdrawInvitation(record)));
-      if (remote.isEmpty() && options.to().isEmpty()) {
+      if (invitation.isOpen()) {
         plan.step(checkingWhoAccepted(invitation, preferred));
       }
-    } else if (remote.isPresent() && remote.get() instanceof RemoteCall call) {
-      // An earlier run has already stopped the engine and offered the role.
-      plan.step(call.step("call the candidate"));
     }
     plan.step(wayBack.open());
     if (RolePhase.isPublished(record)) {
@@ -221,12 +229,11 @@ public final class HandoverPlan {
       }
       plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));
       // Paused clients would wait for two checks of the same thing.
-      BooleanSupplier leftToCandidate =
-          () -> PoolerPause.isConfigured(node) && remote.isPresent() && remote.get().checksItself();
+      BooleanSupplier leftToCandidate = () -> PoolerPause.isConfigured(node) && call.checksItself();
       plan.step(last.received(invitation::chosen, leftToCandidate));
       plan.step(offer(invitation, last));
     }
-    awaitTaken(plan, invitation::chosen, remote);
+    awaitTaken(plan, invitation::chosen, call);
   }
 
   /** Withdraws the invitation, unless the write would disarm failover for a crashed server. */
@@ -262,10 +269,9 @@ public final class HandoverPlan {
     clients.addTo(plan, candidate, pool, !leaves);
   }
 
-  private void awaitTaken(
-      Plan.Builder plan, Supplier<Member> chosen, Optional<CandidateCall> remote) {
+  private void awaitTaken(Plan.Builder plan, Supplier<Member> chosen, CandidateCall call) {
     plan.choice(
-        awaitingTaken(chosen, remote),
+        awaitingTaken(chosen, call),
         () -> isTaken(outcome.orElseThrow()) ? TAKEN : BACK,
         ImmutableMap.of(
             TAKEN,
@@ -323,14 +329,14 @@ public final class HandoverPlan {
         .anyMatch(id -> !id.equals(chosen));
   }
 
-  private Step awaitingTaken(Supplier<Member> chosen, Optional<CandidateCall> remote) {
+  private Step awaitingTaken(Supplier<Member> chosen, CandidateCall call) {
     return Step.named("wait for the candidate")
         .description(
             "Wait until %s has published itself; after %s take the offer back"
                 .formatted(chosen.get().instanceId(), Durations.round(options.deadline())))
         .action(
             step -> {
-              awaitDecision(chosen.get(), remote, step);
+              awaitDecision(chosen.get(), call, step);
               if (outcome.isEmpty() || !isTaken(outcome.get())) {
                 outcome = Optional.of(transfer.observe());
               }
@@ -340,13 +346,11 @@ public final class HandoverPlan {
             });
   }
 
-  private void awaitDecision(Member chosen, Optional<CandidateCall> remote, StepContext step)
+  private void awaitDecision(Member chosen, CandidateCall call, StepContext step)
       throws InterruptedException {
     TimeLimit limit = TimeLimit.of(step.time(), options.deadline(), "--deadline");
-    if (remote.isPresent()) {
-      remote.get().onOffered(step);
-    }
-    while (!isDecided(remote)) {
+    call.onOffered(step);
+    while (!isDecided(call)) {
       if (limit.isOver()) {
         step.note(
             "%s did not take over within %s"
@@ -354,13 +358,13 @@ public final class HandoverPlan {
         return;
       }
       step.progress(limit.words("waiting for " + chosen.instanceId() + " to take over"));
-      RoleOffer.pause(remote, step);
+      call.pause(step);
     }
   }
 
-  private boolean isDecided(Optional<CandidateCall> remote) {
+  private boolean isDecided(CandidateCall call) {
     // Asked first: a call that has ended has written all it ever will.
-    boolean failed = remote.isPresent() && remote.get().hasFailed();
+    boolean failed = call.hasFailed();
     outcome = Optional.of(transfer.observe());
     Optional<RoleRecord> now = outcome.flatMap(RoleView::record);
     if (now.isPresent() && isOwn(now.get()) && RolePhase.OFFERED.matches(now.get())) {

@@ -5,6 +5,7 @@ import io.ec2cluster.host.OtherNode;
 import io.ec2cluster.internal.shared.DaemonThreads;
 import io.ec2cluster.internal.shared.process.ExitText;
 import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -42,9 +43,22 @@ final class RemoteCall implements CandidateCall {
     this.timeout = timeout;
   }
 
-  /** The step that starts the command and proves that the other node can be reached. */
-  Step step(String name) {
-    return Step.named(name).description("Run there: " + other.shown(arguments)).action(this::begin);
+  /** Adds the step that starts the command and proves that the other node can be reached. */
+  void addStart(Plan.Builder plan, String name) {
+    plan.step(
+            Step.named(name)
+                .description("Run there: " + other.shown(arguments))
+                .action(this::begin))
+        .finalizer("end the call", this::end);
+  }
+
+  @Override
+  public void addTo(Plan.Builder plan, boolean offered) {
+    if (offered) {
+      addStart(plan, "call the candidate");
+    } else {
+      plan.finalizer("end the call", this::end);
+    }
   }
 
   @Override
@@ -95,8 +109,7 @@ final class RemoteCall implements CandidateCall {
    * Gives the command some time to finish, then ends it. A failure is noted with its last lines of
    * output.
    */
-  @Override
-  public void end(StepContext step) throws InterruptedException {
+  void end(StepContext step) throws InterruptedException {
     if (call.isEmpty()) {
       return;
     }

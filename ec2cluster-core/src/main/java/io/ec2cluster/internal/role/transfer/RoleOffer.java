@@ -10,7 +10,6 @@ import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A handover as its candidate sees it in the role record: the invitation, and then the offer. */
@@ -35,15 +34,6 @@ public final class RoleOffer {
     this.transfer = transfer;
     this.self = self;
     this.handover = command.shown("handover", "--to", self);
-  }
-
-  /** On the primary: waits until it is time to read the record again. */
-  static void pause(Optional<CandidateCall> call, StepContext step) throws InterruptedException {
-    if (call.isPresent()) {
-      call.get().pause(step);
-    } else {
-      step.time().sleep(PAUSE);
-    }
   }
 
   /** Whether waiting can end: the role is offered to this node or already belongs to it. */
