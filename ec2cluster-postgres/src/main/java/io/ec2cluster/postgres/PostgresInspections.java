@@ -12,7 +12,7 @@ import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
-import io.ec2cluster.postgres.internal.pooler.PgBouncer;
+import io.ec2cluster.postgres.internal.pooler.ConfiguredPgBouncer;
 import io.ec2cluster.postgres.internal.replication.Durability;
 import io.ec2cluster.postgres.internal.replication.UnloggedTables;
 import io.ec2cluster.postgres.internal.server.Certificates;
@@ -53,7 +53,7 @@ final class PostgresInspections {
     List<Inspection> all = new ArrayList<>(ofServer());
     all.add(check("certificates", here -> () -> new Certificates(here).finding()));
     all.add(check("settings", here -> () -> settings(here)));
-    all.add(check("pgbouncer", here -> () -> PgBouncer.finding(here)));
+    all.add(check("pgbouncer", here -> () -> ConfiguredPgBouncer.finding(here)));
     if (context.settings(PostgresSettings.class).pooler()) {
       all.add(check("pooler", here -> () -> BuiltInPooler.finding(here)));
     }

@@ -109,7 +109,7 @@ public final class BuiltInPooler implements ManagedPooler {
       throws InterruptedException {
     PoolerFiles files = new PoolerFiles(server.get());
     Instant spread = files.changed().plus(spreading);
-    if (!spreading.isZero() && PgBouncer.own(server.get()).hasHadClients()) {
+    if (!spreading.isZero() && BuiltInPgBouncer.own(server.get()).hasHadClients()) {
       TimeLimit limit = TimeLimit.of(step.time(), spreading, "");
       step.await(
           "DNS to lead the pooler's clients to the new primary",

@@ -31,7 +31,7 @@ final class PoolSizing {
     if (applied.equals(Optional.of(reading)) && now - appliedAt < QUIET.toNanos()) {
       return;
     }
-    PgBouncer pooler = PgBouncer.own(server);
+    BuiltInPgBouncer pooler = BuiltInPgBouncer.own(server);
     pools = pooler.pools().size();
     PoolerLabel label = label(reading, pools);
     store(label);

@@ -41,7 +41,7 @@ final class PoolerCheck {
   List<Finding> of(Member member, Optional<Member> primary) throws InterruptedException {
     String pooler = "the pooler of " + member.instanceId();
     try {
-      Optional<String> fault = PgBouncer.ofMember(server, member.host()).fault(primary);
+      Optional<String> fault = BuiltInPgBouncer.ofMember(server, member.host()).fault(primary);
       if (fault.isPresent()) {
         return List.of(Finding.problem(pooler + " " + fault.get(), SEE_AGENT));
       }
@@ -56,7 +56,7 @@ final class PoolerCheck {
   private List<Finding> rules(Member member, Member primary)
       throws SQLException, InterruptedException {
 
-    PgBouncer pooler = PgBouncer.ofMember(server, member.host());
+    BuiltInPgBouncer pooler = BuiltInPgBouncer.ofMember(server, member.host());
     // Before the primary is asked, so that the label cannot be the newer one.
     Optional<PoolerLabel> label = pooler.findLabel();
     Reading reading = read(primary, label, lastFailure);
@@ -124,7 +124,7 @@ final class PoolerCheck {
     }
   }
 
-  private boolean staysAt(PgBouncer pooler, PoolerLabel label) throws InterruptedException {
+  private boolean staysAt(BuiltInPgBouncer pooler, PoolerLabel label) throws InterruptedException {
     TimeLimit limit = TimeLimit.of(server.context().time(), CATCHING_UP, "");
     while (!limit.isOver()) {
       server.context().time().sleep(POLL);
@@ -135,7 +135,7 @@ final class PoolerCheck {
     return true;
   }
 
-  private Optional<Finding> shortage(PgBouncer pooler, Member member, int size)
+  private Optional<Finding> shortage(BuiltInPgBouncer pooler, Member member, int size)
       throws InterruptedException {
     if (size >= server.settings().poolerSize()) {
       return Optional.empty();

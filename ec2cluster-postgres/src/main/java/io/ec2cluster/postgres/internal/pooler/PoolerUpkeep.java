@@ -158,7 +158,7 @@ final class PoolerUpkeep implements AutoCloseable {
   private void replaceOutdatedSessions(Access access) throws InterruptedException {
     Set<String> before = Set.copyOf(files.read(PoolerFiles.PREMISES).lines().toList());
     if (!access.premises().containsAll(before)) {
-      PgBouncer.own(server).reconnect(access.databases());
+      BuiltInPgBouncer.own(server).reconnect(access.databases());
     }
     if (!access.premises().equals(before)) {
       files.write(PoolerFiles.PREMISES, String.join("\n", access.premises()));
@@ -178,7 +178,7 @@ final class PoolerUpkeep implements AutoCloseable {
       files.write(PoolerFiles.UNREAD, "");
       process.start();
     }
-    if (files.exists(PoolerFiles.UNREAD) && PgBouncer.own(server).readFiles()) {
+    if (files.exists(PoolerFiles.UNREAD) && BuiltInPgBouncer.own(server).readFiles()) {
       files.delete(PoolerFiles.UNREAD);
     }
   }
@@ -198,7 +198,7 @@ final class PoolerUpkeep implements AutoCloseable {
    */
   private void reconnect(Set<String> nowClosed) throws InterruptedException {
     if (!closed.containsAll(nowClosed)) {
-      PgBouncer.own(server).reconnect(Sets.difference(nowClosed, closed));
+      BuiltInPgBouncer.own(server).reconnect(Sets.difference(nowClosed, closed));
     }
     closed = nowClosed;
   }

@@ -52,7 +52,7 @@ final class ScramKeys {
               .flatMap(any -> stored(user))
               .filter(one -> PasswordVerifier.matches(verifier, user, one));
       if (password.isPresent()
-          && PgBouncer.own(server).logIn(database.orElseThrow(), user, password.get())) {
+          && BuiltInPgBouncer.own(server).logIn(database.orElseThrow(), user, password.get())) {
         attemptsLeft.remove(user);
       }
     }
