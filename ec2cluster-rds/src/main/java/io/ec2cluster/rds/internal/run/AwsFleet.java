@@ -3,7 +3,6 @@ package io.ec2cluster.rds.internal.run;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
@@ -31,7 +30,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,11 +40,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/**
- * A cluster on AWS, with its pool and its HAProxy file. {@code rds run} gives up on a request soon,
- * because its next pass tries again. A command repeats requests for as long as the settings allow,
- * and reads only what its goal needs. For use by one thread.
- */
+/** A cluster on AWS, with its pool and its HAProxy file. For use by one thread. */
 public final class AwsFleet implements FleetAccess {
 
   private static final String HAPROXY = "HAProxy";
@@ -69,8 +63,7 @@ public final class AwsFleet implements FleetAccess {
   private final OperationContext context;
   private final Ownership ownership;
   private final RdsClusterSettings settings;
-  private final Optional<Goal> goal;
-  private final OwnStamps ownStamps = new OwnStamps();
+  private final FleetPolicy policy;
   private final Region region;
   private final Throttle dnsCalls;
   private final FleetReader reader;
@@ -86,24 +79,17 @@ public final class AwsFleet implements FleetAccess {
   private AwsFleet(
       OperationContext context,
       Ownership ownership,
-      Optional<Goal> goal,
+      FleetPolicy policy,
       Region region,
       Throttle dnsCalls) {
     this.context = context;
     this.ownership = ownership;
     this.settings = ownership.settings();
-    this.goal = goal;
+    this.policy = policy;
     this.region = region;
     this.dnsCalls = dnsCalls;
     this.reader = new FleetReader(region.rds, settings);
-    this.pool =
-        ReaderPool.find(
-            context,
-            ownership,
-            zone ->
-                goal.isPresent()
-                    ? zone
-                    : zone.answeringWithin(Throttle.RETRY_DEADLINE.multipliedBy(2)));
+    this.pool = ReaderPool.find(context, ownership, policy::limited);
     this.proxy = HaproxyReconciler.find(context, ownership, reader::read);
   }
 
@@ -120,7 +106,7 @@ public final class AwsFleet implements FleetAccess {
                 new AwsFleet(
                     context,
                     new Ownership(name, settings),
-                    Optional.empty(),
+                    new RunPolicy(new Ownership(name, settings)),
                     regions.computeIfAbsent(
                         settings.region(), region -> Region.open(context, region)),
                     dnsCalls)));
@@ -137,7 +123,8 @@ public final class AwsFleet implements FleetAccess {
             none,
             AwsClientFactory.openCloudWatch(context, name),
             none);
-    AwsFleet opened = new AwsFleet(context, ownership, Optional.of(goal), region, none);
+    AwsFleet opened =
+        new AwsFleet(context, ownership, new GoalPolicy(ownership, goal), region, none);
     if (goal instanceof Goal.Promotion promotion) {
       opened.reader.include(promotion.id());
     }
@@ -149,13 +136,11 @@ public final class AwsFleet implements FleetAccess {
   public Snapshot read() throws InterruptedException {
     readAt = context.time().now();
     fleet = region.rdsCalls.call(reader::read);
-    Fleet stamped = goal.isPresent() ? ownStamps.on(fleet) : fleet;
+    Fleet stamped = policy.stamped(fleet);
     List<Ec2ClusterException> failures = new ArrayList<>();
     Consumer<Ec2ClusterException> failed =
         failure -> {
-          if (goal.isPresent()) {
-            throw failure;
-          }
+          policy.tolerate(failure);
           failures.add(failure);
         };
     Map<Metric, Map<String, List<Datapoint>>> metrics =
@@ -181,62 +166,26 @@ public final class AwsFleet implements FleetAccess {
   }
 
   private Map<Metric, Map<String, List<Datapoint>>> metrics() {
-    List<String> replicas = needsLags() ? List.copyOf(fleet.others().keySet()) : List.of();
-    if (goal.isPresent()) {
-      return Map.of(
-          Metric.LAG,
-          region
-              .cloudWatch
-              .retryingAtMost(Throttle.RETRY_DEADLINE)
-              .history(Metric.LAG, replicas, CloudWatchApi.MAX_DATAPOINT_AGE));
-    }
-    Map<Metric, List<String>> asked = new EnumMap<>(Metric.class);
-    asked.put(Metric.LAG, replicas);
-    LoadTarget.of(settings).keySet().forEach(metric -> asked.put(metric, settings.instanceIds()));
-    if (settings.autoscale().isEmpty()) {
-      // Only to notice a replica that has fallen silent.
-      asked.put(
-          Metric.CPU,
-          settings.instanceIds().stream().filter(id -> fleet.find(id).isPresent()).toList());
-    }
-    Duration window = Snapshot.window(settings);
-    Map<Metric, Map<String, List<Datapoint>>> found = new EnumMap<>(Metric.class);
-    asked.forEach(
-        (metric, ids) -> found.put(metric, region.cloudWatch.history(metric, ids, window)));
-    return found;
-  }
-
-  private boolean needsLags() {
-    return !settings.maxLag().isZero()
-        && (pool.isPresent()
-            || proxy.isPresent()
-            || goal.map(given -> given.needsLags(ownership, fleet)).orElse(true));
+    boolean needsLags =
+        !settings.maxLag().isZero()
+            && (pool.isPresent() || proxy.isPresent() || policy.needsLags(fleet));
+    return policy.metrics(
+        region.cloudWatch, fleet, needsLags ? List.copyOf(fleet.others().keySet()) : List.of());
   }
 
   private Map<String, ConnectionCount> clients(Fleet stamped, Consumer<Ec2ClusterException> failed)
       throws InterruptedException {
     Map<String, ConnectionCount> clients = new HashMap<>();
-    if (goal.isPresent() && settings.drain().isEmpty()) {
-      return clients;
-    }
     for (DbInstance replica : stamped.others().values()) {
-      if ((goal.isPresent() ? replica.mayHaveClients() : ownership.isReadable(replica.id(), fleet))
+      if (policy.countsClients(replica, fleet)
           && Departures.since(replica, Stamp.REMOVE).isPresent()) {
         Attempt.run(
-                () -> count(replica),
-                goal.isPresent() ? failure -> notDeleted(replica, failure) : failed)
+                () -> count(replica), failure -> failed.accept(policy.uncounted(replica, failure)))
             .flatMap(count -> count)
             .ifPresent(count -> clients.put(replica.id(), count));
       }
     }
     return clients;
-  }
-
-  private static void notDeleted(DbInstance replica, Ec2ClusterException failure) {
-    throw new EnvironmentException(
-        "%s. %s was not deleted, and the same command continues when it is run again"
-            .formatted(failure.getMessage(), replica.id()),
-        failure);
   }
 
   private Optional<ConnectionCount> count(DbInstance replica) throws InterruptedException {
@@ -289,8 +238,8 @@ public final class AwsFleet implements FleetAccess {
     Optional<Proxy> content = found.proxyOf(fleet, members, leftOut);
     if (content.isPresent()) {
       found.file().put(context.progress(), content.get());
-    } else if (goal.isPresent()) {
-      throw found.nobodyServes();
+    } else {
+      policy.tolerate(found.nobodyServes());
     }
     return content.isPresent();
   }
@@ -340,15 +289,12 @@ public final class AwsFleet implements FleetAccess {
 
   @Override
   public boolean tag(DbInstance instance, Map<String, String> tags) throws InterruptedException {
-    if (goal.isPresent()) {
-      ownStamps.put(instance, tags);
-      return true;
-    }
-    return region.rdsCalls.call(
-        () -> {
-          region.rds.tag(instance, tags);
-          return true;
-        });
+    return policy.keeps(instance, tags)
+        || region.rdsCalls.call(
+            () -> {
+              region.rds.tag(instance, tags);
+              return true;
+            });
   }
 
   @Override
@@ -359,15 +305,11 @@ public final class AwsFleet implements FleetAccess {
             == RequestOutcome.ACCEPTED;
   }
 
-  /**
-   * {@code rds run} does not repeat the request, because the replica may be called back in the
-   * meantime.
-   */
   @Override
   public boolean delete(DbInstance replica) throws InterruptedException {
-    RdsApi rds = goal.isPresent() ? region.rds : region.rds.retryingAtMost(Duration.ZERO);
     return isUnchanged(replica)
-        && region.rdsCalls.call(() -> rds.delete(replica.id())) != RequestOutcome.NOT_NOW;
+        && region.rdsCalls.call(() -> policy.deleting(region.rds).delete(replica.id()))
+            != RequestOutcome.NOT_NOW;
   }
 
   /** A person may have promoted it, or another controller may have called it back. */
