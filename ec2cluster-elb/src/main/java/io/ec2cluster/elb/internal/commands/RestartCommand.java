@@ -28,9 +28,10 @@ import java.util.stream.Collectors;
  * what was taken out is put back.
  */
 public final class RestartCommand {
-  // A roll recognises these beginnings of messages.
-  static final String NOT_BACK = "it is registered again, and not in service in ";
-  static final String HELD = "nothing was done: the flag file ";
+  /**
+   * The last step of a restart with {@code --roll}. It ends as not done if the service has failed.
+   */
+  static final String VERDICT = "vouch for the service";
 
   private final RestartFactory factory;
   private final Work work;
@@ -138,13 +139,27 @@ public final class RestartCommand {
       throws InterruptedException {
     manager.require(options.service());
     List<Post> posts = factory.posts(options.loadBalancer());
-    Work work =
+    ServiceRestart work =
         new ServiceRestart(
             manager, factory.health(), factory.shutdown(), options, release.apply(posts));
-    Plan plan = new RestartCommand(factory, work, posts, options.allowZero()).plan();
+    RestartCommand command = new RestartCommand(factory, work, posts, options.allowZero());
+    Plan.Builder plan = Plan.builder();
+    if (options.roll().isPresent()) {
+      plan.finalizer(VERDICT, step -> command.vouch(work, step));
+    }
+    plan.add(command.plan());
     OtherBalancers others = factory.warnOfOthers(posts, options.loadBalancer().isPresent());
     factory.requireAllDrained(posts, others);
-    return plan;
+    return plan.build();
+  }
+
+  /** A course that was cut short, as by a load balancer that does not answer, says nothing. */
+  private void vouch(ServiceRestart restart, StepContext step) {
+    if (run.outcome()
+        .filter(end -> end == Move.Outcome.NOT_BACK || restart.hasFailed())
+        .isPresent()) {
+      step.notDone("the roll is told that the service has failed");
+    }
   }
 
   /** Plans {@code elb deregister}. */
@@ -162,7 +177,9 @@ public final class RestartCommand {
 
   /** An empty plan, with a note that says why. */
   static Plan nothing(OperationContext context, Path flagged) {
-    context.progress().note(HELD + flagged + " is there. Remove it to continue");
+    context
+        .progress()
+        .note("nothing was done: the flag file " + flagged + " is there. Remove it to continue");
     return Plan.empty();
   }
 
@@ -302,9 +319,8 @@ public final class RestartCommand {
                   + run.words().map(message -> ". " + message).orElse(""));
       case NOT_BACK ->
           throw new DeadlineException(
-              NOT_BACK
-                  + "%s within %s (elb: register-timeout). It stays listed as out; 'ec2cluster elb repair' checks again"
-                      .formatted(names(), TimeLimit.rounded(factory.settings().registerTimeout())));
+              "it is registered again, and not in service in %s within %s (elb: register-timeout). It stays listed as out; 'ec2cluster elb repair' checks again"
+                  .formatted(names(), TimeLimit.rounded(factory.settings().registerTimeout())));
     }
   }
 

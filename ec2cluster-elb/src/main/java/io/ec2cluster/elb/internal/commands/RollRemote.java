@@ -2,9 +2,11 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.shared.JsonTree;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** The commands that a roll runs on the instances. Safe for use by several threads. */
 final class RollRemote {
   private static final List<String> HEALTH = List.of("elb", "health");
   private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(4);
-  private static final int ERRORS_KEPT_BY_SSM = 8000;
 
   private final OperationContext context;
   private final String service;
@@ -65,8 +66,8 @@ final class RollRemote {
 
   void restart(String instance) throws InterruptedException {
     CommandResult result = change(instance, command("restart"));
-    // The exit code is 0 in that case too.
-    if (says(result, RestartCommand.HELD)) {
+    // The exit code is 0 in that case too, and no step has run.
+    if (steps(result).filter(List::isEmpty).isPresent()) {
       held.add(instance);
     }
   }
@@ -99,7 +100,7 @@ final class RollRemote {
   }
 
   private List<String> command(String name) {
-    List<String> command = new ArrayList<>(List.of("elb", name, service));
+    List<String> command = new ArrayList<>(List.of("--output", "json", "elb", name, service));
     roll.ifPresent(id -> command.addAll(List.of("--roll", id)));
     return command;
   }
@@ -115,24 +116,34 @@ final class RollRemote {
     return result;
   }
 
-  private boolean serviceFailed(CommandResult result) {
+  private static boolean serviceFailed(CommandResult result) {
     if (result.exitCode() != Outcome.NOT_REACHED.exitCode()
         && result.exitCode() != Outcome.ENVIRONMENT_FAILED.exitCode()) {
       return false;
     }
-    // The reason comes last. If it is cut off, the exit code has to do.
-    boolean cutOff =
-        OtherNode.isByBackEnd(context) && result.errors().length() >= ERRORS_KEPT_BY_SSM;
-    return cutOff
-        || Stream.of(ServiceRestart.KEPT_OUT, ServiceRestart.BACK_ANYWAY, RestartCommand.NOT_BACK)
-            .anyMatch(reason -> says(result, reason));
+    // If the report is cut off, as by SSM, the exit code has to do.
+    return steps(result)
+        .map(steps -> steps.stream().anyMatch(RollRemote::isBadVerdict))
+        .orElse(result.output().contains("{"));
+  }
+
+  private static boolean isBadVerdict(JsonTree step) {
+    return step.text("name").equals(RestartCommand.VERDICT)
+        && step.text("outcome").equals("not-done");
   }
 
   private OtherNode node(String instance) {
     return OtherNode.of(context, Optional.ofNullable(members.get(instance)).orElseThrow());
   }
 
-  private static boolean says(CommandResult result, String text) {
-    return result.output().contains(text) || result.errors().contains(text);
+  /** The steps in the command's report, if it can be read. A login shell may print before it. */
+  private static Optional<List<JsonTree>> steps(CommandResult result) {
+    String report =
+        result.output().lines().dropWhile(line -> !line.equals("{")).collect(Collectors.joining());
+    try {
+      return JsonTree.parseObject(report).find("steps").map(JsonTree::items);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 }

@@ -74,7 +74,7 @@ public final class RollbackCommand {
             Optional.empty(),
             false,
             false,
-            Optional.empty()),
+            options.roll()),
         posts ->
             new Revert(
                 context.commands(),

@@ -8,9 +8,6 @@ import java.util.Optional;
 
 /** Restarts the service, and decides what happens to the instance if that fails. */
 final class ServiceRestart implements RestartCommand.Work {
-  // By these words a roll recognises that the service itself has failed.
-  static final String KEPT_OUT = "This instance stays out, listed as kept out";
-  static final String BACK_ANYWAY = "This instance is back in its load balancers anyway";
 
   private final ServiceManager manager;
   private final HealthCheck health;
@@ -31,6 +28,10 @@ final class ServiceRestart implements RestartCommand.Work {
     this.health = health;
     this.shutdown = shutdown;
     this.options = options;
+  }
+
+  boolean hasFailed() {
+    return failure.isPresent();
   }
 
   @Override
@@ -117,8 +118,8 @@ final class ServiceRestart implements RestartCommand.Work {
   public void onKeptOut() {
     if (failure.isPresent()) {
       throw new EnvironmentException(
-          "%s. %s: fix the service, then run 'ec2cluster elb register'"
-              .formatted(failure.get().getMessage(), KEPT_OUT),
+          "%s. This instance stays out, listed as kept out: fix the service, then run 'ec2cluster elb register'"
+              .formatted(failure.get().getMessage()),
           failure.get());
     }
     release.completed();
@@ -128,7 +129,8 @@ final class ServiceRestart implements RestartCommand.Work {
   public void conclude(StepContext step) {
     if (failure.isPresent()) {
       throw new EnvironmentException(
-          failure.get().getMessage() + ". " + BACK_ANYWAY, failure.get());
+          failure.get().getMessage() + ". This instance is back in its load balancers anyway",
+          failure.get());
     }
     release.completed();
   }
