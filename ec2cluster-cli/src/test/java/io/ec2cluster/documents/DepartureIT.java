@@ -56,8 +56,8 @@ class DepartureIT {
               echo "%1$s $*" >>'%2$s/log'
               [ ! -e '%2$s/%1$s-fails' ] || { rm '%2$s/%1$s-fails'; exit 3; }
               case "$*" in
-                *may-leave*) echo the reason; exit "$(cat '%2$s/verdict')" ;;
-                *copy-of) [ ! -e '%2$s/degraded' ] || exit 10; echo 7/42 ;;
+                *may-leave*) if [ -e '%2$s/copy' ]; then echo 7/42; exit 13; fi
+                  echo the reason; exit "$(cat '%2$s/verdict')" ;;
                 leave*) ! rm '%2$s/leave-fails' ;;
                 *complete-lifecycle-action*) ! rm '%2$s/completion-fails' ;;
                 *describe-instances*) echo vol-1 ;;
@@ -107,6 +107,7 @@ class DepartureIT {
   void nodeLeavesAndCompletesTheHookOnceTheGroupEndsTheInstance()
       throws IOException, InterruptedException {
     imds.put(STATE, "InService");
+    Files.createFile(directory.resolve("copy"));
     Process running = start();
     assertThat(running.waitFor(1, TimeUnit.SECONDS)).isFalse();
     assertThat(log).isEmptyFile();
@@ -117,7 +118,6 @@ class DepartureIT {
     assertThat(Files.readAllLines(log))
         .endsWith(
             "ec2cluster node may-leave --capacity 3 --leaving i-1 --leaving i-4",
-            "ec2cluster node copy-of",
             "aws ec2 describe-instances --region eu-west-1 --instance-ids i-1 --output text --query"
                 + " Reservations[].Instances[].BlockDeviceMappings[?DeviceName=='/dev/sdf'][].Ebs.VolumeId",
             "aws ec2 create-tags --region eu-west-1 --resources vol-1"
@@ -147,7 +147,7 @@ class DepartureIT {
   @Test
   void whatFailsIsTriedAgain() throws IOException, InterruptedException {
     imds.put(STATE, "Terminated");
-    for (String file : List.of("ec2cluster-fails", "degraded", "leave-fails", "completion-fails")) {
+    for (String file : List.of("ec2cluster-fails", "leave-fails", "completion-fails")) {
       Files.createFile(directory.resolve(file));
     }
 
@@ -163,7 +163,6 @@ class DepartureIT {
             "leave --allow-empty",
             "CONTINUE",
             "CONTINUE")
-        .containsOnlyOnce("node copy-of")
         .doesNotContain("create-tags");
   }
 

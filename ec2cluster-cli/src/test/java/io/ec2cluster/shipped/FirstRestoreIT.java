@@ -120,11 +120,12 @@ class FirstRestoreIT {
         case $* in
           *restore-due*) echo >>looks; [ $(wc -l <looks) -lt 5 ] || exit 10; %s ;;
           *restore-size) echo 151 ;;
+          "node is-oldest --instance 12:01/i-1 --instance 12:00/i-2") [ %s = i-2 ] || exit 10 ;;
           restore*) shift; printf %%s "$*;" >>changes; exit %d ;;
           *) shift 2; printf %%s "$*;" >>changes ;;
         esac
         """
-            .formatted(record, restore));
+            .formatted(record, self, restore));
     return machine;
   }
 }

@@ -60,11 +60,21 @@ class StackQueriesIT {
       nodes.run(first, "node", "may-leave", "--capacity", "1", "--leaving", second.id()).expect(10);
       nodes.run(second, "node", "may-leave", "--capacity", "2").expect(10);
       nodes.run(second, "node", "may-leave", "--capacity", "2", "--begun").expect(0);
-      nodes.run(second, "node", "may-leave", "--capacity", "1").expect(0);
-      nodes.run(first, "node", "copy-of").expect(10);
-      assertThat(text(nodes, second, "node", "copy-of").expect(0).output()).matches("1/\\d+\n");
+      assertThat(text(nodes, second, "node", "may-leave", "--capacity", "1").expect(13).output())
+          .matches("1/\\d+\n");
       Files.createDirectory(Path.of(second.data() + ".ec2cluster-lost-20260101T000000Z"));
-      nodes.run(second, "node", "copy-of").expect(10);
+      nodes.run(second, "node", "may-leave", "--capacity", "1").expect(0);
+      nodes
+          .run(
+              second,
+              "node",
+              "is-oldest",
+              "--instance",
+              "12:00/" + second.id(),
+              "--instance",
+              "12:01/" + first.id())
+          .expect(0);
+      nodes.run(second, "node", "is-oldest").expect(10);
     }
   }
 

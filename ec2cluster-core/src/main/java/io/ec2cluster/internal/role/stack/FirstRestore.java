@@ -9,6 +9,8 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** The restore with which a new stack begins. */
@@ -24,6 +26,21 @@ public final class FirstRestore {
   public record Options(
       @Setting("when the group was created, in seconds since 1970") long since,
       @Setting(value = "this node has begun the restore", defaultValue = "false") boolean begun) {}
+
+  /** The options of {@code node is-oldest}. */
+  public record Instances(
+      @Setting("a running instance of the group, as LAUNCH-TIME/ID with the time as EC2 gives it")
+          List<String> instance) {}
+
+  /** EC2 gives all times in UTC, so their texts sort like them. The id settles a tie. */
+  static Verdict oldest(String self, Instances options) {
+    return options.instance().stream()
+        .min(Comparator.naturalOrder())
+        .map(
+            first ->
+                new Verdict(first.endsWith("/" + self) ? DUE : NOT_DUE, "the oldest is " + first))
+        .orElse(new Verdict(NOT_DUE, "no instance is known"));
+  }
 
   static Verdict judge(OperationContext context, Options options) {
     Optional<RoleRecord> record;

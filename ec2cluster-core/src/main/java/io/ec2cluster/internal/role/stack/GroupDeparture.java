@@ -1,5 +1,10 @@
 package io.ec2cluster.internal.role.stack;
 
+import com.google.common.base.Suppliers;
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.doctor.HealthFinding;
@@ -14,12 +19,14 @@ import io.ec2cluster.internal.role.status.StatusSnapshot;
 import io.ec2cluster.internal.role.steps.CommitPolicy;
 import io.ec2cluster.internal.role.steps.Membership;
 import io.ec2cluster.internal.role.transfer.PoolerPause;
+import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Whether a node whose Auto Scaling group ends its instance may go, and what its volume is worth.
@@ -29,11 +36,13 @@ public final class GroupDeparture {
   private static final int NO = 10;
   private static final int AS_PRIMARY = 11;
   private static final int AFTER_HANDOVER = 12;
+  private static final int AS_MERE_COPY = 13;
 
   private final OperationContext context;
   private final RoleEngine engine;
   private final EngineNode node;
   private final String self;
+  private final Supplier<StatusSnapshot> status;
 
   /** The options of {@code node may-leave}. */
   public record Options(
@@ -48,6 +57,9 @@ public final class GroupDeparture {
     this.engine = engine;
     this.node = engine.node(context);
     this.self = context.cloud().metadata().instanceId();
+    this.status =
+        Suppliers.memoize(
+            () -> new StatusQuery(context, engine.id(), node).snapshot(context.progress()::note));
   }
 
   Verdict judge(Options options) {
@@ -57,7 +69,10 @@ public final class GroupDeparture {
       return new Verdict(NO, need.get());
     }
     if (StartChecks.notOwner(new AdmissionFacts(context, node)).isPresent()) {
-      return new Verdict(AS_REPLICA, "the cluster does not need this node");
+      Optional<String> original = options.begun() ? Optional.empty() : copyOf();
+      return original
+          .map(data -> new Verdict(AS_MERE_COPY, data))
+          .orElse(new Verdict(AS_REPLICA, "the cluster does not need this node"));
     }
     return deleted ? new Verdict(AS_PRIMARY, "the group is to be empty") : asPrimary();
   }
@@ -66,7 +81,7 @@ public final class GroupDeparture {
     if (Membership.self(context, engine).isEmpty()) {
       return Optional.empty();
     }
-    StatusSnapshot status = status();
+    StatusSnapshot status = this.status.get();
     Successors successors =
         new Successors(
             self,
@@ -97,20 +112,19 @@ public final class GroupDeparture {
         failover.next().get() + " would take over");
   }
 
-  /** A replica of a healthy cluster that has kept nothing aside holds nothing the primary lacks. */
-  Verdict copyOf() {
-    if (!node.keptAside().isEmpty()) {
-      return new Verdict(NO, "this node has kept data aside");
+  /**
+   * The epoch and identity of the data, if this is a replica of a healthy cluster and has kept
+   * nothing aside. It then holds nothing the primary lacks.
+   */
+  private Optional<String> copyOf() {
+    try {
+      boolean copy = node.keptAside().isEmpty() && status.get().exitCode() == StatusQuery.HEALTHY;
+      return (copy ? status.get().record() : Optional.<RoleRecord>empty())
+          .filter(record -> !record.isOwnedBy(self))
+          .map(record -> record.epoch() + "/" + record.dataIdentity().orElse(""));
+    } catch (EnvironmentException | DeadlineException | UsageException | RefusedException unknown) {
+      context.progress().note("the volume is not known to be a mere copy: " + unknown.getMessage());
+      return Optional.empty();
     }
-    StatusSnapshot status = status();
-    return status
-        .record()
-        .filter(record -> status.exitCode() == StatusQuery.HEALTHY && !record.isOwnedBy(self))
-        .map(record -> new Verdict(0, record.epoch() + "/" + record.dataIdentity().orElse("")))
-        .orElse(new Verdict(NO, "this node is no replica of a healthy cluster"));
-  }
-
-  private StatusSnapshot status() {
-    return new StatusQuery(context, engine.id(), node).snapshot(context.progress()::note);
   }
 }

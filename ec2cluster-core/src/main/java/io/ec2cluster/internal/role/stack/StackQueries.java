@@ -14,14 +14,15 @@ public final class StackQueries {
     return List.of(
         new Query<>(
             "node may-leave",
-            "For a stack's scripts: exit 0 if this replica may leave, 11 if this primary may, 12 after a handover, 10 if it is needed",
+            "For a stack's scripts: exit 0 if this replica may leave, 13 if its volume is also a mere copy, 11 if this primary may leave, 12 after a handover, 10 if it is needed",
             GroupDeparture.Options.class,
             (context, options) -> new GroupDeparture(context, engine).judge(options).answer()),
         new Query<>(
-            "node copy-of",
-            "For a stack's scripts: print the epoch and identity of this replica's data; exit 10 if it may have more than the primary",
-            NoSettings.class,
-            (context, options) -> new GroupDeparture(context, engine).copyOf().answer()),
+            "node is-oldest",
+            "For a stack's scripts: exit 0 if this is the oldest of the instances, which restores, and 10 if not",
+            FirstRestore.Instances.class,
+            (context, options) ->
+                FirstRestore.oldest(context.cloud().metadata().instanceId(), options).answer()),
         new Query<>(
             "node find-primary",
             "For a stack's scripts: exit 0 if another node is a running primary, 13 if this one is, 10 if there is only a backup, 11 if nothing",

@@ -132,4 +132,18 @@ class StackQueriesTest {
         "",
         Optional.empty());
   }
+
+  @Test
+  void onlyTheEarliestInstanceWithTheLowestIdIsTheOldest() {
+    var group =
+        new FirstRestore.Instances(
+            List.of(
+                "2026-01-01T12:00:01+00:00/i-1",
+                "2026-01-01T12:00:00+00:00/i-3",
+                "2026-01-01T12:00:00+00:00/i-2"));
+
+    assertThat(List.of("i-1", "i-2", "i-3", "i-4"))
+        .map(id -> FirstRestore.oldest(id, group).exitCode())
+        .containsExactly(10, 0, 10, 10);
+  }
 }
