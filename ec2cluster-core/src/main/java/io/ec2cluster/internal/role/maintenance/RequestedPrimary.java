@@ -27,11 +27,6 @@ final class RequestedPrimary implements PrimaryCall {
 
   RequestedPrimary(
       OperationContext context, RoleEngine engine, RoleRecord record, HandoverOptions options) {
-    if (!options.deadline().equals(HandoverOptions.plain().deadline())) {
-      throw new UsageException(
-          "--deadline: a request to the primary's agent has none; leave it out, or run this on "
-              + record.owner());
-    }
     this.context = context;
     this.engine = engine;
     this.record = record;

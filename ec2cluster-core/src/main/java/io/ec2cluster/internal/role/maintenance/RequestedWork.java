@@ -14,7 +14,6 @@ import io.ec2cluster.internal.role.steps.RoleSteps;
 import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.role.steps.StoredRoleState;
 import io.ec2cluster.internal.role.transfer.DelegatedHandover;
-import io.ec2cluster.internal.role.transfer.PrimaryCall;
 import io.ec2cluster.internal.role.transfer.RemotePrimary;
 import io.ec2cluster.internal.role.transfer.UnfinishedHandover;
 import io.ec2cluster.internal.shared.process.ExitText;
@@ -60,10 +59,7 @@ public final class RequestedWork {
     RoleView view = RoleSteps.roleStore(context).view();
     Optional<String> self = Membership.self(context, engine, () -> view);
     if (self.isEmpty()) {
-      return Optional.of(
-          DelegatedHandover.through(
-              new RequestedPrimary(context, engine, NodeRestart.published(view), options),
-              options));
+      return Optional.of(asking(context, engine, NodeRestart.published(view), options));
     }
     if (view.record().isEmpty()) {
       return Optional.empty();
@@ -80,13 +76,25 @@ public final class RequestedWork {
     if (!asks) {
       return Optional.empty();
     }
+    HandoverOptions addressed = options.withSuccessor(options.to().or(() -> self));
+    if (!remote) {
+      return Optional.of(asking(context, engine, found, addressed));
+    }
+    new RequestedPrimary(context, engine, found, addressed).checkLosses(addressed);
     // If this node is the candidate, its agent takes the role, and needs the node's lock to do so.
-    PrimaryCall primary =
-        remote
-            ? new RemotePrimary(context, engine.id(), found)
-            : new RequestedPrimary(context, engine, found, options);
     return Optional.of(
-        DelegatedHandover.through(primary, options.withSuccessor(options.to().or(() -> self))));
+        DelegatedHandover.unchecked(new RemotePrimary(context, engine.id(), found), addressed));
+  }
+
+  private static Plan asking(
+      OperationContext context, RoleEngine engine, RoleRecord record, HandoverOptions options) {
+    if (!options.deadline().equals(HandoverOptions.plain().deadline())) {
+      throw new UsageException(
+          "--deadline: a request to the primary's agent has none; leave it out, or run this on "
+              + record.owner());
+    }
+    return DelegatedHandover.through(
+        new RequestedPrimary(context, engine, record, options), options);
   }
 
   /**

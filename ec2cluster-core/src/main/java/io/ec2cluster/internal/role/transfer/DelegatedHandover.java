@@ -23,6 +23,11 @@ public final class DelegatedHandover {
   /** The plan of a command that only calls the primary, in whichever way. */
   public static Plan through(PrimaryCall primary, HandoverOptions options) {
     primary.checkLosses(options);
+    return unchecked(primary, options);
+  }
+
+  /** The same for a caller that has checked the losses in another way. */
+  public static Plan unchecked(PrimaryCall primary, HandoverOptions options) {
     return Plan.builder().step(primary.handingOver(STEP, options)).build();
   }
 
@@ -45,10 +50,10 @@ public final class DelegatedHandover {
     if (local.node().maintenance().isPresent()) {
       primary.checkLosses(options);
     }
-    Plan.Builder plan = Plan.builder();
     if (!to.equals(self)) {
-      return plan.step(primary.handingOver(STEP, options)).build();
+      return unchecked(primary, options);
     }
+    Plan.Builder plan = Plan.builder();
     primary.alongside(options).addStart(plan, STEP);
     return plan.add(promotion.get().plan()).build();
   }
