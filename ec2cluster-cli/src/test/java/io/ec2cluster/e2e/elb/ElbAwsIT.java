@@ -177,7 +177,7 @@ class ElbAwsIT {
 
       assertThat(systemsManager.scripts())
           .hasSize(3)
-          .allMatch(line -> line.endsWith("elb restart web"));
+          .allMatch(line -> line.endsWith("elb restart web --output json"));
       assertThat(systemsManager.statuses()).containsOnly("Success");
     }
     for (String id : ids) {

@@ -39,8 +39,8 @@ class ElbRollCommandIT {
       assertThat(watch.least()).isGreaterThanOrEqualTo(FLOOR);
       assertThat(fleet.reached())
           .hasSize(SIZE)
-          .allMatch(line -> line.endsWith(" elb restart web"))
-          .startsWith("4 --output json elb restart web");
+          .allMatch(line -> line.endsWith(" elb restart web --output json"))
+          .startsWith("4 elb restart web --output json");
       assertStarts(fleet, 2, 2, 2, 2, 2, 2);
       assertThat(fleet.haproxy().administered("web")).isEqualTo(before);
       assertThat(fleet.run(1, "elb", "roll", "web", "--dry-run").expect(0).output())

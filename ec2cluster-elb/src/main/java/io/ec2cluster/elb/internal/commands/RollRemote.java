@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands that a roll runs on the instances. Safe for use by several threads. */
 final class RollRemote {
@@ -100,7 +101,7 @@ final class RollRemote {
   }
 
   private List<String> command(String name) {
-    List<String> command = new ArrayList<>(List.of("--output", "json", "elb", name, service));
+    List<String> command = new ArrayList<>(List.of("elb", name, service));
     roll.ifPresent(id -> command.addAll(List.of("--roll", id)));
     return command;
   }
@@ -108,7 +109,8 @@ final class RollRemote {
   private CommandResult change(String instance, List<String> command) throws InterruptedException {
     broken.remove(instance);
     OtherNode node = node(instance);
-    CommandResult result = node.run(command, timeout);
+    CommandResult result =
+        node.run(Stream.concat(command.stream(), Stream.of("--output", "json")).toList(), timeout);
     if (serviceFailed(result)) {
       broken.add(instance);
     }
