@@ -20,6 +20,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
@@ -131,46 +132,31 @@ public final class DynamoDbTable implements RecordTable {
     }
   }
 
+  /** Another node may have made it meanwhile. */
   private void ask() {
     AwsCall call = AwsCall.changing("make the " + id(), "dynamodb:CreateTable");
-    retry.run(
-        call,
-        earlier -> {
-          try {
-            return client
-                .get()
-                .createTable(
-                    r ->
-                        r.tableName(name)
-                            .attributeDefinitions(
-                                AttributeDefinition.builder()
-                                    .attributeName(KEY)
-                                    .attributeType(ScalarAttributeType.S)
-                                    .build())
-                            .keySchema(
-                                KeySchemaElement.builder()
-                                    .attributeName(KEY)
-                                    .keyType(KeyType.HASH)
-                                    .build())
-                            .billingMode(BillingMode.PAY_PER_REQUEST))
-                .toString();
-          } catch (ResourceInUseException madeMeanwhile) {
-            return name;
-          }
-        });
+    CreateTableRequest request =
+        CreateTableRequest.builder()
+            .tableName(name)
+            .attributeDefinitions(
+                AttributeDefinition.builder()
+                    .attributeName(KEY)
+                    .attributeType(ScalarAttributeType.S)
+                    .build())
+            .keySchema(KeySchemaElement.builder().attributeName(KEY).keyType(KeyType.HASH).build())
+            .billingMode(BillingMode.PAY_PER_REQUEST)
+            .build();
+    new AwsService<>(client, retry)
+        .unless(ResourceInUseException.class::isInstance, call, db -> db.createTable(request));
   }
 
   private Optional<TableDescription> find() {
     AwsCall call = AwsCall.reading("look at the " + id(), "dynamodb:DescribeTable");
-    return retry.run(
-        call,
-        earlier -> {
-          try {
-            return Optional.of(client.get().describeTable(r -> r.tableName(name)).table());
-          } catch (ResourceNotFoundException none) {
-            return Optional.empty();
-          }
-        });
+    return new AwsService<>(client, retry)
+        .unless(
+            ResourceNotFoundException.class::isInstance,
+            call,
+            db -> db.describeTable(r -> r.tableName(name)).table());
   }
 
   private boolean isReady(TableDescription table) {

@@ -2,10 +2,10 @@ package io.ec2cluster.aws;
 
 import io.ec2cluster.role.OwnerLife;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
@@ -36,17 +36,15 @@ final class Ec2Instances {
   /** EC2's error for a change that the instance's present state forbids. */
   private static final String WRONG_STATE = "IncorrectInstanceState";
 
-  private final Supplier<Ec2Client> client;
-  private final AwsRetry retry;
+  private final AwsService<Ec2Client> aws;
 
   Ec2Instances(Supplier<Ec2Client> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
   }
 
   /** A copy that gives up sooner. */
   Ec2Instances atMost(Duration limit) {
-    return new Ec2Instances(client, retry.atMost(limit));
+    return new Ec2Instances(aws.client(), aws.retry().atMost(limit));
   }
 
   /** EC2's answer about one instance. */
@@ -80,7 +78,22 @@ final class Ec2Instances {
   Description describe(String instanceId) {
     AwsCall call =
         AwsCall.reading("ask EC2 for the state of " + instanceId, "ec2:DescribeInstances");
-    return retry.run(call, earlier -> describeOnce(instanceId));
+    return aws.unless(
+            refused -> AwsFailure.code(refused).equals(NOT_FOUND),
+            call,
+            ec2 -> ec2.describeInstances(request -> request.instanceIds(instanceId)))
+        .map(response -> described(instanceId, response))
+        .orElseGet(Description.NotFound::new);
+  }
+
+  private static Description described(String instanceId, DescribeInstancesResponse response) {
+    return response.reservations().stream()
+        .flatMap(reservation -> reservation.instances().stream())
+        .filter(instance -> instanceId.equals(instance.instanceId()))
+        .findFirst()
+        .filter(instance -> instance.state() != null)
+        .<Description>map(Description.Known::new)
+        .orElseGet(Description.Unclear::new);
   }
 
   /**
@@ -115,7 +128,7 @@ final class Ec2Instances {
    */
   boolean stop(String instanceId, StopMode manner) {
     AwsCall call = AwsCall.changing(manner.description() + " " + instanceId, "ec2:StopInstances");
-    return retry.run(call, earlier -> stopOnce(instanceId, manner));
+    return aws.run(call, ec2 -> stopOnce(instanceId, manner));
   }
 
   private boolean stopOnce(String instanceId, StopMode manner) {
@@ -140,7 +153,7 @@ final class Ec2Instances {
 
   private boolean isAccepted(StopInstancesRequest request) {
     try {
-      client.get().stopInstances(request);
+      aws.client().get().stopInstances(request);
       return true;
     } catch (Ec2Exception e) {
       if (AwsFailure.code(e).equals(WRONG_STATE)) {
@@ -159,34 +172,7 @@ final class Ec2Instances {
     Tag tag = Tag.builder().key(key).value(value).build();
     AwsCall call =
         AwsCall.changing("tag " + instanceId + " " + key + "=" + value, "ec2:CreateTags");
-    retry.run(
-        call,
-        earlier -> client.get().createTags(request -> request.resources(instanceId).tags(tag)));
-  }
-
-  private Description describeOnce(String instanceId) {
-    List<Instance> found;
-    try {
-      found =
-          client
-              .get()
-              .describeInstances(request -> request.instanceIds(instanceId))
-              .reservations()
-              .stream()
-              .flatMap(reservation -> reservation.instances().stream())
-              .filter(instance -> instanceId.equals(instance.instanceId()))
-              .toList();
-    } catch (Ec2Exception e) {
-      if (AwsFailure.code(e).equals(NOT_FOUND)) {
-        return new Description.NotFound();
-      }
-      throw e;
-    }
-    return found.stream()
-        .findFirst()
-        .filter(instance -> instance.state() != null)
-        .<Description>map(Description.Known::new)
-        .orElseGet(Description.Unclear::new);
+    aws.run(call, ec2 -> ec2.createTags(request -> request.resources(instanceId).tags(tag)));
   }
 
   /**
@@ -199,12 +185,12 @@ final class Ec2Instances {
    */
   boolean isAllowed(String action, Function<Ec2Client, ?> request) {
     AwsCall call = AwsCall.reading("try whether " + action + " is allowed", action);
-    return retry.run(call, earlier -> isAllowed(request));
+    return aws.run(call, ec2 -> isAllowed(ec2, request));
   }
 
-  private boolean isAllowed(Function<Ec2Client, ?> request) {
+  private static boolean isAllowed(Ec2Client ec2, Function<Ec2Client, ?> request) {
     try {
-      Object unused = request.apply(client.get());
+      Object unused = request.apply(ec2);
       return true;
     } catch (Ec2Exception e) {
       return switch (AwsFailure.code(e)) {

@@ -7,7 +7,6 @@ import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.spi.InstanceState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -48,16 +47,14 @@ public final class Ec2Lookup {
   private static final InstanceState UNKNOWN =
       new InstanceState("unknown", OwnerLife.NOT_PROVEN, false);
 
-  private final Supplier<Ec2Client> client;
-  private final AwsRetry retry;
+  private final AwsService<Ec2Client> aws;
   private final Ec2Instances alone;
   private final Set<String> marked = ConcurrentHashMap.newKeySet();
 
   /** Creates it with a client that is created on first use. */
   public Ec2Lookup(Supplier<Ec2Client> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry.atMost(LOOKUP_TIMEOUT);
-    this.alone = new Ec2Instances(client, this.retry);
+    this.aws = new AwsService<>(client, retry).atMost(LOOKUP_TIMEOUT);
+    this.alone = new Ec2Instances(client, aws.retry());
   }
 
   /**
@@ -157,10 +154,9 @@ public final class Ec2Lookup {
    * @throws EnvironmentException if EC2 cannot be asked
    */
   Map<String, String> tagged(String key, List<String> values) {
-    AwsCall call =
-        AwsCall.reading("ask EC2 for the instances with the tag " + key, "ec2:DescribeInstances");
+    Filter byTag = Filter.builder().name("tag:" + key).values(values).build();
     Map<String, String> addresses = new HashMap<>();
-    filtered(call, Filter.builder().name("tag:" + key).values(values).build()).stream()
+    describe(aws, "the instances with the tag " + key, request -> request.filters(byTag)).stream()
         .filter(instance -> Ec2InstanceLiveness.of(instance) != OwnerLife.DEAD)
         .filter(instance -> instance.privateIpAddress() != null)
         .forEach(instance -> addresses.put(instance.instanceId(), instance.privateIpAddress()));
@@ -168,30 +164,32 @@ public final class Ec2Lookup {
   }
 
   private Map<String, Instance> together(List<String> ids) {
-    AwsCall call = AwsCall.reading("ask EC2 for the states of " + ids, "ec2:DescribeInstances");
+    Filter byId = Filter.builder().name("instance-id").values(ids).build();
     Set<String> asked = Set.copyOf(ids);
     Map<String, Instance> found = new HashMap<>();
-    filtered(call, Filter.builder().name("instance-id").values(ids).build()).stream()
+    describe(aws, "the states of " + ids, request -> request.filters(byId)).stream()
         // A '*' in an id would act as a wildcard in the filter.
         .filter(instance -> asked.contains(instance.instanceId()))
         .forEach(instance -> found.put(instance.instanceId(), instance));
     return found;
   }
 
-  private List<Instance> filtered(AwsCall call, Filter filter) {
-    List<Instance> found = new ArrayList<>();
-    @Nullable String page = null;
-    do {
-      DescribeInstancesRequest request =
-          DescribeInstancesRequest.builder().filters(filter).nextToken(page).build();
-      DescribeInstancesResponse response =
-          retry.run(call, earlier -> client.get().describeInstances(request));
-      response.reservations().stream()
-          .flatMap(reservation -> reservation.instances().stream())
-          .forEach(found::add);
-      page = response.nextToken();
-    } while (page != null && !page.isEmpty());
-    return found;
+  /**
+   * Reads all pages of a request for instances.
+   *
+   * @param what names them in messages
+   */
+  public static List<Instance> describe(
+      AwsService<Ec2Client> aws, String what, Consumer<DescribeInstancesRequest.Builder> request) {
+    AwsCall call = AwsCall.reading("ask EC2 for " + what, "ec2:DescribeInstances");
+    return AwsService.pages(
+            token ->
+                aws.run(
+                    call, ec2 -> ec2.describeInstances(r -> request.accept(r.nextToken(token)))),
+            DescribeInstancesResponse::nextToken)
+        .flatMap(page -> page.reservations().stream())
+        .flatMap(reservation -> reservation.instances().stream())
+        .toList();
   }
 
   private Map<String, Instance> eachAlone(

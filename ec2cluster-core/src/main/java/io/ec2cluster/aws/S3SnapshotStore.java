@@ -26,16 +26,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -52,8 +55,7 @@ public final class S3SnapshotStore implements SnapshotStore {
   private static final int NOT_FOUND = 404;
   private static final int PRECONDITION_FAILED = 412;
 
-  private final Supplier<S3Client> client;
-  private final AwsRetry retry;
+  private final AwsService<S3Client> aws;
   private final String bucket;
   private final String prefix;
   private final long partSize;
@@ -69,8 +71,7 @@ public final class S3SnapshotStore implements SnapshotStore {
 
   S3SnapshotStore(
       Supplier<S3Client> client, AwsRetry retry, String bucket, String prefix, long partSize) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
     this.bucket = bucket;
     this.prefix = prefix;
     this.partSize = partSize;
@@ -122,17 +123,15 @@ public final class S3SnapshotStore implements SnapshotStore {
             name,
             sha256,
             false,
-            () ->
-                client
-                    .get()
-                    .putObject(
-                        r ->
-                            r.bucket(bucket)
-                                .key(prefix + name)
-                                .ifNoneMatch("*")
-                                .checksumSHA256(base64(HashCode.fromString(sha256)))
-                                .metadata(facts),
-                        body(content, size)));
+            s3 ->
+                s3.putObject(
+                    r ->
+                        r.bucket(bucket)
+                            .key(prefix + name)
+                            .ifNoneMatch("*")
+                            .checksumSHA256(base64(HashCode.fromString(sha256)))
+                            .metadata(facts),
+                    body(content, size)));
       } catch (EarlyRefusal refusal) {
         keepInParts(name, content, facts, sha256, refusal.repeated);
       }
@@ -160,18 +159,15 @@ public final class S3SnapshotStore implements SnapshotStore {
       throws IOException {
     String key = prefix + name;
     String upload =
-        retry
-            .run(
+        aws.run(
                 put(name),
-                earlier ->
-                    client
-                        .get()
-                        .createMultipartUpload(
-                            r ->
-                                r.bucket(bucket)
-                                    .key(key)
-                                    .checksumAlgorithm(ChecksumAlgorithm.SHA256)
-                                    .metadata(facts)))
+                s3 ->
+                    s3.createMultipartUpload(
+                        r ->
+                            r.bucket(bucket)
+                                .key(key)
+                                .checksumAlgorithm(ChecksumAlgorithm.SHA256)
+                                .metadata(facts)))
             .uploadId();
     try {
       List<CompletedPart> parts = new ArrayList<>();
@@ -182,26 +178,20 @@ public final class S3SnapshotStore implements SnapshotStore {
           name,
           sha256,
           repeated,
-          () ->
-              client
-                  .get()
-                  .completeMultipartUpload(
-                      r ->
-                          r.bucket(bucket)
-                              .key(key)
-                              .uploadId(upload)
-                              .ifNoneMatch("*")
-                              .multipartUpload(all -> all.parts(parts))));
+          s3 ->
+              s3.completeMultipartUpload(
+                  r ->
+                      r.bucket(bucket)
+                          .key(key)
+                          .uploadId(upload)
+                          .ifNoneMatch("*")
+                          .multipartUpload(all -> all.parts(parts))));
     } catch (IOException | RuntimeException failure) {
       try {
-        retry
-            .atMost(Duration.ofSeconds(5))
+        aws.atMost(Duration.ofSeconds(5))
             .run(
                 AwsCall.changing("abort the upload of " + uri(name), "s3:AbortMultipartUpload"),
-                earlier ->
-                    client
-                        .get()
-                        .abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(upload)));
+                s3 -> s3.abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(upload)));
       } catch (Ec2ClusterException partsStay) {
         failure.addSuppressed(partsStay);
       }
@@ -214,54 +204,54 @@ public final class S3SnapshotStore implements SnapshotStore {
     String checksum = base64(part.hash(Hashing.sha256()));
     long size = part.size();
     String tag =
-        retry
-            .run(
+        aws.run(
                 put(name),
-                earlier ->
-                    client
-                        .get()
-                        .uploadPart(
-                            r ->
-                                r.bucket(bucket)
-                                    .key(prefix + name)
-                                    .uploadId(upload)
-                                    .partNumber(number)
-                                    .checksumSHA256(checksum),
-                            body(part, size)))
+                s3 ->
+                    s3.uploadPart(
+                        r ->
+                            r.bucket(bucket)
+                                .key(prefix + name)
+                                .uploadId(upload)
+                                .partNumber(number)
+                                .checksumSHA256(checksum),
+                        body(part, size)))
             .eTag();
     return CompletedPart.builder().partNumber(number).eTag(tag).checksumSHA256(checksum).build();
   }
 
   /** Makes the request that lets the object appear if its name is free. */
-  private void create(String name, String sha256, boolean repeated, Supplier<?> request) {
-    retry.run(
-        put(name),
-        earlier -> {
-          try {
-            return request.get();
-          } catch (SdkClientException failed) {
-            throw Throwables.getRootCause(failed) instanceof ProtocolException
-                ? new EarlyRefusal(failed, earlier.failed() > 0)
-                : failed;
-          } catch (S3Exception refused) {
-            // The object is ours if an earlier attempt succeeded and only its answer was lost. An
-            // upload in parts is not found any more then.
-            int status = refused.statusCode();
-            if ((status == PRECONDITION_FAILED || status == NOT_FOUND)
-                && (repeated || earlier.failed() > 0)
-                && sha256.equals(factsOf(name).get("sha256"))) {
-              return sha256;
-            }
-            if (status == PRECONDITION_FAILED) {
-              throw new RefusedException(
-                  uri(name) + " exists: nothing is overwritten, choose another name");
-            }
-            if (AwsFailure.code(refused).equals("unknown") && !AwsFailure.isTransient(refused)) {
-              throw new EarlyRefusal(refused, earlier.failed() > 0);
-            }
-            throw refused;
-          }
-        });
+  private void create(String name, String sha256, boolean repeated, Function<S3Client, ?> request) {
+    aws.retry()
+        .run(
+            put(name),
+            earlier -> {
+              try {
+                return request.apply(aws.client().get());
+              } catch (SdkClientException failed) {
+                throw Throwables.getRootCause(failed) instanceof ProtocolException
+                    ? new EarlyRefusal(failed, earlier.failed() > 0)
+                    : failed;
+              } catch (S3Exception refused) {
+                // The object is ours if an earlier attempt succeeded and only its answer was lost.
+                // An
+                // upload in parts is not found any more then.
+                int status = refused.statusCode();
+                if ((status == PRECONDITION_FAILED || status == NOT_FOUND)
+                    && (repeated || earlier.failed() > 0)
+                    && sha256.equals(factsOf(name).get("sha256"))) {
+                  return sha256;
+                }
+                if (status == PRECONDITION_FAILED) {
+                  throw new RefusedException(
+                      uri(name) + " exists: nothing is overwritten, choose another name");
+                }
+                if (AwsFailure.code(refused).equals("unknown")
+                    && !AwsFailure.isTransient(refused)) {
+                  throw new EarlyRefusal(refused, earlier.failed() > 0);
+                }
+                throw refused;
+              }
+            });
   }
 
   private AwsCall put(String name) {
@@ -269,7 +259,7 @@ public final class S3SnapshotStore implements SnapshotStore {
   }
 
   private Map<String, String> factsOf(String name) {
-    return client.get().headObject(r -> r.bucket(bucket).key(prefix + name)).metadata();
+    return aws.client().get().headObject(r -> r.bucket(bucket).key(prefix + name)).metadata();
   }
 
   private static ByteSource content(Path file) {
@@ -318,11 +308,10 @@ public final class S3SnapshotStore implements SnapshotStore {
 
   @Override
   public Map<String, Long> list() {
-    return retry.run(
+    return aws.run(
         AwsCall.reading("list " + uri(""), "s3:ListBucket"),
-        earlier ->
-            client
-                .get()
+        s3 ->
+            s3
                 .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(prefix).delimiter("/"))
                 .contents()
                 .stream()
@@ -333,29 +322,22 @@ public final class S3SnapshotStore implements SnapshotStore {
 
   @Override
   public Map<String, String> fetch(String name, Path to) {
-    return retry.run(
-        AwsCall.reading("get " + uri(name), "s3:GetObject"),
-        earlier -> {
-          try {
-
-            return client
-                .get()
-                .getObject(
-                    r -> r.bucket(bucket).key(prefix + name),
-                    (response, body) -> {
-                      save(body, to);
-                      return response.metadata();
-                    });
-          } catch (NoSuchKeyException missing) {
-            throw new UsageException(
-                "there is no object " + uri(name) + ": expected a snapshot", missing);
-          }
-        });
+    ResponseTransformer<GetObjectResponse, Map<String, String>> saving =
+        (response, body) -> {
+          save(body, to);
+          return response.metadata();
+        };
+    return aws.unless(
+            NoSuchKeyException.class::isInstance,
+            AwsCall.reading("get " + uri(name), "s3:GetObject"),
+            s3 -> s3.getObject(r -> r.bucket(bucket).key(prefix + name), saving))
+        .orElseThrow(
+            () -> new UsageException("there is no object " + uri(name) + ": expected a snapshot"));
   }
 
   @Override
   public void remove(String name) {
     AwsCall call = AwsCall.changing("delete " + uri(name), "s3:DeleteObject");
-    retry.run(call, earlier -> client.get().deleteObject(r -> r.bucket(bucket).key(prefix + name)));
+    aws.run(call, s3 -> s3.deleteObject(r -> r.bucket(bucket).key(prefix + name)));
   }
 }

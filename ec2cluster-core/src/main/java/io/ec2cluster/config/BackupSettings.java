@@ -88,19 +88,6 @@ public record BackupSettings(
         Optional.empty());
   }
 
-  /** Backups to a location, with the default schedule and retention. */
-  public static BackupSettings of(String to) {
-    return new BackupSettings(
-        Optional.of(to),
-        Optional.empty(),
-        off().every(),
-        off().keep(),
-        Map.of(),
-        Map.of(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   static String location(String key, String text) {
     String bare = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
     if (bare.length() > LONGEST_LOCATION || !LOCATION.matcher(bare).matches()) {

@@ -49,12 +49,6 @@ public record CertificateSettings(
     InvalidSettingException.throwAll(found);
   }
 
-  /** The defaults, with the authority in this secret of Secrets Manager. */
-  public static CertificateSettings inSecret(String nameOrArn) {
-    return new CertificateSettings(
-        PasswordReference.parse("secretsmanager:" + nameOrArn), List.of(), Duration.ofDays(365));
-  }
-
   /** Whether a text is an IP address, or a host name whose first label may be {@code *}. */
   public static boolean isName(String text) {
     if (text.contains(":")) {

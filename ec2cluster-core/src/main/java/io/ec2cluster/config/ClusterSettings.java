@@ -500,99 +500,32 @@ public record ClusterSettings(
 
   /** A copy with a directory for ec2cluster's own files. */
   public ClusterSettings withStateDir(Path directory) {
-    return copy(Optional.of(directory), coordination, hooks, schedule, scheduleAs);
-  }
-
-  /** A copy with these hooks. */
-  public ClusterSettings with(Hooks newHooks) {
-    return copy(stateDir, coordination, newHooks, schedule, scheduleAs);
-  }
-
-  /** A copy with other settings for small records and leases. */
-  public ClusterSettings with(Coordination newCoordination) {
-    return copy(stateDir, newCoordination, hooks, schedule, scheduleAs);
-  }
-
-  /** A copy with other agent settings. */
-  public ClusterSettings with(AgentSettings newAgent) {
-    return copy(newAgent, failover, backup, certificates);
-  }
-
-  /** The same with another answer to the death of a primary. */
-  public ClusterSettings with(FailoverPolicy policy) {
-    return copy(agent, policy, backup, certificates);
-  }
-
-  /** A copy with other backup settings. */
-  public ClusterSettings with(BackupSettings newBackup) {
-    return copy(agent, failover, newBackup, certificates);
-  }
-
-  /** A copy with a certificate authority. */
-  public ClusterSettings with(CertificateSettings newCertificates) {
-    return copy(agent, failover, backup, Optional.of(newCertificates));
-  }
-
-  /** A copy with jobs that run on the primary. */
-  public ClusterSettings withSchedule(List<ScheduledJob> jobs, ScheduleForm form) {
-    return copy(stateDir, coordination, hooks, jobs, form);
-  }
-
-  private ClusterSettings copy(
-      Optional<Path> newStateDir,
-      Coordination newCoordination,
-      Hooks newHooks,
-      List<ScheduledJob> jobs,
-      ScheduleForm form) {
-    return copy(
-        newStateDir, newCoordination, newHooks, jobs, form, agent, failover, backup, certificates);
-  }
-
-  private ClusterSettings copy(
-      AgentSettings newAgent,
-      FailoverPolicy policy,
-      BackupSettings newBackup,
-      Optional<CertificateSettings> tls) {
-    return copy(
-        stateDir, coordination, hooks, schedule, scheduleAs, newAgent, policy, newBackup, tls);
-  }
-
-  private ClusterSettings copy(
-      Optional<Path> newStateDir,
-      Coordination newCoordination,
-      Hooks newHooks,
-      List<ScheduledJob> jobs,
-      ScheduleForm form,
-      AgentSettings newAgent,
-      FailoverPolicy policy,
-      BackupSettings newBackup,
-      Optional<CertificateSettings> tls) {
     return new ClusterSettings(
         cluster,
         engine,
         cloud,
         localDir,
-        newStateDir,
+        Optional.of(directory),
         templateSyntax,
         roleDeadline,
         aws,
         dns,
-        newCoordination,
-        newHooks,
-        jobs,
-        form,
+        coordination,
+        hooks,
+        schedule,
+        scheduleAs,
         remote,
         remoteProgram,
         rejoin,
         synchronous,
-        newAgent,
-        policy,
+        agent,
+        failover,
         failoverAfter,
         failoverLag,
-        newBackup,
+        backup,
         clusterConfig,
         clusterConfigInitial,
-        tls,
+        certificates,
         acceptLoss,
         staleReads);
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Builds {@link ClusterSettings} in code. Whatever is not set has the default of the configuration
- * file; the copies of {@link ClusterSettings} add hooks and jobs. Not thread-safe.
+ * file, which alone has all keys. Not thread-safe.
  */
 public final class ClusterSettingsBuilder {
   private static final ClusterSettings DEFAULTS =

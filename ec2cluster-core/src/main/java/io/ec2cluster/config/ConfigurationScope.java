@@ -43,11 +43,6 @@ public record ConfigurationScope(
     return new ConfigurationScope(environment, sections, values, standardFile);
   }
 
-  /** A copy with another standard file. */
-  public ConfigurationScope withStandardFile(Path file) {
-    return new ConfigurationScope(environment, sections, given, file);
-  }
-
   /**
    * A value from the command line.
    *

@@ -58,11 +58,6 @@ public record Fraction(BigInteger numerator, BigInteger denominator)
         .longValueExact();
   }
 
-  /** This fraction of {@code whole}, rounded down. */
-  public long floorOf(long whole) {
-    return times(whole).divide(denominator).longValueExact();
-  }
-
   @Override
   public int compareTo(Fraction other) {
     return numerator.multiply(other.denominator).compareTo(other.numerator.multiply(denominator));

@@ -36,16 +36,6 @@ public record Hook(
     timeout.ifPresent(given -> checkTimeout(given));
   }
 
-  /** A hook that runs a command, with the default timeout and policy. */
-  public static Hook of(String... command) {
-    return new Hook(List.of(command), Optional.empty(), Optional.empty());
-  }
-
-  /** A copy with another policy. */
-  public Hook with(Policy newPolicy) {
-    return new Hook(command, timeout, Optional.of(newPolicy));
-  }
-
   static void checkTimeout(Duration timeout) {
     if (timeout.isZero() || timeout.isNegative()) {
       throw new InvalidSettingException(

@@ -2,7 +2,6 @@ package io.ec2cluster.config;
 
 import com.google.common.collect.ImmutableMap;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,39 +40,9 @@ public record Hooks(
 
   /** No hooks. */
   public static Hooks none() {
-    return of(Map.of());
-  }
-
-  /**
-   * Hooks by name, such as {@code before-start}, with a timeout of one minute.
-   *
-   * @throws IllegalArgumentException if there is no hook with such a name
-   */
-  public static Hooks of(Map<String, Hook> hooks) {
-    Map<String, Hook> left = new HashMap<>(hooks);
-    Hooks made =
-        new Hooks(
-            Optional.ofNullable(left.remove("before-prepare")),
-            Optional.ofNullable(left.remove("after-prepare")),
-            Optional.ofNullable(left.remove("before-start")),
-            Optional.ofNullable(left.remove("after-start")),
-            Optional.ofNullable(left.remove("before-publish")),
-            Optional.ofNullable(left.remove("after-publish")),
-            Optional.ofNullable(left.remove("before-promote")),
-            Optional.ofNullable(left.remove("after-promote")),
-            Optional.ofNullable(left.remove("before-demote")),
-            Optional.ofNullable(left.remove("after-demote")),
-            Optional.ofNullable(left.remove("before-join-pool")),
-            Optional.ofNullable(left.remove("after-join-pool")),
-            Optional.ofNullable(left.remove("before-leave-pool")),
-            Optional.ofNullable(left.remove("after-leave-pool")),
-            Optional.ofNullable(left.remove(ON_FAILURE)),
-            Duration.ofMinutes(1),
-            Optional.ofNullable(left.remove("before-stop")));
-    if (!left.isEmpty()) {
-      throw new IllegalArgumentException("no hooks have the names " + left.keySet());
-    }
-    return made;
+    Optional<Hook> no = Optional.empty();
+    return new Hooks(
+        no, no, no, no, no, no, no, no, no, no, no, no, no, no, no, Duration.ofMinutes(1), no);
   }
 
   /** The configured hooks, by name. */

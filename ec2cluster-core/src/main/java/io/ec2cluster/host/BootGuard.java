@@ -7,7 +7,6 @@ import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.file.AtomicFile;
 import io.ec2cluster.internal.shared.process.ExitText;
 import io.ec2cluster.internal.shared.state.StartPermit;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.OperationContext;
@@ -151,7 +150,7 @@ public final class BootGuard {
             usesUnit()
                 ? "Let " + unit.orElseThrow() + " ask for the role record first, by " + dropIn()
                 : "Say how to keep the server from starting at boot without ec2cluster")
-        .check(step -> usesUnit() && isWritten() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> usesUnit() && isWritten())
         .action(this::guard);
   }
 

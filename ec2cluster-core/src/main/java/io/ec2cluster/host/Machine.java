@@ -12,6 +12,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The machine that the engine runs on.
@@ -99,5 +100,10 @@ public record Machine(Path root, List<Path> searchPath, String user, boolean pri
     } catch (IOException noProc) {
       return Optional.empty();
     }
+  }
+
+  /** The search path, followed by these folders of the machine. */
+  public List<Path> searchPathAnd(String... folders) {
+    return Stream.concat(searchPath.stream(), Stream.of(folders).map(this::at)).toList();
   }
 }

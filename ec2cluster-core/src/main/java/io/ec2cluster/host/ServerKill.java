@@ -1,8 +1,13 @@
 package io.ec2cluster.host;
 
 import com.google.common.collect.ImmutableList;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
+import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The command that kills a server at once, for {@link io.ec2cluster.spi.EngineNode#killCommand}. It
@@ -31,6 +36,9 @@ public final class ServerKill {
       [ "$found" = no ]
       """;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
   private ServerKill() {}
 
   /**
@@ -44,5 +52,25 @@ public final class ServerKill {
         .add("/bin/sh", "-c", SCRIPT, "ec2cluster-kill", directory.toString())
         .addAll(programs)
         .build();
+  }
+
+  /**
+   * Kills processes from this one, until none is left.
+   *
+   * @param owner whose they are, for the message
+   * @throws EnvironmentException if one is still there after some seconds
+   */
+  public static void killAll(Supplier<List<Long>> pids, String owner, Time time)
+      throws InterruptedException {
+    TimeLimit limit = TimeLimit.of(time, TIMEOUT, "");
+    for (List<Long> left = pids.get(); !left.isEmpty(); left = pids.get()) {
+      if (limit.isOver()) {
+        throw new EnvironmentException(
+            "processes %s of %s are still there after SIGKILL: see what they wait for (ps -o stat,wchan), then run this again"
+                .formatted(left, owner));
+      }
+      left.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+      time.sleep(POLL_INTERVAL);
+    }
   }
 }

@@ -6,8 +6,6 @@ import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.OwnerLiveness;
 import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.InstanceState;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -45,16 +43,6 @@ import java.util.Optional;
 public final class LocalLiveness implements OwnerLiveness {
   private final LocalDirectory directory;
   private final ProcessTable machine;
-
-  /**
-   * Reads the states that nodes have recorded in a directory.
-   *
-   * @param environment the environment variables; {@code EC2CLUSTER_BOOT_ID_FILE} names another
-   *     boot id file
-   */
-  public LocalLiveness(Path directory, Map<String, String> environment) {
-    this(new LocalDirectory(directory), ProcessTable.of(environment));
-  }
 
   LocalLiveness(LocalDirectory directory, ProcessTable machine) {
     this.directory = directory;

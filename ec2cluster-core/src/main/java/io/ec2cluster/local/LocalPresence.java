@@ -5,8 +5,6 @@ import io.ec2cluster.Time;
 import io.ec2cluster.local.ProcessTable.Epoch;
 import io.ec2cluster.local.ProcessTable.ProcessIdentity;
 import io.ec2cluster.spi.Presence;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -26,28 +24,6 @@ public final class LocalPresence implements Presence {
   private final DirectoryLock lock;
   private final ProcessTable machine;
   private final Optional<String> address;
-
-  /**
-   * The presence of an instance in a cluster.
-   *
-   * @param directory where the nodes of this machine record their state
-   * @param environment the environment variables; {@code EC2CLUSTER_BOOT_ID_FILE} names another
-   *     boot id file
-   */
-  public LocalPresence(
-      Path directory,
-      String instanceId,
-      String cluster,
-      Map<String, String> environment,
-      Time time) {
-    this(
-        new LocalDirectory(directory),
-        instanceId,
-        cluster,
-        ProcessTable.of(environment),
-        time,
-        Optional.empty());
-  }
 
   /**
    * Creates it for a node of which others may learn.

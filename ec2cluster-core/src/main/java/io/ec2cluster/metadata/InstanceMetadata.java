@@ -97,10 +97,6 @@ public record InstanceMetadata(
     return find("public-hostname");
   }
 
-  public Optional<String> instanceType() {
-    return find("instance-type");
-  }
-
   /**
    * The address where the other nodes reach this one. They are in the same network, so the private
    * address is preferred.
@@ -109,11 +105,6 @@ public record InstanceMetadata(
     return Stream.of(localIpv4(), localHostname(), publicHostname(), publicIpv4())
         .flatMap(Optional::stream)
         .findFirst();
-  }
-
-  /** The Auto Scaling group, from the instance's tag. */
-  public Optional<String> autoScalingGroup() {
-    return findTag("aws:autoscaling:groupName");
   }
 
   /** The CloudFormation stack, from the instance's tag. */

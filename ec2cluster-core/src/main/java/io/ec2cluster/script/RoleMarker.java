@@ -1,10 +1,7 @@
 package io.ec2cluster.script;
 
-import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.file.AtomicFile;
+import io.ec2cluster.internal.shared.state.StateFile;
 import io.ec2cluster.role.Role;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -48,30 +45,15 @@ record RoleMarker(Path file) {
   }
 
   private Optional<String> find(String key) {
-    try {
-      return new AtomicFile(file)
-          .find().stream()
-              .flatMap(String::lines)
-              .filter(line -> line.startsWith(key))
-              .map(line -> line.substring(key.length()))
-              .findFirst();
-    } catch (IOException failure) {
-      throw new EnvironmentException(
-          "cannot read " + file + " (the role that this node was prepared for): " + failure,
-          failure);
-    }
+    return new StateFile(() -> file)
+        .find().stream()
+            .flatMap(String::lines)
+            .filter(line -> line.startsWith(key))
+            .map(line -> line.substring(key.length()))
+            .findFirst();
   }
 
   private void write(String text) {
-    try {
-      Files.createDirectories(file.resolveSibling("."));
-      new AtomicFile(file).write(text, AtomicFile.WORLD_READABLE);
-    } catch (IOException failure) {
-      throw new EnvironmentException(
-          ("cannot write %s: %s. Expected a state directory that this user may write: see the "
-                  + "setting state-dir")
-              .formatted(file, failure),
-          failure);
-    }
+    new StateFile(() -> file).write(text);
   }
 }

@@ -11,7 +11,6 @@ import io.ec2cluster.internal.shared.Sha256;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
@@ -133,7 +132,7 @@ final class ScriptNode implements EngineNode {
     return List.of(
         Step.named("run script.start")
             .description("Start the engine as " + role.label() + ": " + start)
-            .check(step -> runs() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> runs())
             .action(step -> start.run(context.commands(), environment.of(assignment.get()), step)));
   }
 
@@ -145,7 +144,7 @@ final class ScriptNode implements EngineNode {
     return List.of(
         Step.named("run script.check")
             .description("See that the engine runs: " + program("check", settings.check()))
-            .check(step -> runs() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> runs())
             .action(step -> await(step, "script.check to answer 0", this::runs)));
   }
 
@@ -176,7 +175,7 @@ final class ScriptNode implements EngineNode {
                 settings.stop().isEmpty()
                     ? "See that the engine is stopped"
                     : "Stop the engine: " + program("stop", settings.stop()))
-            .check(step -> isProvenStopped() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isProvenStopped())
             .action(this::stop));
   }
 
@@ -207,11 +206,7 @@ final class ScriptNode implements EngineNode {
   private Step become(Role role, ConfiguredProgram program, Supplier<Assignment> assignment) {
     return Step.named("run " + program.setting())
         .description("Make this node the " + role.label() + ": " + program)
-        .check(
-            step ->
-                marker().isDone(fingerprint(assignment.get())) && runs()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> marker().isDone(fingerprint(assignment.get())) && runs())
         .action(
             step -> {
               Assignment decided = assignment.get();

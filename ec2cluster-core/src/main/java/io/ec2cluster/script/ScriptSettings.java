@@ -78,24 +78,6 @@ public record ScriptSettings(
         List.of());
   }
 
-  /** A copy with a program that promotes a replica. */
-  public ScriptSettings withPromote(List<String> program) {
-    return new ScriptSettings(
-        primary, replica, program, demote, start, stop, check, timeout, port, kill, crashed);
-  }
-
-  /** A copy with a program that demotes a primary. */
-  public ScriptSettings withDemote(List<String> program) {
-    return new ScriptSettings(
-        primary, replica, promote, program, start, stop, check, timeout, port, kill, crashed);
-  }
-
-  /** A copy with a program that starts the engine. */
-  public ScriptSettings withStart(List<String> program) {
-    return new ScriptSettings(
-        primary, replica, promote, demote, program, stop, check, timeout, port, kill, crashed);
-  }
-
   /** A copy with a program that stops the engine. */
   public ScriptSettings withStop(List<String> program) {
     return new ScriptSettings(
@@ -106,18 +88,6 @@ public record ScriptSettings(
   public ScriptSettings withCheck(List<String> program) {
     return new ScriptSettings(
         primary, replica, promote, demote, start, stop, program, timeout, port, kill, crashed);
-  }
-
-  /** A copy with another time limit for each program. */
-  public ScriptSettings withTimeout(Duration bound) {
-    return new ScriptSettings(
-        primary, replica, promote, demote, start, stop, check, bound, port, kill, crashed);
-  }
-
-  /** A copy with a port. */
-  public ScriptSettings withPort(int number) {
-    return new ScriptSettings(
-        primary, replica, promote, demote, start, stop, check, timeout, number, kill, crashed);
   }
 
   private static List<String> vector(String key, List<String> arguments) {

@@ -47,6 +47,12 @@ public record Step(
     return new Builder(name);
   }
 
+  /** A question about the present state, which changes nothing. */
+  @FunctionalInterface
+  public interface Condition {
+    boolean holds() throws InterruptedException;
+  }
+
   /** Builds a step. Not thread-safe. */
   public static final class Builder {
     private final String name;
@@ -70,6 +76,16 @@ public record Step(
     public Builder check(Check newCheck) {
       this.check = newCheck;
       return this;
+    }
+
+    /** The step is skipped if this holds when its turn comes, and runs otherwise. */
+    public Builder doneIf(Condition done) {
+      return check(context -> done.holds() ? Check.State.DONE : Check.State.NEEDED);
+    }
+
+    /** The opposite of {@link #doneIf}. */
+    public Builder neededIf(Condition needed) {
+      return doneIf(() -> !needed.holds());
     }
 
     /** Reverts the action if a later step fails. */

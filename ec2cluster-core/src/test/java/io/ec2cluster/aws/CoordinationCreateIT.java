@@ -12,6 +12,7 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import io.ec2cluster.testing.standin.TestSettings;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +93,8 @@ class CoordinationCreateIT {
 
   private static Report create(
       Coordination coordination, boolean dryRun, Map<String, String> environment) {
-    ClusterSettings settings = TestSettings.onAws().with(coordination);
+    ClusterSettings settings =
+        SettingsCopies.with(TestSettings.onAws(), "coordination", coordination);
     try (Ec2Cluster cluster =
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(new Coordinating()))

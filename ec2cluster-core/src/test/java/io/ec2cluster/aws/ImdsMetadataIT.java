@@ -46,7 +46,7 @@ class ImdsMetadataIT {
     assertThat(metadata.region()).hasValue("eu-west-1");
     assertThat(metadata.availabilityZone()).hasValue("eu-west-1a");
     assertThat(metadata.account()).hasValue("123456789012");
-    assertThat(metadata.instanceType()).hasValue("t3.small");
+    assertThat(metadata.find("instance-type")).hasValue("t3.small");
     assertThat(metadata.localIpv4()).hasValue("10.0.0.1");
     assertThat(metadata.localHostname()).hasValue("ip-10-0-0-1.ec2.internal");
     assertThat(metadata.publicHostname()).hasValue("ec2-1.example.com");
@@ -95,7 +95,7 @@ class ImdsMetadataIT {
     InstanceMetadata metadata = read();
 
     assertThat(metadata.findTag("cluster")).hasValue("maindb");
-    assertThat(metadata.autoScalingGroup()).hasValue("db group");
+    assertThat(metadata.findTag("aws:autoscaling:groupName")).hasValue("db group");
     assertThat(metadata.findTag("übung")).hasValue("ja");
   }
 

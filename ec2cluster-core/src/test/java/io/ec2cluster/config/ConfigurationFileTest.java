@@ -3,6 +3,7 @@ package io.ec2cluster.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,8 +134,10 @@ class ConfigurationFileTest {
   private Configuration load(Optional<Path> named, Map<String, String> environment) {
     return Configuration.load(
         named,
-        ConfigurationScope.of(environment, Map.of())
-            .withStandardFile(directory.resolve("standard.yaml")));
+        SettingsCopies.with(
+            ConfigurationScope.of(environment, Map.of()),
+            "standard-file",
+            directory.resolve("standard.yaml")));
   }
 
   private Path file(String name, String text) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.config.ConfigurationScope.Given;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ class ConfigurationTest {
     assertThat(cluster.dns().ttl()).isEqualTo(Duration.ofSeconds(30));
     assertThat(cluster.dns().primaryName())
         .contains(new Template("primary.{{cluster}}.example.com", "c.yaml:8"));
-    assertThat(cluster.hooks().onFailure()).contains(Hook.of("/bin/notify", "maindb"));
+    assertThat(cluster.hooks().onFailure()).contains(SettingsCopies.hook("/bin/notify", "maindb"));
     Engine engine = configuration.section("db", Engine.class);
     assertThat(engine.password()).contains(Secret.of("hunter2"));
     assertThat(engine.maxLag()).isEqualTo(new DataSize(1L << 30));

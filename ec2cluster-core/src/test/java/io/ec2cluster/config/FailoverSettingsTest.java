@@ -22,7 +22,6 @@ class FailoverSettingsTest {
     assertThat(observing.failover()).isEqualTo(FailoverPolicy.OBSERVE);
     assertThat(observing.failoverAfter()).isEqualTo(Duration.ofSeconds(20));
     assertThat(observing.failoverLag()).isEqualTo(new DataSize(1_000_000));
-    assertThat(observing.with(AgentSettings.defaults())).isEqualTo(observing);
   }
 
   @Test

@@ -47,7 +47,6 @@ class FractionTest {
     assertThat(Fraction.of(2, 3).ceilingOf(3)).isEqualTo(2);
     assertThat(Fraction.parse("67%").ceilingOf(3)).isEqualTo(3);
     assertThat(Fraction.parse("0.07").ceilingOf(100)).isEqualTo(7);
-    assertThat(Fraction.parse("67%").floorOf(3)).isEqualTo(2);
     assertThat(Fraction.of(2, 3)).isLessThan(Fraction.parse("67%"));
   }
 
@@ -63,11 +62,6 @@ class FractionTest {
         .isEqualTo(
             product
                 .divide(BigDecimal.valueOf(denominator), 0, RoundingMode.CEILING)
-                .longValueExact());
-    assertThat(fraction.floorOf(whole))
-        .isEqualTo(
-            product
-                .divide(BigDecimal.valueOf(denominator), 0, RoundingMode.FLOOR)
                 .longValueExact());
     assertThat(Fraction.parse(fraction.toString())).isEqualTo(fraction);
   }

@@ -3,6 +3,7 @@ package io.ec2cluster.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,14 @@ class HooksTest {
 
     assertThat(hooks.byName())
         .containsOnly(
-            Map.entry("before-start", Hook.of("/opt/db/mount", "/data")),
+            Map.entry("before-start", SettingsCopies.hook("/opt/db/mount", "/data")),
             Map.entry(
                 "after-publish",
                 new Hook(
                     List.of("/opt/db/tell"),
                     Optional.of(Duration.ofSeconds(5)),
                     Optional.of(Hook.Policy.FAIL))),
-            Map.entry("on-failure", Hook.of("/bin/notify")));
+            Map.entry("on-failure", SettingsCopies.hook("/bin/notify")));
     assertThat(hooks.timeout()).isEqualTo(Duration.ofSeconds(30));
   }
 
@@ -56,13 +57,10 @@ class HooksTest {
             .toList();
 
     for (String name : names) {
-      Map<String, Hook> one = Map.of(name, Hook.of("/bin/" + name));
+      Map<String, Hook> one = Map.of(name, SettingsCopies.hook("/bin/" + name));
 
-      assertThat(Hooks.of(one).byName()).isEqualTo(one);
       assertThat(read("hooks: {%s: [/bin/%s]}".formatted(name, name)).byName()).isEqualTo(one);
     }
-    assertThatThrownBy(() -> Hooks.of(Map.of("before-lunch", Hook.of("x"))))
-        .hasMessageContaining("before-lunch");
   }
 
   @Test

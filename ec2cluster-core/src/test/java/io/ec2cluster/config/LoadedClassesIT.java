@@ -25,7 +25,7 @@ class LoadedClassesIT {
   /** Loads the file that is named, or none, and fills a template. */
   public static void main(String[] arguments) {
     Path file = Path.of(arguments[0]);
-    ConfigurationScope scope = ConfigurationScope.of(Map.of(), Map.of()).withStandardFile(file);
+    ConfigurationScope scope = new ConfigurationScope(Map.of(), Map.of(), Map.of(), file);
     ClusterSettings settings = Configuration.load(Optional.empty(), scope).cluster();
     Template template = settings.dns().primaryName().orElse(Template.of("plain"));
     String name = Templates.render(template, settings.templateSyntax(), Map.of("cluster", "a"));

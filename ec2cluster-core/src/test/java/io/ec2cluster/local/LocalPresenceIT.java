@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -154,11 +155,17 @@ class LocalPresenceIT {
   }
 
   private LocalPresence presence(Map<String, String> environment) {
-    return new LocalPresence(instances(), "i-1", "maindb", environment, Time.system());
+    return new LocalPresence(
+        new LocalDirectory(instances()),
+        "i-1",
+        "maindb",
+        ProcessTable.of(environment),
+        Time.system(),
+        Optional.empty());
   }
 
   private OwnerLife life(Map<String, String> environment) {
-    return new LocalLiveness(instances(), environment)
+    return new LocalLiveness(new LocalDirectory(instances()), ProcessTable.of(environment))
         .lifeOf(LocalLivenessTest.recordOf("i-1", "maindb"));
   }
 

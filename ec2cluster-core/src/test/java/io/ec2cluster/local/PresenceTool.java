@@ -4,6 +4,7 @@ import io.ec2cluster.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** A tool of node i-1 that tells one phase and then waits to be killed. */
 final class PresenceTool {
@@ -11,7 +12,13 @@ final class PresenceTool {
 
   public static void main(String[] arguments) throws IOException {
     LocalPresence presence =
-        new LocalPresence(Path.of(arguments[0]), "i-1", "maindb", Map.of(), Time.system());
+        new LocalPresence(
+            new LocalDirectory(Path.of(arguments[0])),
+            "i-1",
+            "maindb",
+            ProcessTable.of(Map.of()),
+            Time.system(),
+            Optional.empty());
     switch (arguments[1]) {
       case "working" -> presence.working();
       case "starting" -> presence.startingEngine();

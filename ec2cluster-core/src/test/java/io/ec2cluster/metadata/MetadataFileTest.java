@@ -42,7 +42,7 @@ class MetadataFileTest {
     assertThat(metadata.account()).hasValue("123456789012");
     assertThat(metadata.keys()).doesNotContainKeys("mac", "tags", "user-data");
     assertThat(metadata.findTag("cluster")).hasValue("maindb");
-    assertThat(metadata.autoScalingGroup()).hasValue("db");
+    assertThat(metadata.findTag("aws:autoscaling:groupName")).hasValue("db");
     assertThat(metadata.userData())
         .isEqualTo(Map.of("cluster", "other", "size", "3", "fast", "true"));
     assertThat(metadata.notes()).isEmpty();

@@ -20,6 +20,7 @@ import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,10 +157,12 @@ class ScriptEngineInitIT {
 
   private ScriptSettings programs(int node, String start) throws IOException {
     Path directory = Files.createDirectories(folder.resolve(Integer.toString(node)));
-    return ScriptSettings.of(
-            program(directory, "primary", "printf %s $EC2CLUSTER_ROLE > role"),
-            program(directory, "replica", "printf %s $EC2CLUSTER_ROLE > role"))
-        .withStart(program(directory, "start", start.replace("exit 0", "touch running")))
+    return SettingsCopies.with(
+            ScriptSettings.of(
+                program(directory, "primary", "printf %s $EC2CLUSTER_ROLE > role"),
+                program(directory, "replica", "printf %s $EC2CLUSTER_ROLE > role")),
+            "start",
+            program(directory, "start", start.replace("exit 0", "touch running")))
         .withStop(program(directory, "stop", "rm -f running"))
         .withCheck(program(directory, "check", "test -e running || exit 3"));
   }

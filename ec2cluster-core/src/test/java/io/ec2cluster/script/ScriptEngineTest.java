@@ -22,6 +22,7 @@ import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ class ScriptEngineTest {
 
   @Test
   void withStartTheRoleProgramPrepares() {
-    EngineNode node = node(context(CHECKED.withStart(List.of("start"))));
+    EngineNode node = node(context(SettingsCopies.with(CHECKED, "start", List.of("start"))));
 
     assertThat(names(node.prepare(Role.REPLICA, ScriptEngineTest::undecided)))
         .containsExactly("run script.replica");
@@ -164,7 +165,8 @@ class ScriptEngineTest {
 
   @Test
   void programsAreBoundedByTheTimeout() {
-    FakeOperationContext context = context(CHECKED.withTimeout(Duration.ofSeconds(9)));
+    FakeOperationContext context =
+        context(SettingsCopies.with(CHECKED, "timeout", Duration.ofSeconds(9)));
 
     run(context, become(node(context), Role.PRIMARY, 1));
 
@@ -217,7 +219,8 @@ class ScriptEngineTest {
 
   @Test
   void promotedPrimaryNeedNotBecomeThePrimaryAgain() {
-    FakeOperationContext context = context(CHECKED.withPromote(List.of("promote")));
+    FakeOperationContext context =
+        context(SettingsCopies.with(CHECKED, "promote", List.of("promote")));
     Supplier<Assignment> primary = () -> Assignments.of(Role.PRIMARY, 5);
     run(context, node(context).promote(primary));
 
@@ -230,8 +233,8 @@ class ScriptEngineTest {
   @Test
   void promoteIsThePrimaryProgramByDefaultAndDemoteWhatPreparesAReplica() {
     EngineNode plain = node(context(MINIMAL));
-    EngineNode started = node(context(MINIMAL.withStart(List.of("start"))));
-    EngineNode own = node(context(MINIMAL.withDemote(List.of("demote"))));
+    EngineNode started = node(context(SettingsCopies.with(MINIMAL, "start", List.of("start"))));
+    EngineNode own = node(context(SettingsCopies.with(MINIMAL, "demote", List.of("demote"))));
 
     assertThat(names(plain.promote(ScriptEngineTest::undecided)))
         .containsExactly("run script.primary");
@@ -373,10 +376,10 @@ class ScriptEngineTest {
         .isThrownBy(() -> MINIMAL.withStop(List.of(" ")))
         .satisfies(problem -> assertThat(problem.key()).isEqualTo("stop"));
     assertThatExceptionOfType(InvalidSettingException.class)
-        .isThrownBy(() -> MINIMAL.withTimeout(Duration.ZERO))
+        .isThrownBy(() -> SettingsCopies.with(MINIMAL, "timeout", Duration.ZERO))
         .satisfies(problem -> assertThat(problem.key()).isEqualTo("timeout"));
     assertThatExceptionOfType(InvalidSettingException.class)
-        .isThrownBy(() -> MINIMAL.withPort(70000))
+        .isThrownBy(() -> SettingsCopies.with(MINIMAL, "port", 70000))
         .satisfies(problem -> assertThat(problem.key()).isEqualTo("port"));
   }
 

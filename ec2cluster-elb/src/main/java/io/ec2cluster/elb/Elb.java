@@ -73,9 +73,7 @@ public interface Elb {
    *
    * @throws io.ec2cluster.UsageException if an option is wrong
    */
-  default Report roll(String service, Consumer<Roll> options) {
-    throw new UnsupportedOperationException("this Elb does not implement roll");
-  }
+  Report roll(String service, Consumer<Roll> options);
 
   /** The options of a roll, named like those of {@code elb roll}. */
   final class Roll {

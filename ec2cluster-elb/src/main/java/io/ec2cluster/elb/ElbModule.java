@@ -103,6 +103,6 @@ public final class ElbModule implements EngineModule {
             CountCommand::answer),
         new Query<>(
             "health", "run elb.health on this instance", NoSettings.class, HealthCommand::answer),
-        Demonstration.operation(new ElbDemo(Machine.current(), System.getenv())));
+        Demonstration.operation(new ElbDemo(Machine.current())));
   }
 }

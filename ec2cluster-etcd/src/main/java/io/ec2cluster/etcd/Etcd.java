@@ -52,9 +52,7 @@ public interface Etcd {
    *     data, as long as they cannot be a quorum
    * @param poweredOff the names of nodes that you know to be switched off; their data is given up
    */
-  default Report recover(boolean acceptDataLoss, List<String> poweredOff) {
-    throw new UnsupportedOperationException("recover");
-  }
+  Report recover(boolean acceptDataLoss, List<String> poweredOff);
 
   /**
    * Asks every member.

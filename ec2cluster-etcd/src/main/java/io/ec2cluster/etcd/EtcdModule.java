@@ -129,7 +129,7 @@ public final class EtcdModule implements EngineModule {
         CertificateOperations.authority(),
         ClientIssue.operation(),
         CertificateOperations.renew(context -> new ClusterCertificate(context).find()),
-        Demonstration.operation(new EtcdDemo(Machine.current(), System.getenv())));
+        Demonstration.operation(new EtcdDemo(Machine.current())));
   }
 
   /** The same planner, which refuses on a node of another cluster. */

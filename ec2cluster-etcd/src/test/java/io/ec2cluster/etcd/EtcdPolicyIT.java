@@ -19,8 +19,10 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.etcd.group.LifecycleHooks;
 import io.ec2cluster.etcd.group.LifecycleHooks.Transition;
+import io.ec2cluster.etcd.group.OneRegion;
 import io.ec2cluster.etcd.group.ScalingApi;
 import io.ec2cluster.etcd.group.ScalingGroup;
+import io.ec2cluster.etcd.group.ScalingQuery;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.IamPolicy;
@@ -154,13 +156,14 @@ class EtcdPolicyIT {
 
   private static ScalingGroup group(AwsCloud cloud, String name) {
     return new ScalingGroup(
-        name,
+        new OneRegion(
+            new ScalingQuery.Named(name),
+            new ScalingApi(
+                () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
+                () -> cloud.clients().ec2(),
+                cloud.retry()),
+            cloud),
         Optional.empty(),
-        new ScalingApi(
-            () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
-            () -> cloud.clients().ec2(),
-            cloud.retry()),
-        cloud,
         Time.system(),
         () -> member("i-1", "10.0.0.1"),
         UsualMembers::member);

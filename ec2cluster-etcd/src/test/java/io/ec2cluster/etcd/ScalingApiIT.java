@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.etcd.group.ScalingApi;
+import io.ec2cluster.etcd.group.ScalingQuery;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.StandInRequest;
@@ -51,7 +52,7 @@ class ScalingApiIT {
 
   @Test
   void presentIsWhoIsInServiceOrWaitsInItsLaunchHook() {
-    ScalingApi.State state = api.find("etcd").orElseThrow();
+    ScalingApi.State state = api.find(new ScalingQuery.Named("etcd")).orElseThrow();
 
     assertThat(state.desired()).isEqualTo(5);
     assertThat(state.instances()).hasSize(LifecycleState.knownValues().size());
@@ -62,7 +63,7 @@ class ScalingApiIT {
   void missingPermissionIsNamed() {
     denied = true;
 
-    assertThatThrownBy(() -> api.find("etcd"))
+    assertThatThrownBy(() -> api.find(new ScalingQuery.Named("etcd")))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("describe the Auto Scaling group etcd")
         .hasMessageContaining("permission autoscaling:DescribeAutoScalingGroups");

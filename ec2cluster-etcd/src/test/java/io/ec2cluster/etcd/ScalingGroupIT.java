@@ -13,8 +13,10 @@ import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.group.OneRegion;
 import io.ec2cluster.etcd.group.ScalingApi;
 import io.ec2cluster.etcd.group.ScalingGroup;
+import io.ec2cluster.etcd.group.ScalingQuery;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.MotoExtension;
@@ -61,10 +63,11 @@ class ScalingGroupIT {
 
   private ScalingGroup group(Optional<Integer> size) {
     return new ScalingGroup(
-        name,
+        new OneRegion(
+            new ScalingQuery.Named(name),
+            new ScalingApi(() -> autoScaling, () -> cloud.clients().ec2(), cloud.retry()),
+            cloud),
         size,
-        new ScalingApi(() -> autoScaling, () -> cloud.clients().ec2(), cloud.retry()),
-        cloud,
         time,
         () -> member("i-self", "10.0.0.1"),
         UsualMembers::member);

@@ -7,8 +7,10 @@ import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.etcd.group.Belonging;
 import io.ec2cluster.etcd.group.LifecycleHooks;
 import io.ec2cluster.etcd.group.LifecycleHooks.Transition;
+import io.ec2cluster.etcd.group.OneRegion;
 import io.ec2cluster.etcd.group.ScalingApi;
 import io.ec2cluster.etcd.group.ScalingGroup;
+import io.ec2cluster.etcd.group.ScalingQuery;
 import io.ec2cluster.etcd.internal.node.LifecycleHold;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.FakeTime;
@@ -37,13 +39,14 @@ class ScalingHooksIT {
           .build();
   private final ScalingGroup group =
       new ScalingGroup(
-          GroupStandIn.NAME,
+          new OneRegion(
+              new ScalingQuery.Named(GroupStandIn.NAME),
+              new ScalingApi(
+                  () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
+                  () -> cloud.clients().ec2(),
+                  cloud.retry()),
+              cloud),
           Optional.empty(),
-          new ScalingApi(
-              () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
-              () -> cloud.clients().ec2(),
-              cloud.retry()),
-          cloud,
           time,
           () -> member("i-1", "10.0.0.1"),
           UsualMembers::member);

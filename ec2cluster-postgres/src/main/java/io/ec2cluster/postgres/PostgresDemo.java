@@ -3,7 +3,6 @@ package io.ec2cluster.postgres;
 import io.ec2cluster.demo.DemoEngine;
 import io.ec2cluster.demo.DemoNode;
 import io.ec2cluster.demo.DemoServers;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PackageCache;
 import io.ec2cluster.internal.shared.Proc;
@@ -12,7 +11,6 @@ import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -21,14 +19,9 @@ import java.util.stream.Stream;
  */
 final class PostgresDemo implements DemoEngine {
   private final Machine machine;
-  private final Map<String, String> environment;
 
-  /**
-   * @param environment the environment variables, which may say where caches are
-   */
-  PostgresDemo(Machine machine, Map<String, String> environment) {
+  PostgresDemo(Machine machine) {
     this.machine = machine;
-    this.environment = environment;
   }
 
   @Override
@@ -49,12 +42,7 @@ final class PostgresDemo implements DemoEngine {
             .find(
                 context.settings(PostgresSettings.class).binDirectory(),
                 fetch,
-                PackageCache.of(
-                    PostgresEngine.ID,
-                    machine,
-                    environment,
-                    new AptPackages(
-                        context.commands(), machine, context.progress(), new PostgresPackages())));
+                PackageCache.of(PostgresEngine.ID, machine, context, new PostgresPackages()));
     return new PostgresDemoServers(context.commands(), machine, binaries, user);
   }
 

@@ -13,7 +13,6 @@ import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.postgres.internal.server.ServerLog;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
-import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Commands;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -74,13 +73,7 @@ final class PostgresDemoServers implements DemoServers, DemoApplication {
   @Override
   public void checkPlace(Path parent, Path nodeDirectory) throws InterruptedException {
     requireOwnSocket(nodeDirectory);
-    List<String> enter = List.of("test", "-x", parent.toString());
-    if (!commands.run(Command.of(enter).as(Optional.of(user))).succeeded()) {
-      throw new UsageException(
-          ("user '%s', as whom the servers run, cannot enter %s: choose a place with "
-                  + "--directory that every user can enter")
-              .formatted(user, parent));
-    }
+    DemoApplication.requireEntry(commands, user, parent);
   }
 
   @Override

@@ -93,7 +93,7 @@ public final class PostgresEngine implements RoleEngine {
   public List<Operation<?>> operations() {
     List<Operation<?>> own =
         List.of(
-            RoleDemo.operation(new PostgresDemo(machine, System.getenv())),
+            RoleDemo.operation(new PostgresDemo(machine)),
             PasswordRotations.operation((context, none) -> refreshPasswords(context)),
             CertificateOperations.authority(),
             CertificateOperations.renew(context -> new ClusterCertificate(server(context)).find()),

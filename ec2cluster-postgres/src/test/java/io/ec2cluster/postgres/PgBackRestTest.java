@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,23 +80,24 @@ class PgBackRestTest {
   }
 
   private Server server(CloudKind cloud, Map<String, String> options) {
-    BackupSettings usual = BackupSettings.of("s3://backups/a/maindb/");
+    BackupSettings usual = SettingsCopies.backupsTo("s3://backups/a/maindb/");
     ClusterSettings settings =
-        ClusterSettings.of(
+        SettingsCopies.with(
+            ClusterSettings.of(
                 "maindb",
                 cloud,
                 Optional.of(folder),
-                ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty()))
-            .with(
-                new BackupSettings(
-                    usual.to(),
-                    usual.from(),
-                    usual.every(),
-                    usual.keep(),
-                    options,
-                    Map.of(),
-                    Optional.empty(),
-                    Optional.empty()));
+                ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty())),
+            "backup",
+            new BackupSettings(
+                usual.to(),
+                usual.from(),
+                usual.every(),
+                usual.keep(),
+                options,
+                Map.of(),
+                Optional.empty(),
+                Optional.empty()));
     FakeOperationContext context =
         FakeOperationContext.builder()
             .cluster("maindb")

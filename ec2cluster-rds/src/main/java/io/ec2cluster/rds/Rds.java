@@ -43,17 +43,13 @@ public interface Rds {
    *     the way to end it
    * @throws io.ec2cluster.UsageException for a dry run, which has only {@link #runOnce}
    */
-  default void run() {
-    throw new UnsupportedOperationException("run");
-  }
+  void run();
 
   /**
    * Makes one pass of {@link #run}. It begins changes without waiting for them; the report's notes
    * say which, and why.
    */
-  default Report runOnce() {
-    throw new UnsupportedOperationException("runOnce");
-  }
+  Report runOnce();
 
   /**
    * The master, then the listed replicas that exist, then its other replicas.

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.UsageException;
 import io.ec2cluster.demo.DemoNode;
 import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.LogTail;
@@ -13,7 +12,6 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
-import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Commands;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,13 +67,7 @@ final class RedisDemoServers implements DemoServers, DemoApplication {
 
   @Override
   public void checkPlace(Path parent, Path nodeDirectory) throws InterruptedException {
-    List<String> enter = List.of("test", "-x", parent.toString());
-    if (!commands.run(Command.of(enter).as(Optional.of(user))).succeeded()) {
-      throw new UsageException(
-          ("user '%s', as whom the servers run, cannot enter %s: choose a place with "
-                  + "--directory that every user can enter")
-              .formatted(user, parent));
-    }
+    DemoApplication.requireEntry(commands, user, parent);
   }
 
   @Override

@@ -80,7 +80,7 @@ public final class RedisEngine implements RoleEngine {
   @Override
   public List<Operation<?>> operations() {
     return List.of(
-        RoleDemo.operation(new RedisDemo(machine, System.getenv())),
+        RoleDemo.operation(new RedisDemo(machine)),
         PasswordRotations.operation((context, none) -> refreshPasswords(context)),
         AppendOnlyStart.operation(
             context -> RedisNode.server(context, context.settings(RedisSettings.class), machine)),

@@ -44,6 +44,7 @@ import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.CuttableLink;
 import io.ec2cluster.testing.standin.PackagedServer;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import io.ec2cluster.testing.standin.Signals;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
@@ -520,7 +521,9 @@ public final class RedisTestCluster implements AutoCloseable {
 
   /** A node's backups in a folder. */
   Backups backups(Node node, Path to) {
-    ClusterSettings settings = clusterSettings(node).with(BackupSettings.of(to.toString()));
+    ClusterSettings settings =
+        SettingsCopies.with(
+            clusterSettings(node), "backup", SettingsCopies.backupsTo(to.toString()));
     Server server =
         server(node, Files::isWritable, FakeOperationContext.builder().settings(settings));
     return new SnapshotBackups(server.context(), () -> server);

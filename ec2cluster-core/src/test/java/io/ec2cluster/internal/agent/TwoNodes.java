@@ -62,6 +62,7 @@ import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeRecordTable;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -315,7 +316,7 @@ final class TwoNodes {
             new OperationRun(
                 first,
                 operation,
-                settings(1).with(failover),
+                SettingsCopies.with(settings(1), "failover", failover),
                 new NoSettings(),
                 () -> cloud,
                 inputs));
@@ -331,18 +332,21 @@ final class TwoNodes {
   }
 
   private ClusterSettings settings(int node) {
-    return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
-        .withStateDir(folder.resolve("state" + node))
-        .with(backups)
-        .with(
-            new AgentSettings(
-                listen,
-                false,
-                Duration.ofSeconds(5),
-                Optional.of(Duration.ofSeconds(30)),
-                Duration.ofMinutes(5),
-                Map.of(),
-                retention));
+    return SettingsCopies.with(
+        SettingsCopies.with(
+            ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
+                .withStateDir(folder.resolve("state" + node)),
+            "backup",
+            backups),
+        "agent",
+        new AgentSettings(
+            listen,
+            false,
+            Duration.ofSeconds(5),
+            Optional.of(Duration.ofSeconds(30)),
+            Duration.ofMinutes(5),
+            Map.of(),
+            retention));
   }
 
   private FakeCloud cloud(int node, HostedZone zone) {

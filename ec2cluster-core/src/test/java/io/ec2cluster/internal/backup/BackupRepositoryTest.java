@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.RestoreOptions;
@@ -12,6 +11,7 @@ import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,7 +79,7 @@ class BackupRepositoryTest {
       })
   void anInvalidLocationIsRefused(String to) {
     assertThatExceptionOfType(InvalidSettingException.class)
-        .isThrownBy(() -> BackupSettings.of(to));
+        .isThrownBy(() -> SettingsCopies.backupsTo(to));
   }
 
   @ParameterizedTest

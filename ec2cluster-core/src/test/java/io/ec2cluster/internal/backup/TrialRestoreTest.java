@@ -11,6 +11,7 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,12 +45,14 @@ class TrialRestoreTest {
     context =
         FakeOperationContext.builder()
             .settings(
-                ClusterSettings.of(
+                SettingsCopies.with(
+                    ClusterSettings.of(
                         "maindb",
                         ClusterSettings.CloudKind.LOCAL,
                         Optional.of(folder),
-                        ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty()))
-                    .with(settings))
+                        ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty())),
+                    "backup",
+                    settings))
             .metadata(Map.of("instance-id", "i-1"))
             .stateDirectory(folder)
             .build();

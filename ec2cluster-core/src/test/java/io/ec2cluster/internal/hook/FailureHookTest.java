@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.config.Hook;
-import io.ec2cluster.config.Hooks;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,12 +20,15 @@ class FailureHookTest {
   private final FakeOperationContext context =
       FakeOperationContext.builder()
           .settings(
-              ClusterSettings.of(
+              SettingsCopies.with(
+                  ClusterSettings.of(
                       "maindb",
                       ClusterSettings.CloudKind.AWS,
                       Optional.empty(),
-                      ClusterSettings.Dns.of("Z1", "primary.maindb.example.com", Optional.empty()))
-                  .with(Hooks.of(Map.of("on-failure", Hook.of("/bin/notify", "--team")))))
+                      ClusterSettings.Dns.of("Z1", "primary.maindb.example.com", Optional.empty())),
+                  "hooks",
+                  SettingsCopies.hooks(
+                      Map.of("on-failure", SettingsCopies.hook("/bin/notify", "--team")))))
           .commands(commands)
           .build();
 

@@ -7,7 +7,6 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Hook;
-import io.ec2cluster.config.Hooks;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.script.ScriptEngine;
@@ -15,6 +14,7 @@ import io.ec2cluster.script.ScriptSettings;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,8 @@ class HooksIT {
       for (String when : List.of("before-", "after-")) {
         hooks.put(
             when + phase.label(),
-            Hook.of("sh", program.toString(), folder.resolve("log").toString(), "* $HOME"));
+            SettingsCopies.hook(
+                "sh", program.toString(), folder.resolve("log").toString(), "* $HOME"));
       }
     }
   }
@@ -97,8 +98,8 @@ class HooksIT {
 
   @Test
   void aHookThatFailsBeforePublishGivesTheRoleBackAndTheNextNodeGetsIt() {
-    hooks.put("before-publish", Hook.of("sh", "-c", "echo not today >&2; exit 1"));
-    hooks.put("on-failure", Hook.of("sh", "-c", "echo \"$EC2CLUSTER_OUTCOME\""));
+    hooks.put("before-publish", SettingsCopies.hook("sh", "-c", "echo not today >&2; exit 1"));
+    hooks.put("on-failure", SettingsCopies.hook("sh", "-c", "echo \"$EC2CLUSTER_OUTCOME\""));
 
     Report failed = init(1);
     hooks.remove("before-publish");
@@ -119,8 +120,10 @@ class HooksIT {
         ClusterSettings.Dns.of(
             "Z1", "primary.maindb.example.com", Optional.of("replica.maindb.example.com"));
     ClusterSettings settings =
-        ClusterSettings.of("maindb", ClusterSettings.CloudKind.LOCAL, Optional.of(folder), dns)
-            .with(Hooks.of(hooks));
+        SettingsCopies.with(
+            ClusterSettings.of("maindb", ClusterSettings.CloudKind.LOCAL, Optional.of(folder), dns),
+            "hooks",
+            SettingsCopies.hooks(hooks));
     try (Ec2Cluster cluster =
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(new ScriptEngine()))
@@ -133,8 +136,10 @@ class HooksIT {
   }
 
   private static ScriptSettings programs(Path running) {
-    return ScriptSettings.of(List.of("true"), List.of("true"))
-        .withStart(List.of("touch", running.toString()))
+    return SettingsCopies.with(
+            ScriptSettings.of(List.of("true"), List.of("true")),
+            "start",
+            List.of("touch", running.toString()))
         .withStop(List.of("rm", "-f", running.toString()))
         .withCheck(List.of("sh", "-c", "test -e \"$0\" || exit 3", running.toString()));
   }

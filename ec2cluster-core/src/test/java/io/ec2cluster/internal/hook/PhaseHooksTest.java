@@ -8,7 +8,6 @@ import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Hook;
-import io.ec2cluster.config.Hooks;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -18,6 +17,7 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PhaseHooksTest {
-  private static final Hook BEFORE = Hook.of("/opt/before", "a b");
-  private static final Hook AFTER = Hook.of("/opt/after");
+  private static final Hook BEFORE = SettingsCopies.hook("/opt/before", "a b");
+  private static final Hook AFTER = SettingsCopies.hook("/opt/after");
 
   /** How the hooks end, by program. */
   private final Map<String, CommandResult> ends = new HashMap<>();
@@ -157,7 +157,7 @@ class PhaseHooksTest {
 
   @Test
   void aHookAfterAPhaseThatMustSucceedStaysOwedUntilItDoes() {
-    hooks = Map.of("after-start", AFTER.with(Hook.Policy.FAIL));
+    hooks = Map.of("after-start", SettingsCopies.with(AFTER, "policy", Hook.Policy.FAIL));
     ends.put("/opt/after", FakeCommands.ended(1, "", ""));
 
     Report failed = run();
@@ -171,7 +171,7 @@ class PhaseHooksTest {
 
   @Test
   void aHookThatMayFailDoesNotKeepThePhaseFromActing() {
-    hooks = Map.of("before-start", BEFORE.with(Hook.Policy.WARN));
+    hooks = Map.of("before-start", SettingsCopies.with(BEFORE, "policy", Hook.Policy.WARN));
     ends.put("/opt/before", FakeCommands.ended(3, "", ""));
 
     Report report = run();
@@ -193,7 +193,7 @@ class PhaseHooksTest {
 
   @Test
   void anInterruptedHookIsNoWarning() {
-    hooks = Map.of("before-start", BEFORE.with(Hook.Policy.WARN));
+    hooks = Map.of("before-start", SettingsCopies.with(BEFORE, "policy", Hook.Policy.WARN));
     Thread.currentThread().interrupt();
 
     Report report = run();
@@ -300,8 +300,10 @@ class PhaseHooksTest {
         ClusterSettings.Dns.of("Z1", "primary.maindb.example.com", Optional.empty());
     return FakeOperationContext.builder()
         .settings(
-            ClusterSettings.of("maindb", ClusterSettings.CloudKind.AWS, Optional.empty(), dns)
-                .with(Hooks.of(hooks)))
+            SettingsCopies.with(
+                ClusterSettings.of("maindb", ClusterSettings.CloudKind.AWS, Optional.empty(), dns),
+                "hooks",
+                SettingsCopies.hooks(hooks)))
         .commands(commands)
         .stateDirectory(state)
         .build();

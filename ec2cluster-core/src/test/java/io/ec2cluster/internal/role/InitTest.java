@@ -31,6 +31,7 @@ import io.ec2cluster.spi.Query.Answer;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -418,7 +419,12 @@ class InitTest {
             target.map(Template::of),
             dns.weight(),
             dns.settle());
-    return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(state), withTarget)
-        .withSchedule(schedule, ScheduleForm.AUTO);
+    return SettingsCopies.with(
+        SettingsCopies.with(
+            ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(state), withTarget),
+            "schedule",
+            schedule),
+        "schedule-as",
+        ScheduleForm.AUTO);
   }
 }

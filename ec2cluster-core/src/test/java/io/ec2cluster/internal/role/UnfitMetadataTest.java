@@ -7,7 +7,6 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
-import io.ec2cluster.config.Hook;
 import io.ec2cluster.config.Hooks;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
@@ -15,6 +14,7 @@ import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,10 @@ class UnfitMetadataTest {
             Map.of("blob", "x".repeat(900_000)),
             List.of());
 
-    Report hooked = init(metadata, Hooks.of(Map.of("after-publish", Hook.of("/bin/true"))));
+    Report hooked =
+        init(
+            metadata,
+            SettingsCopies.hooks(Map.of("after-publish", SettingsCopies.hook("/bin/true"))));
 
     assertThat(hooked.outcome()).as(hooked.message()).isEqualTo(Outcome.BAD_USAGE);
     assertThat(hooked.message()).contains("'blob'", "900000 bytes");
@@ -72,13 +75,15 @@ class UnfitMetadataTest {
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(engine))
             .settings(
-                ClusterSettings.of(
+                SettingsCopies.with(
+                    ClusterSettings.of(
                         "maindb",
                         CloudKind.LOCAL,
                         Optional.of(state),
                         ClusterSettings.Dns.of(
-                            "Z1", MemoryCluster.PRIMARY.text(), Optional.empty()))
-                    .with(hooks))
+                            "Z1", MemoryCluster.PRIMARY.text(), Optional.empty())),
+                    "hooks",
+                    hooks))
             .cloud(new FakeCloud(metadata, zone))
             .environment(Map.of())
             .time(new FakeTime())

@@ -18,6 +18,7 @@ import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.testing.FakeCloud;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,9 +61,14 @@ class ScheduleOfInitTest {
         Ec2Cluster.builder()
             .catalog(EngineCatalog.of(new ScriptEngine()))
             .settings(
-                ClusterSettings.of(
-                        "of-a-test", ClusterSettings.CloudKind.LOCAL, Optional.of(folder), dns)
-                    .withSchedule(List.of(job), ScheduleForm.CRON))
+                SettingsCopies.with(
+                    SettingsCopies.with(
+                        ClusterSettings.of(
+                            "of-a-test", ClusterSettings.CloudKind.LOCAL, Optional.of(folder), dns),
+                        "schedule",
+                        List.of(job)),
+                    "schedule-as",
+                    ScheduleForm.CRON))
             .engineSettings(ScriptEngine.ID, ScriptSettings.of(List.of("true"), List.of("true")))
             .commands(FakeCommands.none())
             .cloud(

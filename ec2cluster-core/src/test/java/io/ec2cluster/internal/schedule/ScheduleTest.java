@@ -17,6 +17,7 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -442,8 +443,14 @@ class ScheduleTest {
     return FakeOperationContext.builder()
         .cluster(cluster)
         .settings(
-            ClusterSettings.of(cluster, ClusterSettings.CloudKind.AWS, Optional.empty(), dns)
-                .withSchedule(jobs, form))
+            SettingsCopies.with(
+                SettingsCopies.with(
+                    ClusterSettings.of(
+                        cluster, ClusterSettings.CloudKind.AWS, Optional.empty(), dns),
+                    "schedule",
+                    jobs),
+                "schedule-as",
+                form))
         .program(program)
         .commands(commands)
         .build();

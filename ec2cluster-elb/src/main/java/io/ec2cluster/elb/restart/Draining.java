@@ -39,13 +39,7 @@ public final class Draining {
    * Draining with a time limit.
    *
    * @param timeout the longest time; by default the load balancer's own delay and 30 s more
-   */
-  public Draining(Optional<Duration> timeout, Time time) {
-    this(timeout, true, time);
-  }
-
-  /**
-   * The same, with the choice whether a busy instance may be disabled to move its sticky clients.
+   * @param movesStickyClients whether a busy instance may be disabled to move its sticky clients
    */
   public Draining(Optional<Duration> timeout, boolean movesStickyClients, Time time) {
     this.movesStickyClients = movesStickyClients;

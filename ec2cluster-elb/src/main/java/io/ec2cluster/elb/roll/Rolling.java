@@ -43,11 +43,6 @@ public final class Rolling {
    *
    * @param record what is done already
    */
-  public Rolling(RollBook book, RollRecord record, Way way) {
-    this(book, record, way, new RollGuard() {});
-  }
-
-  /** The same, with a guard. For ec2cluster's own use. */
   public Rolling(RollBook book, RollRecord record, Way way, RollGuard guard) {
     this.guard = guard;
     this.book = book;

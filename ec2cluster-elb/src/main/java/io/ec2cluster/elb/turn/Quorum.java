@@ -1,6 +1,5 @@
 package io.ec2cluster.elb.turn;
 
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Fraction;
 import java.util.Optional;
 
@@ -48,22 +47,6 @@ public record Quorum(Fraction share, int minInstances) {
    */
   public long mayBeOut(long fleet) {
     return Math.max(0, fleet - floor(fleet));
-  }
-
-  /**
-   * The floor for a restart.
-   *
-   * @param allowZero whether the only instance of a fleet may leave; has no effect on larger fleets
-   * @throws RefusedException if the floor lets nobody leave; the message names a quorum that would
-   *     let one leave
-   */
-  public long floorThatLetsOneLeave(long fleet, boolean allowZero) {
-    findRefusal(fleet, allowZero)
-        .ifPresent(
-            message -> {
-              throw new RefusedException(message);
-            });
-    return fleet <= 1 ? 0 : floor(fleet);
   }
 
   /** Why nobody may ever leave such a fleet, and what would allow it; empty if one may leave. */

@@ -26,10 +26,6 @@ import java.util.stream.Collectors;
  * @param zoneQuorum the part of each zone that must stay in service too
  */
 public record TurnRules(Quorum quorum, boolean allowZero, Optional<Fraction> zoneQuorum) {
-  /** Rules without a floor for zones. */
-  public TurnRules(Quorum quorum, boolean allowZero) {
-    this(quorum, allowZero, Optional.empty());
-  }
 
   /** How many more may leave now; negative if fewer are in service than there should be. */
   public long spare(Ledger ledger, FleetView fleet) {

@@ -441,7 +441,7 @@ class CourseRunTest {
     CourseTerms terms =
         new CourseTerms(
             List.of("i-1", "i-1"),
-            new TurnRules(new Quorum(Fraction.of(2, 3), 1), false),
+            new TurnRules(new Quorum(Fraction.of(2, 3), 1), false, Optional.empty()),
             Duration.ofSeconds(20),
             Duration.ofSeconds(10),
             Duration.ofSeconds(5),
@@ -455,7 +455,7 @@ class CourseRunTest {
             fleet,
             standby,
             wantsStandby,
-            new Draining(drainTimeout, time),
+            new Draining(drainTimeout, true, time),
             time,
             new Random(7)),
         beginning,

@@ -8,6 +8,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordStore;
+import io.ec2cluster.elb.internal.roll.RollGuard;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeRecordTable;
@@ -157,7 +158,7 @@ class RollingTest {
   private Rolling rolling(Rolling.Way way) throws InterruptedException {
     RollBook book = book();
     book.write(ROLL);
-    return new Rolling(book, ROLL, way);
+    return new Rolling(book, ROLL, way, new RollGuard() {});
   }
 
   private RollBook book() {

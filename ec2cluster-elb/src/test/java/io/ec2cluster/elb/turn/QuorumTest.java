@@ -3,7 +3,6 @@ package io.ec2cluster.elb.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Fraction;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,9 +79,7 @@ class QuorumTest {
   })
   void aFloorThatLetsNobodyLeaveIsRefusedWithWhatWould(
       String share, int minimum, long fleet, String message) {
-    assertThatThrownBy(() -> quorum(share, minimum).floorThatLetsOneLeave(fleet, true))
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining(message);
+    assertThat(quorum(share, minimum).findRefusal(fleet, true).orElseThrow()).contains(message);
   }
 
   @Test
@@ -100,10 +97,8 @@ class QuorumTest {
   void theOnlyInstanceLeavesByAllowZeroAlone() {
     Quorum quorum = quorum("2/3", 1);
 
-    assertThat(quorum.floorThatLetsOneLeave(1, true)).isZero();
-    assertThatThrownBy(() -> quorum.floorThatLetsOneLeave(1, false))
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("--allow-zero");
+    assertThat(quorum.findRefusal(1, true)).isEmpty();
+    assertThat(quorum.findRefusal(1, false).orElseThrow()).contains("--allow-zero");
   }
 
   @Test

@@ -76,7 +76,7 @@ final class SimFleet {
     CourseTerms terms =
         new CourseTerms(
             Collections.nCopies(node.balancers.size(), node.id),
-            new TurnRules(node.balancers.get(0).quorum, false),
+            new TurnRules(node.balancers.get(0).quorum, false, Optional.empty()),
             Duration.ofMillis(settings.propagation()),
             Duration.ofSeconds(10),
             Duration.ofSeconds(15),

@@ -41,7 +41,7 @@ record SmallWorld(
   record TurnTerms(List<String> all, List<CourseTerms> terms) {
     /** The same terms for each of some. */
     static TurnTerms of(Quorum quorum, List<String> all, List<String> active) {
-      TurnRules rules = new TurnRules(quorum, false);
+      TurnRules rules = new TurnRules(quorum, false, Optional.empty());
       return new TurnTerms(
           all,
           active.stream()

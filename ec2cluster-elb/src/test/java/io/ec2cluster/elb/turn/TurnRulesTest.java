@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.Fraction;
 import io.ec2cluster.elb.ledger.Ledger;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,9 @@ class TurnRulesTest {
             Verdict.Never.class,
             never -> assertThat(never.words()).contains("a quorum of 2/3 or less would let one"));
     assertThat(RULES.mayLeave("a", NOBODY, healthy("a"))).isInstanceOf(Verdict.Never.class);
-    assertThat(new TurnRules(RULES.quorum(), true).mayLeave("a", NOBODY, healthy("a")))
+    assertThat(
+            new TurnRules(RULES.quorum(), true, Optional.empty())
+                .mayLeave("a", NOBODY, healthy("a")))
         .isInstanceOf(Verdict.Go.class);
   }
 
@@ -103,6 +106,6 @@ class TurnRulesTest {
   }
 
   private static TurnRules rules(int part, int whole) {
-    return new TurnRules(new Quorum(Fraction.of(part, whole), 1), false);
+    return new TurnRules(new Quorum(Fraction.of(part, whole), 1), false, Optional.empty());
   }
 }

@@ -71,12 +71,8 @@ public interface EtcdApi {
   /**
    * Changes where the others reach a voter. Not for a learner: before 3.5.31 and 3.6.12 that gives
    * it a vote (etcd issue 21694).
-   *
-   * @throws UnsupportedOperationException unless it is overridden, as {@link EtcdGateway} does
    */
-  default void updatePeerUrl(EtcdId member, String peerUrl) throws InterruptedException {
-    throw new UnsupportedOperationException("updatePeerUrl");
-  }
+  void updatePeerUrl(EtcdId member, String peerUrl) throws InterruptedException;
 
   /**
    * The member's own metrics, by their names with labels as it writes them, such as {@code

@@ -10,11 +10,6 @@ public record EtcdId(long bits) implements Comparable<EtcdId> {
 
   private static final int HEXADECIMAL = 16;
 
-  /** Parses an id as the JSON gateway writes it. */
-  public static EtcdId ofDecimal(String text) {
-    return new EtcdId(Long.parseUnsignedLong(text));
-  }
-
   /** Parses an id as etcd's messages write it. */
   public static EtcdId ofHex(String text) {
     return new EtcdId(Long.parseUnsignedLong(text, HEXADECIMAL));

@@ -6,7 +6,6 @@ import io.ec2cluster.demo.DemoPlay;
 import io.ec2cluster.demo.DemoShow;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.OperationContext;
-import java.util.Map;
 import java.util.function.Function;
 
 /** The demonstration: three real members, and a node that replaces one of them. */
@@ -14,16 +13,9 @@ public final class EtcdDemo implements DemoPlay {
   private static final int NODES = 4;
 
   private final Machine machine;
-  private final Map<String, String> environment;
 
-  /**
-   * The demonstration on a machine.
-   *
-   * @param environment the environment variables, which may say where caches are
-   */
-  public EtcdDemo(Machine machine, Map<String, String> environment) {
+  public EtcdDemo(Machine machine) {
     this.machine = machine;
-    this.environment = Map.copyOf(environment);
   }
 
   @Override
@@ -44,7 +36,7 @@ public final class EtcdDemo implements DemoPlay {
   @Override
   public Function<DemoCluster, DemoShow> prepare(OperationContext context, boolean fetch)
       throws InterruptedException {
-    EtcdProgram program = EtcdProgram.find(context, machine, environment, fetch);
+    EtcdProgram program = EtcdProgram.find(context, machine, fetch);
     return cluster -> new DemoScenario(context, cluster, program);
   }
 

@@ -1,7 +1,6 @@
 package io.ec2cluster.etcd.demo;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.PackageCache;
 import io.ec2cluster.spi.Command;
@@ -9,9 +8,7 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,29 +27,15 @@ record EtcdProgram(Path path, String version) {
    *
    * @param fetch whether a fetched package is wanted even if another program is installed
    */
-  static EtcdProgram find(
-      OperationContext context, Machine machine, Map<String, String> environment, boolean fetch)
+  static EtcdProgram find(OperationContext context, Machine machine, boolean fetch)
       throws InterruptedException {
-    AptPackages packages =
-        new AptPackages(context.commands(), machine, context.progress(), new EtcdPackages());
-    PackageCache cache = PackageCache.of("etcd", machine, environment, packages);
-    List<Path> folders = new ArrayList<>();
-    if (!fetch) {
-      folders.addAll(machine.searchPath());
-      folders.add(machine.at("/usr/bin"));
-      folders.add(machine.at("/usr/local/bin"));
-    }
-    folders.addAll(cache.folders());
-    for (Path folder : folders) {
-      Optional<EtcdProgram> program = usable(context, folder);
-      if (program.isPresent()) {
-        return program.get();
-      }
-    }
-    Path fetched = cache.fetch();
-    return usable(context, fetched)
-        .orElseThrow(
-            () -> new EnvironmentException(fetched + " holds no etcd 3.4 or newer that runs here"));
+    return PackageCache.of("etcd", machine, context, new EtcdPackages())
+        .find(
+            machine.searchPathAnd("/usr/bin", "/usr/local/bin"),
+            fetch,
+            folder -> usable(context, folder),
+            fetched ->
+                new EnvironmentException(fetched + " holds no etcd 3.4 or newer that runs here"));
   }
 
   private static Optional<EtcdProgram> usable(OperationContext context, Path folder)

@@ -4,11 +4,11 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.demo.DemoNode;
 import io.ec2cluster.host.LogTail;
+import io.ec2cluster.host.ServerKill;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,8 +18,6 @@ import java.util.stream.Stream;
  * process is found by a file, and its etcd by the data directory among the arguments.
  */
 final class NodeService {
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final DemoNode node;
 
@@ -59,18 +57,7 @@ final class NodeService {
 
   /** Ends both processes at once, as a power failure would. */
   void kill(Time time) throws InterruptedException {
-    long end = time.nanos() + STOP_TIMEOUT.toNanos();
-    List<ProcessHandle> left = processes();
-    while (!left.isEmpty()) {
-      if (time.nanos() - end >= 0) {
-        throw new EnvironmentException(
-            "processes %s of %s are still there after SIGKILL: see what they wait for (ps -o stat,wchan), then stop the demo again"
-                .formatted(left.stream().map(ProcessHandle::pid).toList(), node.id()));
-      }
-      left.forEach(ProcessHandle::destroyForcibly);
-      time.sleep(POLL_INTERVAL);
-      left = processes();
-    }
+    ServerKill.killAll(this::processes, node.id(), time);
   }
 
   /** Whether {@code etcd run} is running. */
@@ -82,8 +69,10 @@ final class NodeService {
     return LogTail.lastWords(log(), LogTail.text(log(), 0));
   }
 
-  private List<ProcessHandle> processes() {
-    return Stream.concat(noted(), ProcessHandle.allProcesses().filter(this::hasOurData)).toList();
+  private List<Long> processes() {
+    return Stream.concat(noted(), ProcessHandle.allProcesses().filter(this::hasOurData))
+        .map(ProcessHandle::pid)
+        .toList();
   }
 
   private Stream<ProcessHandle> noted() {

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.group;
 import com.google.common.base.Strings;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import io.ec2cluster.aws.Ec2Lookup;
 import io.ec2cluster.spi.InstanceState;
 import java.util.Collection;
@@ -30,15 +31,13 @@ public final class ScalingApi {
   private static final Set<LifecycleState> ENDING =
       Set.of(LifecycleState.TERMINATING, LifecycleState.TERMINATING_WAIT);
 
-  private final Supplier<AutoScalingClient> autoScaling;
+  private final AwsService<AutoScalingClient> aws;
   private final Ec2Lookup instances;
-  private final AwsRetry retry;
 
   public ScalingApi(
       Supplier<AutoScalingClient> autoScaling, Supplier<Ec2Client> ec2, AwsRetry retry) {
-    this.autoScaling = autoScaling;
+    this.aws = new AwsService<>(autoScaling, retry);
     this.instances = new Ec2Lookup(ec2, retry);
-    this.retry = retry;
   }
 
   /**
@@ -105,7 +104,7 @@ public final class ScalingApi {
 
   /** The hooks of a group, for an instance. */
   public LifecycleHooks hooks(String group, Supplier<String> instance) {
-    return new ScalingHooks(autoScaling, retry, group, instance);
+    return new ScalingHooks(aws, group, instance);
   }
 
   /** The hooks of an instance's group; none if it is in no group. */
@@ -120,26 +119,16 @@ public final class ScalingApi {
   }
 
   /**
-   * A group; empty if there is none of this name in this region and account.
-   *
-   * @throws io.ec2cluster.EnvironmentException if AWS cannot be asked
-   */
-  public Optional<State> find(String name) {
-    return find(new ScalingQuery.Named(name));
-  }
-
-  /**
    * A group, or all groups of a stack as one; empty if there is none in this region and account.
    *
    * @throws io.ec2cluster.EnvironmentException if AWS cannot be asked
    */
   public Optional<State> find(ScalingQuery query) {
     List<AutoScalingGroup> found =
-        retry.run(
+        aws.run(
             call(query),
-            earlier ->
-                autoScaling
-                    .get()
+            service ->
+                service
                     .describeAutoScalingGroupsPaginator(request(query))
                     .autoScalingGroups()
                     .stream()

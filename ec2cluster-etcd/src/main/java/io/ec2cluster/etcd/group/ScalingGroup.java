@@ -7,7 +7,6 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.etcd.api.ClusterMember;
 import io.ec2cluster.etcd.api.EtcdId;
 import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.InstanceState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,18 +41,6 @@ public final class ScalingGroup implements Group {
   private final Map<String, String> instanceOfPeer = new HashMap<>();
   private final Map<String, Long> unknownSince = new HashMap<>();
   private Optional<Reading> last = Optional.empty();
-
-  /** The group of a name, in this region. */
-  public ScalingGroup(
-      String name,
-      Optional<Integer> size,
-      ScalingApi api,
-      Cloud cloud,
-      Time time,
-      Supplier<GroupMember> self,
-      BiFunction<String, String, GroupMember> member) {
-    this(new OneRegion(new ScalingQuery.Named(name), api, cloud), size, time, self, member);
-  }
 
   /**
    * A group.

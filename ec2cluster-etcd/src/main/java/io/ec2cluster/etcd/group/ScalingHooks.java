@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd.group;
 
 import io.ec2cluster.aws.AwsCall;
-import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingException;
 
 /** The lifecycle hooks of an Auto Scaling group, for one instance. */
 final class ScalingHooks implements LifecycleHooks {
@@ -15,18 +15,12 @@ final class ScalingHooks implements LifecycleHooks {
   /** The default of a hook (API reference, PutLifecycleHook). */
   private static final int DEFAULT_SECONDS = 3600;
 
-  private final Supplier<AutoScalingClient> autoScaling;
-  private final AwsRetry retry;
+  private final AwsService<AutoScalingClient> aws;
   private final String group;
   private final Supplier<String> instance;
 
-  ScalingHooks(
-      Supplier<AutoScalingClient> autoScaling,
-      AwsRetry retry,
-      String group,
-      Supplier<String> instance) {
-    this.autoScaling = autoScaling;
-    this.retry = retry;
+  ScalingHooks(AwsService<AutoScalingClient> aws, String group, Supplier<String> instance) {
+    this.aws = aws;
     this.group = group;
     this.instance = instance;
   }
@@ -36,11 +30,10 @@ final class ScalingHooks implements LifecycleHooks {
     AwsCall call =
         AwsCall.reading(
             "list the lifecycle hooks of " + group, "autoscaling:DescribeLifecycleHooks");
-    return retry.run(
+    return aws.run(
         call,
-        earlier ->
-            autoScaling
-                .get()
+        service ->
+            service
                 .describeLifecycleHooks(r -> r.autoScalingGroupName(group))
                 .lifecycleHooks()
                 .stream()
@@ -60,17 +53,16 @@ final class ScalingHooks implements LifecycleHooks {
     AwsCall call =
         AwsCall.changing(
             "complete the lifecycle hook " + hook.name(), "autoscaling:CompleteLifecycleAction");
-    callIgnoringMissingAction(
+    aws.unless(
+        ScalingHooks::isNothingHeld,
         call,
-        () ->
-            autoScaling
-                .get()
-                .completeLifecycleAction(
-                    r ->
-                        r.autoScalingGroupName(group)
-                            .lifecycleHookName(hook.name())
-                            .instanceId(instance.get())
-                            .lifecycleActionResult("CONTINUE")));
+        service ->
+            service.completeLifecycleAction(
+                r ->
+                    r.autoScalingGroupName(group)
+                        .lifecycleHookName(hook.name())
+                        .instanceId(instance.get())
+                        .lifecycleActionResult("CONTINUE")));
   }
 
   @Override
@@ -79,35 +71,19 @@ final class ScalingHooks implements LifecycleHooks {
         AwsCall.changing(
             "prolong the lifecycle hook " + hook.name(),
             "autoscaling:RecordLifecycleActionHeartbeat");
-    callIgnoringMissingAction(
+    aws.unless(
+        ScalingHooks::isNothingHeld,
         call,
-        () ->
-            autoScaling
-                .get()
-                .recordLifecycleActionHeartbeat(
-                    r ->
-                        r.autoScalingGroupName(group)
-                            .lifecycleHookName(hook.name())
-                            .instanceId(instance.get())));
+        service ->
+            service.recordLifecycleActionHeartbeat(
+                r ->
+                    r.autoScalingGroupName(group)
+                        .lifecycleHookName(hook.name())
+                        .instanceId(instance.get())));
   }
 
   /** If the answer to a completion was lost, the second attempt finds no action any more. */
-  private void callIgnoringMissingAction(AwsCall call, Runnable request) {
-    retry.run(
-        call,
-        earlier -> {
-          try {
-            request.run();
-          } catch (AutoScalingException refused) {
-            if (!isNothingHeld(refused)) {
-              throw refused;
-            }
-          }
-          return true;
-        });
-  }
-
-  private static boolean isNothingHeld(AutoScalingException refused) {
+  private static boolean isNothingHeld(AwsServiceException refused) {
     return String.valueOf(refused.getMessage()).contains("No active Lifecycle Action");
   }
 }

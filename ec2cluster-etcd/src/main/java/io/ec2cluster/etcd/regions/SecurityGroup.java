@@ -3,14 +3,16 @@ package io.ec2cluster.etcd.regions;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
+import io.ec2cluster.aws.Ec2Lookup;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.IpPermission;
@@ -25,8 +27,7 @@ public final class SecurityGroup {
   private static final Set<String> GONE =
       Set.of("InvalidSecurityGroupRuleId.NotFound", "InvalidPermission.NotFound");
 
-  private final Supplier<Ec2Client> ec2;
-  private final AwsRetry retry;
+  private final AwsService<Ec2Client> aws;
   private final Supplier<String> instance;
   private Optional<String> id;
 
@@ -37,8 +38,7 @@ public final class SecurityGroup {
    */
   public SecurityGroup(
       Supplier<Ec2Client> ec2, AwsRetry retry, Supplier<String> instance, Optional<String> id) {
-    this.ec2 = ec2;
-    this.retry = retry;
+    this.aws = new AwsService<>(ec2, retry);
     this.instance = instance;
     this.id = id;
   }
@@ -51,17 +51,13 @@ public final class SecurityGroup {
 
   private String onlyOne() {
     String self = instance.get();
-    AwsCall call =
-        AwsCall.reading("ask EC2 for the security groups of " + self, "ec2:DescribeInstances");
     List<String> groups =
-        retry.run(
-            call,
-            earlier ->
-                ec2.get().describeInstances(r -> r.instanceIds(self)).reservations().stream()
-                    .flatMap(reservation -> reservation.instances().stream())
-                    .flatMap(found -> found.securityGroups().stream())
-                    .map(GroupIdentifier::groupId)
-                    .toList());
+        Ec2Lookup.describe(
+                aws, "the security groups of " + self, request -> request.instanceIds(self))
+            .stream()
+            .flatMap(found -> found.securityGroups().stream())
+            .map(GroupIdentifier::groupId)
+            .toList();
     if (groups.size() != 1) {
       throw new UsageException(
           "etcd: security-group: not found, and instance %s has %s: expected the one that is to be opened to the members of other regions"
@@ -75,11 +71,10 @@ public final class SecurityGroup {
     AwsCall call = AwsCall.reading("list the rules of " + id(), "ec2:DescribeSecurityGroupRules");
     Filter byGroup = Filter.builder().name("group-id").values(id()).build();
     List<SecurityGroupRule> rules =
-        retry.run(
+        aws.run(
             call,
-            earlier ->
+            ec2 ->
                 ec2
-                    .get()
                     .describeSecurityGroupRulesPaginator(r -> r.filters(byGroup))
                     .securityGroupRules()
                     .stream()
@@ -115,9 +110,7 @@ public final class SecurityGroup {
     tolerating(
         Set.of("InvalidPermission.Duplicate"),
         call,
-        () ->
-            ec2.get()
-                .authorizeSecurityGroupIngress(r -> r.groupId(id()).ipPermissions(permission)));
+        ec2 -> ec2.authorizeSecurityGroupIngress(r -> r.groupId(id()).ipPermissions(permission)));
   }
 
   /** Removes a rule; a missing rule is no error. */
@@ -128,24 +121,11 @@ public final class SecurityGroup {
     tolerating(
         GONE,
         call,
-        () ->
-            ec2.get()
-                .revokeSecurityGroupIngress(r -> r.groupId(id()).securityGroupRuleIds(ruleId)));
+        ec2 -> ec2.revokeSecurityGroupIngress(r -> r.groupId(id()).securityGroupRuleIds(ruleId)));
   }
 
   /** If the answer to a request was lost, the second request finds what the first one has done. */
-  private void tolerating(Set<String> codes, AwsCall call, Runnable request) {
-    retry.run(
-        call,
-        earlier -> {
-          try {
-            request.run();
-          } catch (Ec2Exception refused) {
-            if (!codes.contains(refused.awsErrorDetails().errorCode())) {
-              throw refused;
-            }
-          }
-          return true;
-        });
+  private void tolerating(Set<String> codes, AwsCall call, Function<Ec2Client, Object> request) {
+    aws.unless(refused -> codes.contains(refused.awsErrorDetails().errorCode()), call, request);
   }
 }

@@ -38,14 +38,9 @@ public record SnapshotName(String cluster, Instant time, long revision) {
     }
   }
 
-  /** The names of a cluster's snapshots, the newest first. */
-  public static List<SnapshotName> of(String cluster, Collection<String> names) {
-    return of(cluster, names, Instant.MAX);
-  }
-
   /**
-   * Like {@link #of(String, Collection)}, but names with a time after {@code now} come last. They
-   * are from a clock that was ahead, and whatever is taken now is newer.
+   * The names of a cluster's snapshots, the newest first. Names with a time after {@code now} come
+   * last. They are from a clock that was ahead, and whatever is taken now is newer.
    */
   public static List<SnapshotName> of(String cluster, Collection<String> names, Instant now) {
     return names.stream()

@@ -111,7 +111,8 @@ class SnapshotFileTest {
                     "x-" + late,
                     "main-20261122T040500Z-r9.snapshot",
                     "main-db-20269999T040500Z-r9.snapshot",
-                    "." + late + ".partial")))
+                    "." + late + ".partial"),
+                Instant.MAX))
         .containsExactly(late, old);
   }
 

@@ -1,8 +1,12 @@
 package io.ec2cluster.internal.shared.demo;
 
+import io.ec2cluster.UsageException;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.Commands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 
@@ -49,6 +53,18 @@ public interface DemoApplication {
       return addresses.stream()
           .map(address -> address + ":" + of(usual))
           .collect(Collectors.joining(","));
+    }
+  }
+
+  /** Refuses a folder that the servers' user cannot enter. */
+  static void requireEntry(Commands commands, String user, Path parent)
+      throws InterruptedException {
+    List<String> enter = List.of("test", "-x", parent.toString());
+    if (!commands.run(Command.of(enter).as(Optional.of(user))).succeeded()) {
+      throw new UsageException(
+          ("user '%s', as whom the servers run, cannot enter %s: choose a place with "
+                  + "--directory that every user can enter")
+              .formatted(user, parent));
     }
   }
 }

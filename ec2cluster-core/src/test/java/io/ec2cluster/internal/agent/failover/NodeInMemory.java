@@ -53,6 +53,7 @@ import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeRecordTable;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -150,7 +151,7 @@ final class NodeInMemory {
                 new OperationRun(
                     server,
                     operation,
-                    settings(1).with(FailoverPolicy.AUTOMATIC),
+                    SettingsCopies.with(settings(1), "failover", FailoverPolicy.AUTOMATIC),
                     new NoSettings(),
                     () -> cloud,
                     inputs));

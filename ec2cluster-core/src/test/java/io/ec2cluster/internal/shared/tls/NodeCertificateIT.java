@@ -9,6 +9,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.CertificateSettings;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.host.OwnedFiles;
@@ -21,6 +22,7 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.SharedSecret;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The life of certificates, with the real openssl and a clock of the test's. */
 @Tag("ci")
 class NodeCertificateIT {
+  private static final CertificateSettings USUAL =
+      new CertificateSettings(
+          PasswordReference.parse("secretsmanager:authority"), List.of(), Duration.ofDays(365));
+
   private final Path folder;
   private final Path secret;
   private final FakeTime time = new FakeTime(Instant.now());
@@ -209,7 +215,7 @@ class NodeCertificateIT {
   @ParameterizedTest
   @ValueSource(strings = {"", "a b", "a,DNS:b", "a\nb", "$ENV::HOME", "a..b", "db:5432", "a.*.b"})
   void textThatIsNoNameIsRefused(String name) {
-    CertificateSettings usual = CertificateSettings.inSecret("authority");
+    CertificateSettings usual = USUAL;
 
     assertThatThrownBy(
             () -> new CertificateSettings(usual.authority(), List.of(name), usual.lifetime()))
@@ -261,10 +267,8 @@ class NodeCertificateIT {
                 return result instanceof SharedSecret shared ? faulty(shared) : result;
               });
       ClusterSettings settings =
-          FakeOperationContext.builder()
-              .build()
-              .settings()
-              .with(CertificateSettings.inSecret("authority"));
+          SettingsCopies.with(
+              FakeOperationContext.builder().build().settings(), "certificates", USUAL);
       this.context =
           FakeOperationContext.builder()
               .cloud(cloud)

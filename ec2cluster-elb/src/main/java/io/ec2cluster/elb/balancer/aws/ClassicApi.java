@@ -3,19 +3,20 @@ package io.ec2cluster.elb.balancer.aws;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancing.model.ConnectionDraining;
-import software.amazon.awssdk.services.elasticloadbalancing.model.DescribeLoadBalancersRequest;
 import software.amazon.awssdk.services.elasticloadbalancing.model.DescribeLoadBalancersResponse;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.elasticloadbalancing.model.InvalidInstanceException;
@@ -29,12 +30,13 @@ final class ClassicApi {
   /** The largest page (API reference, DescribeLoadBalancers). */
   private static final int PAGE = 400;
 
-  private final Supplier<ElasticLoadBalancingClient> client;
-  private final AwsRetry retry;
+  private static final Predicate<AwsServiceException> GONE =
+      LoadBalancerNotFoundException.class::isInstance;
+
+  private final AwsService<ElasticLoadBalancingClient> aws;
 
   ClassicApi(Supplier<ElasticLoadBalancingClient> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
   }
 
   /**
@@ -53,18 +55,13 @@ final class ClassicApi {
   List<Description> all() {
     AwsCall call =
         AwsCall.reading("list the classic load balancers", PREFIX + "DescribeLoadBalancers");
-    DescribeLoadBalancersRequest request =
-        DescribeLoadBalancersRequest.builder().pageSize(PAGE).build();
-    List<Description> found = new ArrayList<>();
-    @Nullable String marker = null;
-    do {
-      DescribeLoadBalancersRequest next = request.toBuilder().marker(marker).build();
-      DescribeLoadBalancersResponse page =
-          retry.run(call, earlier -> client.get().describeLoadBalancers(next));
-      page.loadBalancerDescriptions().forEach(one -> found.add(description(one)));
-      marker = page.nextMarker();
-    } while (marker != null && !marker.isEmpty());
-    return found;
+    return AwsService.pages(
+            marker ->
+                aws.run(
+                    call, elb -> elb.describeLoadBalancers(r -> r.pageSize(PAGE).marker(marker))),
+            DescribeLoadBalancersResponse::nextMarker)
+        .flatMap(ClassicApi::descriptions)
+        .toList();
   }
 
   /** The load balancer with a name. */
@@ -72,21 +69,12 @@ final class ClassicApi {
     AwsCall call =
         AwsCall.reading(
             "describe the classic load balancer " + name, PREFIX + "DescribeLoadBalancers");
-    return retry.run(
-        call,
-        earlier -> {
-          try {
-            return client
-                .get()
-                .describeLoadBalancers(request -> request.loadBalancerNames(name))
-                .loadBalancerDescriptions()
-                .stream()
-                .map(ClassicApi::description)
-                .findFirst();
-          } catch (LoadBalancerNotFoundException notFound) {
-            return Optional.empty();
-          }
-        });
+    return aws.unless(GONE, call, elb -> elb.describeLoadBalancers(r -> r.loadBalancerNames(name)))
+        .flatMap(page -> descriptions(page).findFirst());
+  }
+
+  private static Stream<Description> descriptions(DescribeLoadBalancersResponse page) {
+    return page.loadBalancerDescriptions().stream().map(ClassicApi::description);
   }
 
   private static Description description(LoadBalancerDescription reported) {
@@ -147,7 +135,7 @@ final class ClassicApi {
         AwsCall.changing(
             "register %s with classic/%s".formatted(instance, name),
             PREFIX + "RegisterInstancesWithLoadBalancer");
-    change(
+    of(
         name,
         call,
         service ->
@@ -184,28 +172,12 @@ final class ClassicApi {
     return Instance.builder().instanceId(id).build();
   }
 
-  private void change(String name, AwsCall call, Consumer<ElasticLoadBalancingClient> request) {
-    of(
-        name,
-        call,
-        service -> {
-          request.accept(service);
-          return true;
-        });
-  }
-
   private <T> T of(String name, AwsCall call, Function<ElasticLoadBalancingClient, T> request) {
-    return retry.run(
-        call,
-        earlier -> {
-          try {
-            return request.apply(client.get());
-          } catch (LoadBalancerNotFoundException gone) {
-            throw new UsageException(
-                "there is no classic load balancer '%s' in this region and account any more. Take it out of elb.load-balancers, or make it again"
-                    .formatted(name),
-                gone);
-          }
-        });
+    return aws.unless(GONE, call, request)
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "there is no classic load balancer '%s' in this region and account any more. Take it out of elb.load-balancers, or make it again"
+                        .formatted(name)));
   }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import io.ec2cluster.aws.Ec2Lookup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,10 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeTagsRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -42,13 +40,11 @@ final class InstanceApi {
   /** How long a request is tried for which there is another way. */
   private static final Duration RETRY_DEADLINE = Duration.ofSeconds(5);
 
-  private final Supplier<Ec2Client> client;
-  private final AwsRetry retry;
+  private final AwsService<Ec2Client> aws;
   private final Ec2Lookup lookup;
 
   InstanceApi(Supplier<Ec2Client> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
     this.lookup = new Ec2Lookup(client, retry);
   }
 
@@ -133,7 +129,7 @@ final class InstanceApi {
   List<Instance> of(String filter, Collection<String> values, String what) {
     List<Instance> found = new ArrayList<>();
     for (List<String> some : Iterables.partition(values, FILTER_VALUES)) {
-      found.addAll(all(List.of(filter(filter, some)), what, retry));
+      found.addAll(all(List.of(filter(filter, some)), what, aws));
     }
     return found;
   }
@@ -144,8 +140,7 @@ final class InstanceApi {
     filters.add(filter("instance-state-name", List.of("running")));
     tags.forEach((key, value) -> filters.add(filter("tag:" + key, List.of(value))));
     try {
-      return all(
-              filters, "the running instances with the tags " + tags, retry.atMost(RETRY_DEADLINE))
+      return all(filters, "the running instances with the tags " + tags, aws.atMost(RETRY_DEADLINE))
           .stream()
           .map(Instance::instanceId)
           .distinct()
@@ -184,10 +179,10 @@ final class InstanceApi {
                   filter("value", List.of(tag.getValue())))
               .build();
       Set<String> having =
-          retry.run(
+          aws.run(
               call,
-              earlier ->
-                  client.get().describeTagsPaginator(request).tags().stream()
+              ec2 ->
+                  ec2.describeTagsPaginator(request).tags().stream()
                       .map(TagDescription::resourceId)
                       .collect(Collectors.toSet()));
       ids = first ? having : Sets.intersection(ids, having);
@@ -211,22 +206,7 @@ final class InstanceApi {
     return value.replace("\\", "\\\\").replace("*", "\\*").replace("?", "\\?");
   }
 
-  private List<Instance> all(List<Filter> filters, String what, AwsRetry retry) {
-    AwsCall call = AwsCall.reading("ask EC2 for " + what, "ec2:DescribeInstances");
-    List<Instance> found = new ArrayList<>();
-    @Nullable String token = null;
-    do {
-      DescribeInstancesRequest request =
-          DescribeInstancesRequest.builder()
-              .filters(filters)
-              .maxResults(PAGE)
-              .nextToken(token)
-              .build();
-      DescribeInstancesResponse page =
-          retry.run(call, earlier -> client.get().describeInstances(request));
-      page.reservations().forEach(reservation -> found.addAll(reservation.instances()));
-      token = page.nextToken();
-    } while (token != null && !token.isEmpty());
-    return found;
+  private static List<Instance> all(List<Filter> filters, String what, AwsService<Ec2Client> aws) {
+    return Ec2Lookup.describe(aws, what, request -> request.filters(filters).maxResults(PAGE));
   }
 }

@@ -2,6 +2,7 @@ package io.ec2cluster.elb.balancer.aws;
 
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -11,8 +12,7 @@ import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDeta
 
 /** Asks EC2 Auto Scaling about this instance and its group. Safe for use by several threads. */
 final class ScalingApi {
-  private final Supplier<AutoScalingClient> client;
-  private final AwsRetry retry;
+  private final AwsService<AutoScalingClient> aws;
   private final String self;
 
   /**
@@ -21,8 +21,7 @@ final class ScalingApi {
    * @param self the instance id
    */
   ScalingApi(Supplier<AutoScalingClient> client, AwsRetry retry, String self) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
     this.self = self;
   }
 
@@ -33,12 +32,11 @@ final class ScalingApi {
 
   /** The instance in Auto Scaling; empty if it is in no group. */
   Optional<AutoScalingInstanceDetails> instance() {
-    return retry.run(
+    return aws.run(
         AwsCall.reading(
             "find the Auto Scaling group of " + self, "autoscaling:DescribeAutoScalingInstances"),
-        earlier ->
-            client
-                .get()
+        service ->
+            service
                 .describeAutoScalingInstances(request -> request.instanceIds(self))
                 .autoScalingInstances()
                 .stream()
@@ -48,12 +46,11 @@ final class ScalingApi {
 
   /** A group; empty if there is none of this name. */
   Optional<AutoScalingGroup> group(String name) {
-    return retry.run(
+    return aws.run(
         AwsCall.reading(
             "describe the Auto Scaling group " + name, "autoscaling:DescribeAutoScalingGroups"),
-        earlier ->
-            client
-                .get()
+        service ->
+            service
                 .describeAutoScalingGroups(request -> request.autoScalingGroupNames(name))
                 .autoScalingGroups()
                 .stream()
@@ -66,6 +63,6 @@ final class ScalingApi {
    * on.
    */
   void change(AwsCall call, Function<AutoScalingClient, Object> request) {
-    retry.run(call, earlier -> request.apply(client.get()));
+    aws.run(call, request);
   }
 }

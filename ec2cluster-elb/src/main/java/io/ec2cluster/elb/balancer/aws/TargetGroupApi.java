@@ -3,15 +3,15 @@ package io.ec2cluster.elb.balancer.aws;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import io.ec2cluster.elb.balancer.Membership;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsResponse;
@@ -31,18 +31,26 @@ final class TargetGroupApi {
   /** The largest page (API reference, DescribeTargetGroups). */
   private static final int PAGE = 400;
 
-  private final Supplier<ElasticLoadBalancingV2Client> client;
-  private final AwsRetry retry;
+  private static final Predicate<AwsServiceException> GONE =
+      TargetGroupNotFoundException.class::isInstance;
+
+  private final AwsService<ElasticLoadBalancingV2Client> aws;
 
   TargetGroupApi(Supplier<ElasticLoadBalancingV2Client> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
   }
 
   /** All target groups. */
   List<GroupDescription> all() {
     AwsCall call = AwsCall.reading("list the target groups", PREFIX + "DescribeTargetGroups");
-    return pages(call, DescribeTargetGroupsRequest.builder().pageSize(PAGE).build());
+    return AwsService.pages(
+            marker ->
+                aws.run(
+                    call, elb -> elb.describeTargetGroups(r -> r.pageSize(PAGE).marker(marker))),
+            DescribeTargetGroupsResponse::nextMarker)
+        .flatMap(page -> page.targetGroups().stream())
+        .map(GroupDescription::of)
+        .toList();
   }
 
   /** The group with an ARN. */
@@ -58,23 +66,9 @@ final class TargetGroupApi {
   private Optional<GroupDescription> found(String which, DescribeTargetGroupsRequest request) {
     AwsCall call =
         AwsCall.reading("describe the target group " + which, PREFIX + "DescribeTargetGroups");
-    try {
-      return pages(call, request).stream().findFirst();
-    } catch (NotFound none) {
-      return Optional.empty();
-    }
-  }
-
-  private List<GroupDescription> pages(AwsCall call, DescribeTargetGroupsRequest request) {
-    List<GroupDescription> groups = new ArrayList<>();
-    @Nullable String marker = null;
-    do {
-      DescribeTargetGroupsRequest next = request.toBuilder().marker(marker).build();
-      DescribeTargetGroupsResponse page = asked(call, one -> one.describeTargetGroups(next));
-      page.targetGroups().forEach(group -> groups.add(GroupDescription.of(group)));
-      marker = page.nextMarker();
-    } while (marker != null && !marker.isEmpty());
-    return groups;
+    return aws.unless(GONE, call, elb -> elb.describeTargetGroups(request))
+        .flatMap(page -> page.targetGroups().stream().findFirst())
+        .map(GroupDescription::of);
   }
 
   /**
@@ -117,7 +111,7 @@ final class TargetGroupApi {
     AwsCall call =
         AwsCall.changing(
             "register %s with %s".formatted(memberships, arn), PREFIX + "RegisterTargets");
-    change(
+    of(
         arn,
         call,
         one ->
@@ -159,44 +153,12 @@ final class TargetGroupApi {
     return target.build();
   }
 
-  private void change(String arn, AwsCall call, Consumer<ElasticLoadBalancingV2Client> request) {
-    of(
-        arn,
-        call,
-        one -> {
-          request.accept(one);
-          return true;
-        });
-  }
-
   private <T> T of(String arn, AwsCall call, Function<ElasticLoadBalancingV2Client, T> request) {
-    try {
-      return asked(call, request);
-    } catch (NotFound gone) {
-      throw new UsageException(
-          "there is no target group '%s' in this region and account any more. Take it out of elb.load-balancers, or name the one that replaced it"
-              .formatted(arn),
-          gone);
-    }
-  }
-
-  private <T> T asked(AwsCall call, Function<ElasticLoadBalancingV2Client, T> request) {
-    return retry.run(
-        call,
-        earlier -> {
-          try {
-            return request.apply(client.get());
-          } catch (TargetGroupNotFoundException none) {
-            throw new NotFound(none);
-          }
-        });
-  }
-
-  private static final class NotFound extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    NotFound(TargetGroupNotFoundException cause) {
-      super(cause);
-    }
+    return aws.unless(GONE, call, request)
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "there is no target group '%s' in this region and account any more. Take it out of elb.load-balancers, or name the one that replaced it"
+                        .formatted(arn)));
   }
 }

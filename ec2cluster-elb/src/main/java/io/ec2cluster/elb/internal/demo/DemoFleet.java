@@ -5,12 +5,12 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.demo.DemoCluster;
 import io.ec2cluster.demo.DemoNode;
+import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.internal.shared.CommandText;
 import io.ec2cluster.internal.shared.FileAccess;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 /** The files and processes of the demo's services and of their HAProxy. */
 final class DemoFleet {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(4);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final String HAPROXY_FILE = "haproxy.cfg";
 
   /** Marks the process of a service with its node's directory. */
@@ -82,20 +80,14 @@ final class DemoFleet {
 
   /** Ends a node's commands and its service, and HAProxy. */
   static void kill(DemoNode node, Time time) throws InterruptedException {
-    TimeLimit limit = TimeLimit.of(time, STOP_TIMEOUT, "");
-    for (List<ProcessHandle> left = processes(node); !left.isEmpty(); left = processes(node)) {
-      if (limit.isOver()) {
-        throw new EnvironmentException(
-            "processes %s of %s are still there after SIGKILL: stop the demo again"
-                .formatted(left, node.id()));
-      }
-      left.forEach(ProcessHandle::destroyForcibly);
-      time.sleep(POLL_INTERVAL);
-    }
+    ServerKill.killAll(() -> processes(node), node.id(), time);
   }
 
-  private static List<ProcessHandle> processes(DemoNode node) {
-    return ProcessHandle.allProcesses().filter(process -> belongsTo(node, process)).toList();
+  private static List<Long> processes(DemoNode node) {
+    return ProcessHandle.allProcesses()
+        .filter(process -> belongsTo(node, process))
+        .map(ProcessHandle::pid)
+        .toList();
   }
 
   private static boolean belongsTo(DemoNode node, ProcessHandle process) {

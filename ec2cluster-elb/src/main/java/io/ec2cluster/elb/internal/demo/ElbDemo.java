@@ -7,19 +7,15 @@ import io.ec2cluster.demo.DemoShow;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Function;
 
 /** The demonstration: a good and a bad release of real services behind a real HAProxy. */
 public final class ElbDemo implements DemoPlay {
   private static final int NODES = 3;
   private final Machine machine;
-  private final Map<String, String> environment;
 
-  /** The demonstration on a machine, whose environment variables may say where caches are. */
-  public ElbDemo(Machine machine, Map<String, String> environment) {
+  public ElbDemo(Machine machine) {
     this.machine = machine;
-    this.environment = Map.copyOf(environment);
   }
 
   @Override
@@ -40,7 +36,7 @@ public final class ElbDemo implements DemoPlay {
   @Override
   public Function<DemoCluster, DemoShow> prepare(OperationContext context, boolean fetch)
       throws InterruptedException {
-    Path haproxy = new HaproxyPackage().find(context, machine, environment, fetch);
+    Path haproxy = new HaproxyPackage().find(context, machine, fetch);
     return cluster -> new DemoScenario(context, cluster, new DemoFleet(context, cluster, haproxy));
   }
 

@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -104,11 +103,7 @@ final class Administrators {
   Step step() {
     return Step.named("set the administrators' rights")
         .description("Let the users with admin: true, and no others, be members of " + GROUP)
-        .check(
-            step ->
-                server.processes().postmaster().isPresent() && changes().isEmpty()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> server.processes().postmaster().isPresent() && changes().isEmpty())
         .action(this::apply);
   }
 

@@ -12,7 +12,6 @@ import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -107,11 +106,7 @@ public final class DeclaredUsers {
   Step step() {
     return Step.named("set who may log in")
         .description("Mark the users of postgres.users as ours, and give them the declared rights")
-        .check(
-            step ->
-                server.processes().postmaster().isPresent() && changes().isEmpty()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> server.processes().postmaster().isPresent() && changes().isEmpty())
         .action(this::apply);
   }
 
@@ -240,11 +235,7 @@ public final class DeclaredUsers {
             .formatted(REMOVED, UserSessions.OF_A_CLIENT);
     return Step.named("end the sessions of removed users")
         .description("End the sessions of the users that have left postgres.users")
-        .check(
-            step ->
-                server.sql().probeOrFail(lockedOut).isEmpty()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> server.sql().probeOrFail(lockedOut).isEmpty())
         .action(
             step ->
                 new UserSessions(server)

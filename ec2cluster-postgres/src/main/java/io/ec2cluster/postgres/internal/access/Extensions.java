@@ -6,7 +6,6 @@ import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ public final class Extensions {
             Step.named("create extensions")
                 .description(
                     "Create, if missing, the extensions in " + String.join(", ", databases()))
-                .check(step -> missing().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+                .doneIf(() -> missing().isEmpty())
                 .action(this::create));
   }
 

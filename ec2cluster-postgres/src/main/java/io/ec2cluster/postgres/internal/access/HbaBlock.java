@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.hba.InvalidHbaLineException;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
@@ -126,8 +125,7 @@ public final class HbaBlock {
                     server.settings().replicationUser(),
                     server.settings().hba().isEmpty() ? "" : " and the lines of postgres.hba",
                     server.config().hbaFile()))
-        .check(
-            step -> server.config().hbaHolds(linesInUse()) ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> server.config().hbaHolds(linesInUse()))
         .action(step -> write());
   }
 

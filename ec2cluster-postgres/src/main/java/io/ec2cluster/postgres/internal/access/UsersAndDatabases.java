@@ -6,7 +6,6 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.SettingsInUse;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -95,10 +94,10 @@ public final class UsersAndDatabases {
     return List.of(
         server.settings().manage()
             ? step.description("Create, if missing, " + titles)
-                .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
+                .doneIf(() -> isAsSet())
                 .action(this::create)
             : step.description("Say what to create, because postgres.manage is false")
-                .check(running -> isAsSet() ? Check.State.DONE : Check.State.NEEDED)
+                .doneIf(() -> isAsSet())
                 .action(running -> running.notDone("the applications need " + titles)));
   }
 

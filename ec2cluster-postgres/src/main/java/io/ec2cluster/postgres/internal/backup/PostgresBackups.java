@@ -22,7 +22,6 @@ import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Catalog;
 import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.Backups.TableRequest;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -174,11 +173,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   public Step preparation() {
     return Step.named("prepare the repository")
         .description("Let " + program().to() + " take the WAL of this cluster")
-        .check(
-            step ->
-                servers.get().files().holds(prepared(), program().to())
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> servers.get().files().holds(prepared(), program().to()))
         .action(
             step -> {
               try {

@@ -5,7 +5,6 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -41,7 +40,7 @@ public final class DebianDefaultCluster {
                 "Rename "
                     + server.data().path()
                     + " if it is the untouched cluster that Debian's package made")
-            .check(step -> exists() ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> exists())
             .action(this::moveAside));
   }
 

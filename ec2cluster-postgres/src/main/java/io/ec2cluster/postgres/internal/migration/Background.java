@@ -33,8 +33,4 @@ record Background<T>(Future<T> task) {
       throw DaemonThreads.causeOf(failure);
     }
   }
-
-  void cancel() {
-    task.cancel(true);
-  }
 }

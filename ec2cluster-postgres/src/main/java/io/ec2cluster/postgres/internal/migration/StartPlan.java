@@ -4,7 +4,6 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
 
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.postgres.MigrateStartOptions;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -205,7 +204,7 @@ final class StartPlan {
                           options.offline()
                               ? ""
                               : ", publish its tables on the source, and subscribe to them"))
-              .check(step -> toCopy.contains(database) ? Check.State.NEEDED : Check.State.DONE)
+              .neededIf(() -> toCopy.contains(database))
               .action(step -> setUp(database, step)));
       if (!options.offline()) {
         steps.add(

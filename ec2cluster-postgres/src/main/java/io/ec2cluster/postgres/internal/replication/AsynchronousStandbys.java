@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.replication;
 import com.google.common.collect.Sets;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Step;
 import java.util.ArrayList;
@@ -26,14 +25,14 @@ public record AsynchronousStandbys(Server server, Supplier<Set<String>> pool) {
       steps.add(
           Step.named("let commits wait for no replica")
               .description("Empty " + SynchronousStandbys.SETTING)
-              .check(step -> hasOutdatedList(server) ? Check.State.NEEDED : Check.State.DONE)
+              .neededIf(() -> hasOutdatedList(server))
               .action(step -> write(SynchronousStandbys.SETTING, "")));
     }
     if (new SynchronizedSlots(server).areKept()) {
       steps.add(
           Step.named("let readers of slots wait for the replicas")
               .description("List the connected replicas in " + SynchronizedSlots.SETTING)
-              .check(step -> areSlotsWritten() ? Check.State.DONE : Check.State.NEEDED)
+              .doneIf(() -> areSlotsWritten())
               .action(step -> write(SynchronizedSlots.SETTING, slots())));
     }
     return steps;

@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
@@ -76,7 +75,7 @@ public final class LeftoverSlots {
   public Step step() {
     return Step.named("drop the slots of a former primary")
         .description("Let this replica keep no WAL for those who follow the primary")
-        .check(step -> slots().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> slots().isEmpty())
         .action(this::drop);
   }
 

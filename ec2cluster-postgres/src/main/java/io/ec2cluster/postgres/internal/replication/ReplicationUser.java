@@ -8,7 +8,6 @@ import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.sql.SQLException;
@@ -34,7 +33,7 @@ public final class ReplicationUser {
             "Make the role '"
                 + server.settings().replicationUser()
                 + "' with LOGIN and REPLICATION, and try it")
-        .check(step -> refusal().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> refusal().isEmpty())
         .action(this::ensure);
   }
 

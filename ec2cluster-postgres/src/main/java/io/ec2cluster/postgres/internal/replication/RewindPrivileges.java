@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.replication;
 import com.google.common.collect.Streams;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ public final class RewindPrivileges {
             "Let '"
                 + server.settings().replicationUser()
                 + "' read the files of the data directory, for pg_rewind")
-        .check(step -> areGranted() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> areGranted())
         .action(step -> server.sql().administer(String.join("\n", statements())));
   }
 

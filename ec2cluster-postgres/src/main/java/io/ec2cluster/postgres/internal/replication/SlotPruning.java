@@ -12,7 +12,6 @@ import io.ec2cluster.postgres.internal.replication.IdleSlots.Slot;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -74,7 +73,7 @@ public final class SlotPruning {
         .step(
             Step.named("drop slots of members that are gone")
                 .description(gone.isEmpty() ? "None is to be dropped" : "Drop " + names(gone))
-                .check(step -> gone.isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+                .doneIf(() -> gone.isEmpty())
                 .action(step -> drop(gone, step)))
         .build();
   }

@@ -8,7 +8,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -61,7 +60,7 @@ public final class SynchronousStandbys {
                 + " ("
                 + SETTING
                 + ")")
-        .check(step -> isWritten() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> isWritten())
         .action(this::write);
   }
 

@@ -1,9 +1,10 @@
 package io.ec2cluster.postgres.internal.server;
 
-import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,32 +42,15 @@ public final class ImmediateShutdown {
         quit(pid);
       }
     }
-    if (!haveEnded()) {
-      processes.all().stream()
-          .flatMap(pid -> ProcessHandle.of(pid).stream())
-          .forEach(ProcessHandle::destroyForcibly);
+    TimeLimit limit = TimeLimit.of(context.time(), SHUTDOWN_TIMEOUT, "");
+    while (!processes.all().isEmpty() && !limit.isOver()) {
+      context.time().sleep(POLL_INTERVAL);
     }
-    if (!haveEnded()) {
-      throw new EnvironmentException(
-          ("processes of the server of %s are still there after SIGKILL: %s; see what they wait "
-                  + "for (ps -o stat,wchan), then stop the demo again")
-              .formatted(dataDirectory, processes.all()));
-    }
+    ServerKill.killAll(processes::all, "the server of " + dataDirectory, context.time());
   }
 
   private void quit(long pid) throws InterruptedException {
     List<String> kill = List.of("/bin/sh", "-c", "kill -QUIT \"$1\"", "kill", String.valueOf(pid));
     context.commands().run(Command.of(kill).within(SHUTDOWN_TIMEOUT));
-  }
-
-  private boolean haveEnded() throws InterruptedException {
-    long end = context.time().nanos() + SHUTDOWN_TIMEOUT.toNanos();
-    while (!processes.all().isEmpty()) {
-      if (context.time().nanos() - end >= 0) {
-        return false;
-      }
-      context.time().sleep(POLL_INTERVAL);
-    }
-    return true;
   }
 }

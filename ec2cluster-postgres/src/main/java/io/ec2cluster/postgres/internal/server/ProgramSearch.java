@@ -66,16 +66,10 @@ public final class ProgramSearch {
    */
   public Found find(Optional<Path> configured, boolean fetch, PackageCache cache)
       throws InterruptedException {
-    if (configured.isPresent() && !fetch) {
-      return of(configured.get());
-    }
-    Optional<Found> installed = fetch ? Optional.empty() : first(installed());
-    Optional<Found> found = installed.isPresent() ? installed : first(cache.folders());
-    if (found.isPresent()) {
-      return found.get();
-    }
-    Path fetched = cache.fetch();
-    return first(List.of(fetched)).orElseThrow(() -> unusable(fetched, "the fetched package"));
+    return configured.isPresent() && !fetch
+        ? of(configured.get())
+        : cache.find(
+            installed(), fetch, this::usable, fetched -> unusable(fetched, "the fetched package"));
   }
 
   /**
@@ -85,16 +79,6 @@ public final class ProgramSearch {
    */
   public Found of(Path folder) throws InterruptedException {
     return usable(folder).orElseThrow(() -> unusable(folder, "postgres.bin-directory"));
-  }
-
-  private Optional<Found> first(List<Path> folders) throws InterruptedException {
-    for (Path folder : folders) {
-      Optional<Found> binaries = usable(folder);
-      if (binaries.isPresent()) {
-        return binaries;
-      }
-    }
-    return Optional.empty();
   }
 
   /** Checks that all programs are there, are new enough, and run as the server's user. */

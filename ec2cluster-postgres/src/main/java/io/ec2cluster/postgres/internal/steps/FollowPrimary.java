@@ -71,11 +71,7 @@ public final class FollowPrimary {
             .description(
                 "Let the running server stream from the primary, "
                     + (SwitchToPrimaryName.reloads(server) ? "without a restart" : "by a restart"))
-            .check(
-                step ->
-                    followsBySlot || followsAlready(Optional.empty())
-                        ? Check.State.DONE
-                        : Check.State.NEEDED)
+            .doneIf(() -> followsBySlot || followsAlready(Optional.empty()))
             .action(this::repoint));
     steps.addAll(new VerifySteps(server, assignment).following());
     return List.copyOf(steps);

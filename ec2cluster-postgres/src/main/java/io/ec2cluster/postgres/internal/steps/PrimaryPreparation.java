@@ -9,7 +9,6 @@ import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -41,7 +40,7 @@ public final class PrimaryPreparation {
     steps.add(
         Step.named("make the data directory")
             .description(description())
-            .check(step -> server.data().isEmpty() ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> server.data().isEmpty())
             .action(this::makeData));
     steps.addAll(new WalReserve(server).releasing());
     steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).steps());

@@ -18,7 +18,6 @@ import io.ec2cluster.postgres.internal.server.SkippedTimelines;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
@@ -62,7 +61,7 @@ public final class Promotion {
     steps.add(
         Step.named("promote postgres")
             .description("Promote the server of " + server.data().path())
-            .check(step -> isPromoted() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isPromoted())
             .action(this::promote));
     steps.add(
         Step.named("keep the log for the other members")

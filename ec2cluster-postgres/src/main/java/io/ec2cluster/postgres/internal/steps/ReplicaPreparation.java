@@ -75,7 +75,7 @@ public final class ReplicaPreparation {
       steps.add(
           Step.named("start without the primary")
               .description("Start the replica as it was if its primary is silent")
-              .check(step -> lacksPrimary() ? Check.State.NEEDED : Check.State.DONE)
+              .neededIf(() -> lacksPrimary())
               .action(this::returnWithoutPrimary));
     }
     steps.addAll(follow());
@@ -124,7 +124,7 @@ public final class ReplicaPreparation {
             .description(
                 "Stop the server here if it runs as a primary that the cluster has left behind;"
                     + " compare again")
-            .check(step -> runsAsPrimary() ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> runsAsPrimary())
             .action(this::stopPrimary));
     steps.addAll(slot());
     steps.add(copyStep());
@@ -156,7 +156,7 @@ public final class ReplicaPreparation {
   Step copyStep() {
     return Step.named("copy the data")
         .description("Fill " + server.data().path() + " with " + source() + " if it is empty")
-        .check(step -> server.data().isEmpty() ? Check.State.NEEDED : Check.State.DONE)
+        .neededIf(() -> server.data().isEmpty())
         .action(this::copy);
   }
 

@@ -16,7 +16,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -78,7 +77,7 @@ final class SettingsSteps {
                     + " into "
                     + server.config().owned()
                     + (server.settings().manage() ? "" : ", those of its role alone"))
-            .check(step -> isWritten() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isWritten())
             .action(this::write));
     if (server.settings().manage()) {
       steps.add(hba);

@@ -14,7 +14,6 @@ import io.ec2cluster.postgres.internal.server.ServerControl;
 import io.ec2cluster.postgres.internal.server.ServerSettings;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
@@ -40,7 +39,7 @@ public final class StartSteps {
     return List.of(
         Step.named("start postgres")
             .description("Start the server of " + server.data().path() + " as " + role.label())
-            .check(step -> isRunning() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isRunning())
             .action(this::start));
   }
 

@@ -4,7 +4,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Action;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -48,7 +47,7 @@ public final class StopSteps {
   private Step unlessStopped(String name, String description, Action action) {
     return Step.named(name)
         .description(description + server.data().path())
-        .check(step -> isStopped() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> isStopped())
         .action(action);
   }
 
@@ -61,7 +60,7 @@ public final class StopSteps {
     return List.of(
         Step.named("write a checkpoint")
             .description("Let the running primary write a checkpoint, so that it stops quickly")
-            .check(step -> ServerState.isPrimary(server) ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> ServerState.isPrimary(server))
             .action(step -> server.sql(server.startTimeout()).rows("CHECKPOINT;")));
   }
 

@@ -93,7 +93,7 @@ public final class VerifySteps {
   private Step followName() {
     return Step.named("follow the primary's name")
         .description("Let primary_conninfo name the primary's name once DNS has spread it")
-        .check(step -> followsName() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> followsName())
         .action(new SwitchToPrimaryName(server, assignment)::follow);
   }
 

@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.postgres.PostgresSettingsBuilder;
@@ -12,6 +11,7 @@ import io.ec2cluster.spi.Command;
 import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +37,14 @@ class ArchiveTest {
     assertThat(Files.createFile(folder.resolve("pgbackrest")).toFile().setExecutable(true))
         .isTrue();
     ClusterSettings settings =
-        ClusterSettings.of(
+        SettingsCopies.with(
+            ClusterSettings.of(
                 "maindb",
                 ClusterSettings.CloudKind.LOCAL,
                 Optional.of(folder),
-                ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty()))
-            .with(BackupSettings.of(folder.toString()));
+                ClusterSettings.Dns.of("Z1", "primary.example.com", Optional.empty())),
+            "backup",
+            SettingsCopies.backupsTo(folder.toString()));
     server =
         new Server(
             FakeOperationContext.builder()

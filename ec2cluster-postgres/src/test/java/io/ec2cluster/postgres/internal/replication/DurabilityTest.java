@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DurabilityTest {
   private static final ClusterSettings OFF = ClusterSettings.builder("maindb").build();
-  private static final ClusterSettings ONE = OFF.with(ClusterSettings.FailoverPolicy.AUTOMATIC);
+  private static final ClusterSettings ONE =
+      SettingsCopies.with(OFF, "failover", ClusterSettings.FailoverPolicy.AUTOMATIC);
 
   @ParameterizedTest
   @ValueSource(strings = {"local", "LOCAL", "off", "false", "no", "0", "remote_write"})

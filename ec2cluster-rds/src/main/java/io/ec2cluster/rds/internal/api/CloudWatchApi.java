@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataRequest;
@@ -35,19 +35,17 @@ public final class CloudWatchApi {
   private static final String NAMESPACE = "AWS/RDS";
   private static final String DIMENSION = "DBInstanceIdentifier";
 
-  private final Supplier<CloudWatchClient> client;
-  private final AwsRetry retry;
+  private final AwsService<CloudWatchClient> aws;
   private final Time time;
 
   CloudWatchApi(Supplier<CloudWatchClient> client, AwsRetry retry, Time time) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
     this.time = time;
   }
 
   /** The same with a shorter limit for repeating a request. */
   public CloudWatchApi retryingAtMost(Duration limit) {
-    return new CloudWatchApi(client, retry.atMost(limit), time);
+    return new CloudWatchApi(aws.client(), aws.retry().atMost(limit), time);
   }
 
   /**
@@ -104,21 +102,18 @@ public final class CloudWatchApi {
             .metricDataQueries(queries(metric, instances))
             .build();
     Map<String, List<Datapoint>> found = new HashMap<>();
-    @Nullable String token = null;
-    do {
-      GetMetricDataResponse page = page(metric, request.toBuilder().nextToken(token).build());
-      page.metricDataResults().forEach(result -> add(result, instances, found));
-      token = page.nextToken();
-    } while (token != null && !token.isEmpty());
+    AwsCall call =
+        AwsCall.reading(
+            "read " + metric.id() + " of the cluster's instances", "cloudwatch:GetMetricData");
+    AwsService.pages(
+            token ->
+                aws.run(
+                    call, api -> api.getMetricData(request.toBuilder().nextToken(token).build())),
+            GetMetricDataResponse::nextToken)
+        .flatMap(page -> page.metricDataResults().stream())
+        .forEach(result -> add(result, instances, found));
     found.values().forEach(points -> points.sort(Comparator.comparing(Datapoint::at).reversed()));
     return found;
-  }
-
-  private GetMetricDataResponse page(Metric metric, GetMetricDataRequest request) {
-    return retry.run(
-        AwsCall.reading(
-            "read " + metric.id() + " of the cluster's instances", "cloudwatch:GetMetricData"),
-        earlier -> client.get().getMetricData(request));
   }
 
   private static List<MetricDataQuery> queries(Metric metric, List<String> instances) {

@@ -4,19 +4,20 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.aws.AwsService;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.rds.RdsClient;
-import software.amazon.awssdk.services.rds.model.DescribeDbInstancesRequest;
 import software.amazon.awssdk.services.rds.model.DescribeDbInstancesResponse;
 import software.amazon.awssdk.services.rds.model.Event;
 import software.amazon.awssdk.services.rds.model.Filter;
@@ -34,17 +35,15 @@ public final class RdsApi {
   /** The largest page (API reference, DescribeDBInstances). */
   private static final int PAGE = 100;
 
-  private final Supplier<RdsClient> client;
-  private final AwsRetry retry;
+  private final AwsService<RdsClient> aws;
 
   RdsApi(Supplier<RdsClient> client, AwsRetry retry) {
-    this.client = client;
-    this.retry = retry;
+    this.aws = new AwsService<>(client, retry);
   }
 
   /** The same with a shorter limit for repeating a request. */
   public RdsApi retryingAtMost(Duration limit) {
-    return new RdsApi(client, retry.atMost(limit));
+    return new RdsApi(aws.client(), aws.retry().atMost(limit));
   }
 
   /**
@@ -59,71 +58,46 @@ public final class RdsApi {
     if (ids.isEmpty()) {
       throw new IllegalArgumentException("no ids: that would describe the whole account");
     }
-    try {
-      return pages(ids);
-    } catch (NotFound oneOfThem) {
-      return ids.stream().map(this::find).flatMap(Optional::stream).toList();
-    }
-  }
-
-  private List<DbInstance> pages(Collection<String> ids) {
     Filter byId = Filter.builder().name("db-instance-id").values(List.copyOf(ids)).build();
-    DescribeDbInstancesRequest request =
-        DescribeDbInstancesRequest.builder().filters(byId).maxRecords(PAGE).build();
-    List<DbInstance> found = new ArrayList<>();
-    @Nullable String marker = null;
-    do {
-      DescribeDbInstancesResponse page = page(request.toBuilder().marker(marker).build());
-      page.dbInstances().forEach(instance -> found.add(DescriptionParser.instance(instance)));
-      marker = page.marker();
-    } while (marker != null && !marker.isEmpty());
-    return found;
+    AwsCall call = AwsCall.reading("describe the cluster's instances", "rds:DescribeDBInstances");
+    List<Optional<DescribeDbInstancesResponse>> pages =
+        AwsService.pages(
+                marker ->
+                    aws.unless(
+                        RdsApi::isNotFound,
+                        call,
+                        rds ->
+                            rds.describeDBInstances(
+                                r -> r.filters(byId).maxRecords(PAGE).marker(marker))),
+                page -> page.map(DescribeDbInstancesResponse::marker).orElse(""))
+            .toList();
+    return pages.contains(Optional.empty())
+        ? ids.stream().map(this::find).flatMap(Optional::stream).toList()
+        : pages.stream().flatMap(page -> instances(page.orElseThrow())).toList();
   }
 
-  private DescribeDbInstancesResponse page(DescribeDbInstancesRequest request) {
-    return retry.run(
-        AwsCall.reading("describe the cluster's instances", "rds:DescribeDBInstances"),
-        earlier -> {
-          try {
-            return client.get().describeDBInstances(request);
-          } catch (RdsException refused) {
-            throw RequestOutcome.of(refused) == RequestOutcome.NOT_FOUND
-                ? new NotFound(refused)
-                : refused;
-          }
-        });
+  private static Stream<DbInstance> instances(DescribeDbInstancesResponse page) {
+    return page.dbInstances().stream().map(DescriptionParser::instance);
   }
 
-  private static final class NotFound extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    NotFound(RdsException cause) {
-      super(cause);
-    }
+  private static boolean isNotFound(AwsServiceException refused) {
+    return refused instanceof RdsException own
+        && RequestOutcome.of(own) == RequestOutcome.NOT_FOUND;
   }
 
   /** The instance with an id; empty only if RDS itself answers "not found". */
   public Optional<DbInstance> find(String id) {
-    return retry.run(
-        AwsCall.reading("describe " + id, "rds:DescribeDBInstances"),
-        earlier -> {
-          try {
-            return client
-                .get()
-                .describeDBInstances(request -> request.dbInstanceIdentifier(id))
-                .dbInstances()
-                .stream()
-                .map(DescriptionParser::instance)
-                .filter(instance -> instance.id().equals(id))
-                .findFirst()
-                .or(() -> failInconclusive(id));
-          } catch (RdsException refused) {
-            if (RequestOutcome.of(refused) == RequestOutcome.NOT_FOUND) {
-              return Optional.empty();
-            }
-            throw refused;
-          }
-        });
+    AwsCall call = AwsCall.reading("describe " + id, "rds:DescribeDBInstances");
+    return aws.unless(
+            RdsApi::isNotFound,
+            call,
+            rds -> rds.describeDBInstances(r -> r.dbInstanceIdentifier(id)))
+        .flatMap(
+            page ->
+                instances(page)
+                    .filter(instance -> instance.id().equals(id))
+                    .findFirst()
+                    .or(() -> failInconclusive(id)));
   }
 
   /** The instance that the user has named. */
@@ -153,11 +127,9 @@ public final class RdsApi {
         change(
             "restore %s from the snapshot %s".formatted(master.instanceId(), snapshot),
             "rds:RestoreDBInstanceFromDBSnapshot",
-            () ->
-                client
-                    .get()
-                    .restoreDBInstanceFromDBSnapshot(
-                        RdsRequests.restore(master, snapshot, allTags(master.tags(), marks))));
+            rds ->
+                rds.restoreDBInstanceFromDBSnapshot(
+                    RdsRequests.restore(master, snapshot, allTags(master.tags(), marks))));
     if (answer == RequestOutcome.NO_SNAPSHOT) {
       throw new UsageException(
           "the snapshot '%s' of %s is not there: RDS does not know it in this region and account. Check master.snapshot. Nothing was changed"
@@ -172,11 +144,9 @@ public final class RdsApi {
     return change(
         "create the replica " + replica.id(),
         "rds:CreateDBInstanceReadReplica",
-        () ->
-            client
-                .get()
-                .createDBInstanceReadReplica(
-                    RdsRequests.create(replica, source, ofSource, allTags(replica.tags(), marks))));
+        rds ->
+            rds.createDBInstanceReadReplica(
+                RdsRequests.create(replica, source, ofSource, allTags(replica.tags(), marks))));
   }
 
   /** Gives an instance another class. */
@@ -184,15 +154,13 @@ public final class RdsApi {
     return change(
         "change the class of " + id,
         "rds:ModifyDBInstance",
-        () ->
-            client
-                .get()
-                .modifyDBInstance(
-                    request ->
-                        request
-                            .dbInstanceIdentifier(id)
-                            .dbInstanceClass(to)
-                            .applyImmediately(when == ClassChangeTime.IMMEDIATELY)));
+        rds ->
+            rds.modifyDBInstance(
+                request ->
+                    request
+                        .dbInstanceIdentifier(id)
+                        .dbInstanceClass(to)
+                        .applyImmediately(when == ClassChangeTime.IMMEDIATELY)));
   }
 
   /** Deletes a replica. It asks for no final snapshot, because RDS makes none of a replica. */
@@ -200,11 +168,9 @@ public final class RdsApi {
     return change(
         "delete " + id,
         DELETE,
-        () ->
-            client
-                .get()
-                .deleteDBInstance(
-                    request -> request.dbInstanceIdentifier(id).skipFinalSnapshot(true)));
+        rds ->
+            rds.deleteDBInstance(
+                request -> request.dbInstanceIdentifier(id).skipFinalSnapshot(true)));
   }
 
   /** Makes a replica an instance of its own. This cannot be undone. */
@@ -212,38 +178,33 @@ public final class RdsApi {
     return change(
         "promote " + id,
         "rds:PromoteReadReplica",
-        () -> client.get().promoteReadReplica(request -> request.dbInstanceIdentifier(id)));
+        rds -> rds.promoteReadReplica(request -> request.dbInstanceIdentifier(id)));
   }
 
   /** Sets tags on an instance, and replaces those of the same names. */
   public void tag(DbInstance instance, Map<String, String> tags) {
-    retry.run(
+    aws.run(
         AwsCall.changing("tag " + instance.id(), "rds:AddTagsToResource"),
-        earlier ->
-            client
-                .get()
-                .addTagsToResource(
-                    request -> request.resourceName(instance.arn()).tags(RdsRequests.tags(tags))));
+        rds ->
+            rds.addTagsToResource(
+                request -> request.resourceName(instance.arn()).tags(RdsRequests.tags(tags))));
   }
 
   /** Removes a tag of an instance. */
   public void untag(DbInstance instance, String name) {
-    retry.run(
+    aws.run(
         AwsCall.changing("remove a tag of " + instance.id(), "rds:RemoveTagsFromResource"),
-        earlier ->
-            client
-                .get()
-                .removeTagsFromResource(
-                    request -> request.resourceName(instance.arn()).tagKeys(name)));
+        rds ->
+            rds.removeTagsFromResource(
+                request -> request.resourceName(instance.arn()).tagKeys(name)));
   }
 
   /** RDS's events about an instance in the last hour, the oldest first. */
   public List<String> events(String id) {
-    return retry.run(
+    return aws.run(
         AwsCall.reading("read the events of " + id, "rds:DescribeEvents"),
-        earlier ->
-            client
-                .get()
+        rds ->
+            rds
                 .describeEvents(
                     request ->
                         request
@@ -260,12 +221,12 @@ public final class RdsApi {
     return event.date() + " " + event.message();
   }
 
-  private RequestOutcome change(String what, String action, Runnable request) {
-    return retry.run(
+  private RequestOutcome change(String what, String action, Consumer<RdsClient> request) {
+    return aws.run(
         AwsCall.changing(what, action),
-        earlier -> {
+        rds -> {
           try {
-            request.run();
+            request.accept(rds);
             return RequestOutcome.ACCEPTED;
           } catch (RdsException refused) {
             RequestOutcome answer = RequestOutcome.of(refused);

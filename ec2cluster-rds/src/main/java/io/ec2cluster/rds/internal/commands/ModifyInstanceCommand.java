@@ -14,7 +14,6 @@ import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -114,7 +113,7 @@ public final class ModifyInstanceCommand {
         .description(
             "Tag %s %s=%s: create-cluster leaves that class alone"
                 .formatted(instance.id(), Ownership.CLASS_TAG, wanted))
-        .check(step -> isMarked ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> isMarked)
         .action(step -> api.tag(instance, Map.of(Ownership.CLASS_TAG, wanted)));
   }
 
@@ -122,7 +121,7 @@ public final class ModifyInstanceCommand {
     boolean isMarked = instance.tags().containsKey(Ownership.CLASS_TAG);
     return Step.named("follow the configuration with " + instance.id())
         .description("Remove the tag %s from %s".formatted(Ownership.CLASS_TAG, instance.id()))
-        .check(step -> isMarked ? Check.State.NEEDED : Check.State.DONE)
+        .neededIf(() -> isMarked)
         .action(step -> api.untag(instance, Ownership.CLASS_TAG));
   }
 

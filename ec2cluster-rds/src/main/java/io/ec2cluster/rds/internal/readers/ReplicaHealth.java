@@ -1,9 +1,6 @@
 package io.ec2cluster.rds.internal.readers;
 
 import io.ec2cluster.rds.internal.api.DbInstance;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -13,9 +10,6 @@ import java.util.Set;
  * @param serving those that have readers, which is the best evidence while a lag is not known
  */
 public record ReplicaHealth(ReplicaLags lags, Set<String> serving) {
-  /** Judges replicas only by what RDS says about them. */
-  public static final ReplicaHealth WITHOUT_LAGS =
-      new ReplicaHealth(new ReplicaLags(Duration.ZERO, Map.of(), Optional.empty()), Set.of());
 
   /** From best to worst. */
   public enum Grade {

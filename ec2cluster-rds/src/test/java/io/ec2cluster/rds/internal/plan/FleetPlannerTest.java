@@ -10,13 +10,16 @@ import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.plan.FleetAction.Create;
 import io.ec2cluster.rds.internal.plan.FleetAction.Remove;
 import io.ec2cluster.rds.internal.readers.ReplicaHealth;
+import io.ec2cluster.rds.internal.readers.ReplicaLags;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -29,6 +32,9 @@ import net.jqwik.api.Tuple;
 
 /** The plan of any configuration, fleet and number, applied to a model. */
 class FleetPlannerTest {
+  private static final ReplicaHealth WITHOUT_LAGS =
+      new ReplicaHealth(new ReplicaLags(Duration.ZERO, Map.of(), Optional.empty()), Set.of());
+
   private static final String MASTER = "m1";
   private static final String CLUSTER = "c";
   private static final String SMALL = "db.t3.micro";
@@ -48,7 +54,7 @@ class FleetPlannerTest {
     Ownership ownership = new Ownership(CLUSTER, settings);
     FleetPlan plan;
     try {
-      plan = FleetPlanner.plan(ownership, fleet, ReplicaHealth.WITHOUT_LAGS, demand);
+      plan = FleetPlanner.plan(ownership, fleet, WITHOUT_LAGS, demand);
     } catch (RefusedException refused) {
       assertThat(refused.getMessage()).isNotBlank();
       return;
@@ -93,7 +99,7 @@ class FleetPlannerTest {
     Ownership ownership = new Ownership(CLUSTER, settings);
     FleetPlan plan;
     try {
-      plan = FleetPlanner.plan(ownership, fleet, ReplicaHealth.WITHOUT_LAGS, demand);
+      plan = FleetPlanner.plan(ownership, fleet, WITHOUT_LAGS, demand);
     } catch (RefusedException refused) {
       assertThat(refused.getMessage()).isNotBlank();
       return;
@@ -101,8 +107,7 @@ class FleetPlannerTest {
     Map<String, DbInstance> after = applied(plan, fleet, settings);
     Fleet settled = new Fleet(Optional.ofNullable(after.remove(MASTER)), after);
 
-    assertThat(FleetPlanner.plan(ownership, settled, ReplicaHealth.WITHOUT_LAGS, demand).actions())
-        .isEmpty();
+    assertThat(FleetPlanner.plan(ownership, settled, WITHOUT_LAGS, demand).actions()).isEmpty();
   }
 
   /** What RDS makes of the actions; those that are being deleted are gone by then. */

@@ -9,7 +9,9 @@ import io.ec2cluster.rds.internal.plan.FleetPlan;
 import io.ec2cluster.rds.internal.plan.FleetPlanner;
 import io.ec2cluster.rds.internal.plan.ScalingRequest;
 import io.ec2cluster.rds.internal.readers.ReplicaHealth;
+import io.ec2cluster.rds.internal.readers.ReplicaLags;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -147,7 +149,8 @@ public final class WeeksBenchmark {
               FleetPlanner.plan(
                   seen.ownership(),
                   seen.fleet(),
-                  ReplicaHealth.WITHOUT_LAGS,
+                  new ReplicaHealth(
+                      new ReplicaLags(Duration.ZERO, Map.of(), Optional.empty()), Set.of()),
                   new ScalingRequest(
                       Optional.of(sizeAt.applyAsInt(minute - minute % 60)),
                       false,

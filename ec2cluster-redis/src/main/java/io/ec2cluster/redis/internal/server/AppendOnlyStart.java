@@ -11,7 +11,6 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.spi.Change;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -62,7 +61,7 @@ public final class AppendOnlyStart {
   public Step step() {
     return Step.named("turn on append-only files")
         .description("Let the running server write its first append-only file")
-        .check(step -> isNeeded() ? Check.State.NEEDED : Check.State.DONE)
+        .neededIf(() -> isNeeded())
         .action(
             step -> {
               try {

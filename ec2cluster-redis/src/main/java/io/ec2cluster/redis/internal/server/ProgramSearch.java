@@ -8,7 +8,6 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -65,18 +64,13 @@ public final class ProgramSearch {
    */
   public Found find(Optional<Path> configured, boolean fetch, PackageCache cache)
       throws InterruptedException {
-    if (configured.isPresent() && !fetch) {
-      return of(configured.get());
-    }
-    Optional<Found> found = fetch ? Optional.empty() : first(installed());
-    if (found.isEmpty()) {
-      found = first(cache.folders());
-    }
-    if (found.isPresent()) {
-      return found.get();
-    }
-    Path fetched = cache.fetch();
-    return first(List.of(fetched)).orElseThrow(() -> unusable(fetched));
+    return configured.isPresent() && !fetch
+        ? of(configured.get())
+        : cache.find(
+            machine.searchPathAnd("/usr/bin", "/usr/local/bin"),
+            fetch,
+            this::first,
+            this::unusable);
   }
 
   /**
@@ -88,20 +82,11 @@ public final class ProgramSearch {
     return usable(program).orElseThrow(() -> unusable(program));
   }
 
-  private List<Path> installed() {
-    List<Path> folders = new ArrayList<>(machine.searchPath());
-    folders.add(machine.at("/usr/bin"));
-    folders.add(machine.at("/usr/local/bin"));
-    return folders;
-  }
-
-  private Optional<Found> first(List<Path> folders) throws InterruptedException {
-    for (Path folder : folders) {
-      for (String name : RedisPackages.NAMES) {
-        Optional<Found> program = usable(folder.resolve(name + "-server"));
-        if (program.isPresent()) {
-          return program;
-        }
+  private Optional<Found> first(Path folder) throws InterruptedException {
+    for (String name : RedisPackages.NAMES) {
+      Optional<Found> program = usable(folder.resolve(name + "-server"));
+      if (program.isPresent()) {
+        return program;
       }
     }
     return Optional.empty();

@@ -7,7 +7,6 @@ import io.ec2cluster.redis.internal.replication.PrimaryLink;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class FollowPrimary {
     return List.of(
         Step.named("turn to the primary")
             .description("Let the running server follow the primary, without a new start")
-            .check(step -> followsAlready() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> followsAlready())
             .action(this::repoint),
         new VerifySteps(server, assignment).following());
   }

@@ -11,7 +11,6 @@ import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PersistenceFiles;
 import io.ec2cluster.redis.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -38,7 +37,7 @@ public final class KeepData {
   public Step step() {
     return Step.named("keep the data aside")
         .description("Keep this replica's files, so that a crashed primary may start without harm")
-        .check(step -> isNeeded() ? Check.State.NEEDED : Check.State.DONE)
+        .neededIf(() -> isNeeded())
         .action(this::keep);
   }
 

@@ -11,7 +11,6 @@ import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -48,7 +47,7 @@ public final class Promotion {
         Step.named("promote redis")
             .description(
                 "Let the server of " + server.layout().directory() + " follow nobody any more")
-            .check(step -> isPromoted() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isPromoted())
             .action(this::promote));
     steps.addAll(new VerifySteps(server, assignment).steps(Role.PRIMARY));
     return List.copyOf(steps);

@@ -11,7 +11,6 @@ import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.ServerSettings;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -58,7 +57,7 @@ public final class RolePreparation {
             "Refuse to start beside data in "
                 + server.layout().directory()
                 + " that the server's configuration passes over")
-        .check(step -> server.unreadData().isEmpty() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> server.unreadData().isEmpty())
         .action(step -> server.unreadData().ifPresent(RolePreparation::refuse));
   }
 

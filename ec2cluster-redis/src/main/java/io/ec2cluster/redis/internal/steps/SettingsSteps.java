@@ -5,7 +5,6 @@ import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.ServerSettings;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,7 +41,7 @@ public final class SettingsSteps {
                 + ", which "
                 + server.layout().configFile()
                 + " includes at its end")
-        .check(step -> server.config().holds(values()) ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> server.config().holds(values()))
         .action(step -> write());
   }
 

@@ -13,7 +13,6 @@ import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
@@ -39,7 +38,7 @@ public final class StartSteps {
         Step.named("start redis")
             .description(
                 "Start the server of " + server.layout().directory() + " as " + role.label())
-            .check(step -> isAlreadyInRole() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isAlreadyInRole())
             .action(this::start));
   }
 

@@ -2,7 +2,6 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
@@ -24,11 +23,11 @@ public final class StopSteps {
                 "Hold back writes, let the replicas of "
                     + server.layout().directory()
                     + "'s server have everything, save and stop it")
-            .check(step -> server.isRunning() ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> server.isRunning())
             .action(step -> server.control().stop(step)),
         Step.named("prove that redis is stopped")
             .description("Look for processes of the server of " + server.layout().directory())
-            .check(step -> server.isRunning() ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> server.isRunning())
             .action(step -> prove()));
   }
 

@@ -4,7 +4,6 @@ import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.RemovedUsers;
 import io.ec2cluster.redis.internal.server.Server;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Step;
 
 /** Decides who gets in, before the server listens on the network. */
@@ -22,11 +21,7 @@ final class UserSteps {
   Step step() {
     return Step.named("set the passwords")
         .description("Create the users of redis.users, and let nobody in without a password")
-        .check(
-            step ->
-                hasNotedUsers() && hasUsers() && guard.gaps().isEmpty()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> hasNotedUsers() && hasUsers() && guard.gaps().isEmpty())
         .action(
             step -> {
               apply();
