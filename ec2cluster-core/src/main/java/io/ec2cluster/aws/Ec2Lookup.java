@@ -2,7 +2,7 @@ package io.ec2cluster.aws;
 
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.shared.Parallel;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.spi.InstanceState;
@@ -195,14 +195,12 @@ public final class Ec2Lookup {
   private Map<String, Instance> eachAlone(
       List<String> ids, Map<String, EnvironmentException> failed) {
     Map<String, Instance> known = new ConcurrentHashMap<>();
-    try {
-      Parallel.forAll(
-          ids, AT_ONCE, id -> askAlone(id, known, failed), answered -> false, Duration.ZERO);
-      return known;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted while asking EC2 for " + ids, e);
-    }
+    Interruptible.ask(
+        "interrupted while asking EC2 for " + ids,
+        () ->
+            Parallel.forAll(
+                ids, AT_ONCE, id -> askAlone(id, known, failed), answered -> false, Duration.ZERO));
+    return known;
   }
 
   private boolean askAlone(

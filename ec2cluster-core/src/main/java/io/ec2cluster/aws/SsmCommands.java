@@ -2,8 +2,8 @@ package io.ec2cluster.aws;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.shared.Backoff;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -90,13 +90,8 @@ final class SsmCommands {
   }
 
   private static boolean pause(Backoff backoff, SsmRequest order) {
-    try {
-      return backoff.pause();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException(
-          "interrupted before it was known whether SSM runs " + order, interrupted);
-    }
+    return Interruptible.ask(
+        "interrupted before it was known whether SSM runs " + order, backoff::pause);
   }
 
   /**

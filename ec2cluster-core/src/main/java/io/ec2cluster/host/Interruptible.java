@@ -13,12 +13,17 @@ public interface Interruptible<T> {
    * the thread's interrupt flag and throws {@link InterruptedOperationException} instead.
    */
   static <T> T ask(Interruptible<T> question) {
+    return ask(
+        "interrupted while the server on this node was asked; it is left as it is", question);
+  }
+
+  /** The same with another message for an interruption. */
+  static <T> T ask(String message, Interruptible<T> question) {
     try {
       return question.get();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedOperationException(
-          "interrupted while the server on this node was asked; it is left as it is", interrupted);
+      throw new InterruptedOperationException(message, interrupted);
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.ec2cluster.script;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.process.ConfiguredProgram;
 import io.ec2cluster.internal.process.ProgramEnvironment;
 import io.ec2cluster.internal.shared.FileNames;
@@ -80,12 +80,9 @@ final class ScriptNode implements EngineNode {
   }
 
   private CommandResult ask(ConfiguredProgram program) {
-    try {
-      return program.ask(context.commands(), environment.ofNode());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted while " + program + " ran", interrupted);
-    }
+    return Interruptible.ask(
+        "interrupted while " + program + " ran",
+        () -> program.ask(context.commands(), environment.ofNode()));
   }
 
   @Override

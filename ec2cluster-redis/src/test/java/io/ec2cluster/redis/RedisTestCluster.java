@@ -516,7 +516,8 @@ public final class RedisTestCluster implements AutoCloseable {
         node.settings(),
         machine,
         new LayoutFinder(node.settings(), machine, node.settings().tls()).find(),
-        writable);
+        writable,
+        Optional.empty());
   }
 
   /** A node's backups in a folder. */

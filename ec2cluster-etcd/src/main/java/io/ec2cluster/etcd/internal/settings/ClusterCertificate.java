@@ -3,9 +3,9 @@ package io.ec2cluster.etcd.internal.settings;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.etcd.tls.TlsSettings;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.shared.FileAccess;
@@ -73,14 +73,12 @@ public final class ClusterCertificate implements TlsServer {
 
   private ClientCredentials visiting() {
     ClusterAuthority authority = new ClusterAuthority(context);
-    try {
-      return settings.clientCertificates().orElse(true)
-          ? authority.visitor()
-          : new ClientCredentials(authority.certificates(), Optional.empty());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("making a client certificate", interrupted);
-    }
+    return Interruptible.ask(
+        "making a client certificate",
+        () ->
+            settings.clientCertificates().orElse(true)
+                ? authority.visitor()
+                : new ClientCredentials(authority.certificates(), Optional.empty()));
   }
 
   private Optional<CertificateFolder> ownFolder() {

@@ -9,7 +9,6 @@ import io.ec2cluster.rds.internal.plan.ScalingRequest;
 import io.ec2cluster.rds.internal.run.Goal;
 import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import java.nio.file.Path;
@@ -47,8 +46,7 @@ public final class CreateClusterCommand {
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     RdsClusterSettings cluster =
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
-            .get(options.cluster());
+        ConfiguredClusters.of(context, options.clusters()).get(options.cluster());
     GoalRun run =
         new GoalRun(
             context,

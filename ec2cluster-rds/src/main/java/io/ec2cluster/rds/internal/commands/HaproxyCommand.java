@@ -9,7 +9,6 @@ import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -27,8 +26,7 @@ public final class HaproxyCommand {
 
   public static Plan plan(OperationContext context, Options options) {
     RdsClusterSettings cluster =
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
-            .get(options.cluster());
+        ConfiguredClusters.of(context, options.clusters()).get(options.cluster());
     Ownership ownership = new Ownership(options.cluster(), cluster);
     FleetReader reader = new FleetReader(AwsClientFactory.open(context, cluster.region()), cluster);
     HaproxyReconciler proxy =

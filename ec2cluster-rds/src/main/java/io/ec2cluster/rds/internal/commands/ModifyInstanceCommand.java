@@ -13,7 +13,6 @@ import io.ec2cluster.rds.internal.run.Goal;
 import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -68,9 +67,7 @@ public final class ModifyInstanceCommand {
     this.context = context;
     this.options = options;
 
-    this.listing =
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
-            .listing(options.id());
+    this.listing = ConfiguredClusters.of(context, options.clusters()).listing(options.id());
     this.api =
         AwsClientFactory.open(context, listing.flatMap(ownership -> ownership.settings().region()));
   }

@@ -11,7 +11,6 @@ import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.run.Goal;
 import io.ec2cluster.rds.internal.run.GoalRun;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -45,7 +44,7 @@ public final class PromoteCommand {
     this.context = context;
     this.options = options;
 
-    this.clusters = ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
+    this.clusters = ConfiguredClusters.of(context, options.clusters());
   }
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {

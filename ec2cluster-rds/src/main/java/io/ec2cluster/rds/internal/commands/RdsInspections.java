@@ -7,7 +7,6 @@ import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.fleet.FleetReader;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,7 @@ public final class RdsInspections {
   /** Clusters of a file that only the command line names are not known here. */
   public static List<Inspection> of(OperationContext context) {
     List<Inspection> inspections = new ArrayList<>();
-    ConfiguredClusters.of(context.settings(RdsSettings.class), Optional.empty())
+    ConfiguredClusters.of(context, Optional.empty())
         .byName()
         .forEach(
             (name, settings) ->

@@ -11,7 +11,6 @@ import io.ec2cluster.rds.internal.run.AwsFleet;
 import io.ec2cluster.rds.internal.run.Controller;
 import io.ec2cluster.rds.internal.run.Decision;
 import io.ec2cluster.rds.internal.run.FleetAccess;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -128,8 +127,6 @@ public final class RunCommand {
 
   private static Map<String, FleetAccess> open(OperationContext context, Options options) {
     return AwsFleet.open(
-        context,
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters())
-            .oneOrAll(options.cluster()));
+        context, ConfiguredClusters.of(context, options.clusters()).oneOrAll(options.cluster()));
   }
 }

@@ -7,7 +7,6 @@ import io.ec2cluster.rds.internal.commands.ScheduleCommand.Options.Format;
 import io.ec2cluster.rds.internal.commands.ScheduleReport.Entry;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ScheduleEntry;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
@@ -50,8 +49,7 @@ public record ScheduleCommand(List<String> program, List<String> clustersFile) {
       throw new UsageException(
           "'schedule' needs the argument vector that runs ec2cluster: an application gives it with Ec2Cluster.builder().program(…)");
     }
-    ConfiguredClusters configured =
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
+    ConfiguredClusters configured = ConfiguredClusters.of(context, options.clusters());
     Map<String, RdsClusterSettings> asked = configured.oneOrAll(options.cluster());
     ScheduleCommand schedule =
         new ScheduleCommand(

@@ -21,7 +21,6 @@ import io.ec2cluster.rds.internal.run.AwsFleet;
 import io.ec2cluster.rds.internal.run.Decision;
 import io.ec2cluster.rds.internal.run.FleetAccess;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
@@ -60,8 +59,7 @@ public final class StatusCommand {
 
   public static Query.Answer answer(OperationContext context, Options options)
       throws InterruptedException {
-    ConfiguredClusters configured =
-        ConfiguredClusters.of(context.settings(RdsSettings.class), options.clusters());
+    ConfiguredClusters configured = ConfiguredClusters.of(context, options.clusters());
     Map<String, RdsClusterSettings> asked = configured.oneOrAll(options.cluster());
     Map<String, FleetStatus.Scaling> decisions =
         options.classic() ? Map.of() : decisions(context, asked);

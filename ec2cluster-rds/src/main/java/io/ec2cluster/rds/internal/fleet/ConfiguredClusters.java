@@ -7,6 +7,7 @@ import io.ec2cluster.config.NamedSections;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
+import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,11 @@ public record ConfiguredClusters(String origin, Map<String, RdsClusterSettings> 
         .map(file -> read(file, "--clusters"))
         .or(() -> settings.clustersFile().map(file -> read(file, "rds.clusters-file")))
         .orElseGet(() -> new ConfiguredClusters("rds.clusters", settings.clusters()));
+  }
+
+  /** The same, with the settings of an operation. */
+  public static ConfiguredClusters of(OperationContext context, Optional<Path> option) {
+    return of(context.settings(RdsSettings.class), option);
   }
 
   private static ConfiguredClusters read(Path file, String namedBy) {

@@ -37,10 +37,9 @@ public final class PrimaryLink {
     new PasswordRotation(server).awaitPrimary(step);
     LastReply asked = new LastReply();
     try {
-      step.await(
+      server.awaitStart(
+          step,
           "the primary at " + primary.address() + ":" + primary.port() + " to answer",
-          server.settings().startTimeout(),
-          "redis.start-timeout",
           () -> asked.shouldRetry(server, primary));
     } catch (DeadlineException late) {
       throw new DeadlineException(

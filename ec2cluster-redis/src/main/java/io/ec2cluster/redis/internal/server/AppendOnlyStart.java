@@ -7,8 +7,6 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.redis.internal.connection.ServerConnection;
-import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.OperationContext;
@@ -91,15 +89,10 @@ public final class AppendOnlyStart {
     Map<String, String> written = server.inUse().written();
     written.put(SETTING, "yes");
     server.config().write(written);
-    try (ServerConnection connection = server.open()) {
-      List<String> unused = new RuntimeConfig(connection).apply(Map.of(SETTING, "yes"));
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
-    step.await(
+    server.use(connection -> new RuntimeConfig(connection).apply(Map.of(SETTING, "yes")));
+    server.awaitStart(
+        step,
         "the server to write its first append-only file",
-        server.settings().startTimeout(),
-        "redis.start-timeout",
         () -> !server.lastPersistence().loadsSnapshot() || !server.isRunning());
   }
 

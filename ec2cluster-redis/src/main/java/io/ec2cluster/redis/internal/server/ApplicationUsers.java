@@ -347,11 +347,7 @@ public final class ApplicationUsers {
       file.requireNotElsewhere("redis.users, " + user.name(), user);
       applyToServer(List.of(user));
     }
-    try (ServerConnection connection = server.open()) {
-      connection.setPasswords(user);
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(connection -> connection.setPasswords(user));
     file.put(List.of(user));
   }
 

@@ -33,6 +33,7 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Reply;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.StepContext;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -72,26 +74,12 @@ public final class Server {
   private final Supplier<List<Member>> pool =
       Suppliers.memoizeWithExpiration(this::readPool, 30, TimeUnit.SECONDS);
 
-  public Server(
-      OperationContext context, RedisSettings settings, Machine machine, RedisLayout layout) {
-    this(context, settings, machine, layout, Files::isWritable);
-  }
-
   /**
-   * A server that asks a given test what can be written.
+   * Creates the server of an operation.
    *
    * @param writable whether a file or folder can be written; on most machines root can write
    *     everything
    */
-  public Server(
-      OperationContext context,
-      RedisSettings settings,
-      Machine machine,
-      RedisLayout layout,
-      Predicate<Path> writable) {
-    this(context, settings, machine, layout, writable, Optional.empty());
-  }
-
   public Server(
       OperationContext context,
       RedisSettings settings,
@@ -525,5 +513,39 @@ public final class Server {
           settings.logFile().isPresent() || log.toString().equals(layout.directory() + ".log");
       files.write(ours ? log : conf().writable("logfile", log), "");
     }
+  }
+
+  /** Requests on a connection, with a result. */
+  public interface Query<T> {
+    T on(ServerConnection connection) throws ServerException;
+  }
+
+  /** Requests on a connection. */
+  public interface Use {
+    void on(ServerConnection connection) throws ServerException;
+  }
+
+  /** Makes requests that this node's server has to answer. */
+  public <T> T query(Query<T> requests) {
+    try (ServerConnection connection = open()) {
+      return requests.on(connection);
+    } catch (ServerException refused) {
+      throw new EnvironmentException(refused.text(), refused);
+    }
+  }
+
+  /** The same without a result. */
+  public void use(Use requests) {
+    query(
+        connection -> {
+          requests.on(connection);
+          return true;
+        });
+  }
+
+  /** Waits for as long as a start may take. */
+  public void awaitStart(StepContext step, String what, BooleanSupplier done)
+      throws InterruptedException {
+    step.await(what, settings.startTimeout(), "redis.start-timeout", done);
   }
 }

@@ -99,10 +99,9 @@ public final class ServerControl {
   private void awaitAnswer(long log, StepContext step) throws InterruptedException {
     long born = step.time().nanos() + Duration.ofSeconds(2).toNanos();
     try {
-      step.await(
+      server.awaitStart(
+          step,
           "the server to load its data and answer",
-          server.settings().startTimeout(),
-          "redis.start-timeout",
           () -> hasAnswered() || (!server.isRunning() && step.time().nanos() - born > 0));
     } catch (DeadlineException silent) {
       throw new DeadlineException(
@@ -255,10 +254,9 @@ public final class ServerControl {
    */
   private void awaitAppendOnlyFile(ServerConnection connection, StepContext step)
       throws InterruptedException {
-    step.await(
+    server.awaitStart(
+        step,
         "the server to write its append-only file",
-        server.settings().startTimeout(),
-        "redis.start-timeout",
         () -> !shows(connection, ServerInfo::writesAppendOnlyFile));
   }
 
@@ -278,10 +276,9 @@ public final class ServerControl {
       // the unit is stopped.
       if (saves) {
         // SAVE is refused beside a background save, such as a backup's (rdb.c, saveCommand).
-        step.await(
+        server.awaitStart(
+            step,
             "the server to end its background save",
-            server.settings().startTimeout(),
-            "redis.start-timeout",
             () -> !shows(connection, now -> now.is("rdb_bgsave_in_progress")));
         connection.ask("SAVE");
       }

@@ -1,8 +1,5 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.redis.internal.connection.ServerConnection;
-import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +10,12 @@ public record UnsavedChanges(Server server) {
   /** Throws if the server does not answer. */
   public List<String> warnings() {
     RedisConf files = server.conf();
-    try (ServerConnection connection = server.open()) {
-      return Stream.of(
-              new UnsavedSettings(server).warning(connection, files),
-              new UnlistedUsers(server).lossWarning(connection, files))
-          .flatMap(Optional::stream)
-          .toList();
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    return server.query(
+        connection ->
+            Stream.of(
+                    new UnsavedSettings(server).warning(connection, files),
+                    new UnlistedUsers(server).lossWarning(connection, files))
+                .flatMap(Optional::stream)
+                .toList());
   }
 }

@@ -100,11 +100,8 @@ public final class Promotion {
     if (!server.isRunning()) {
       start.startWith(step, this::outdatedFiles);
     }
-    step.await(
-        "the server to answer",
-        server.settings().startTimeout(),
-        "redis.start-timeout",
-        () -> server.control().hasAnswered() || !server.isRunning());
+    server.awaitStart(
+        step, "the server to answer", () -> server.control().hasAnswered() || !server.isRunning());
     try (ServerConnection connection = server.open()) {
       connection.ask("REPLICAOF", "NO", "ONE");
       applySettings(connection, step);

@@ -48,26 +48,25 @@ public final class Reload implements Maintenance {
 
   @Override
   public State state() {
-    try (ServerConnection connection = server.open()) {
-      Map<String, String> pending = new LinkedHashMap<>();
-      for (Map.Entry<String, String> running : differing(connection).entrySet()) {
-        if (new RuntimeConfig(connection).isImmutable(running.getKey(), running.getValue())) {
-          pending.put(running.getKey(), running.getValue());
-        }
-      }
-      ServerInfo info = connection.info();
-      RemovedSettings removed = new RemovedSettings(server);
-      for (String name : Sets.difference(removed.in(info), removed.resets(info).keySet())) {
-        connection.setting(name).ifPresent(running -> pending.put(name, running));
-      }
-      String valkey = info.get("valkey_version");
-      Map<String, String> shared = new LinkedHashMap<>(server.settings().settings());
-      shared.put("redis.users", new ApplicationUsers(server).summary());
-      return new State(
-          valkey.isEmpty() ? info.get("redis_version") : valkey, shared, pending, false);
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    return server.query(
+        connection -> {
+          Map<String, String> pending = new LinkedHashMap<>();
+          for (Map.Entry<String, String> running : differing(connection).entrySet()) {
+            if (new RuntimeConfig(connection).isImmutable(running.getKey(), running.getValue())) {
+              pending.put(running.getKey(), running.getValue());
+            }
+          }
+          ServerInfo info = connection.info();
+          RemovedSettings removed = new RemovedSettings(server);
+          for (String name : Sets.difference(removed.in(info), removed.resets(info).keySet())) {
+            connection.setting(name).ifPresent(running -> pending.put(name, running));
+          }
+          String valkey = info.get("valkey_version");
+          Map<String, String> shared = new LinkedHashMap<>(server.settings().settings());
+          shared.put("redis.users", new ApplicationUsers(server).summary());
+          return new State(
+              valkey.isEmpty() ? info.get("redis_version") : valkey, shared, pending, false);
+        });
   }
 
   private Map<String, String> differing(ServerConnection connection) throws ServerException {
@@ -90,11 +89,8 @@ public final class Reload implements Maintenance {
   @Override
   public void checkValues() throws InterruptedException {
     SettingsValidator.require(server);
-    try (ServerConnection connection = server.open()) {
-      MemoryLimit.require(server.serverSettings().configured(), connection.info());
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(
+        connection -> MemoryLimit.require(server.serverSettings().configured(), connection.info()));
   }
 
   @Override
@@ -145,11 +141,7 @@ public final class Reload implements Maintenance {
   @Override
   public Set<String> unapplied() {
     Set<String> names = new TreeSet<>(server.inUse().untried());
-    try (ServerConnection connection = server.open()) {
-      names.addAll(differing(connection).keySet());
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(connection -> names.addAll(differing(connection).keySet()));
     if (!new ApplicationUsers(server).exist() || !new RemovedUsers(server).names().isEmpty()) {
       names.add("users");
     }

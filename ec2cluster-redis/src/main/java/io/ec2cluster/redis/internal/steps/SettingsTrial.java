@@ -2,8 +2,6 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.redis.internal.connection.ServerConnection;
-import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
@@ -93,13 +91,10 @@ public final class SettingsTrial {
       // A handover that is taken back starts the server without.
       return;
     }
-    try (ServerConnection connection = server.open()) {
-      List<String> unused =
-          new RuntimeConfig(connection)
-              .apply(new RemovedSettings(server).resets(connection.info()));
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(
+        connection ->
+            new RuntimeConfig(connection)
+                .apply(new RemovedSettings(server).resets(connection.info())));
     inUse.accept(new Reload(server).state().pending());
   }
 }

@@ -69,11 +69,8 @@ public final class StartSteps {
       startStopped(step);
       return;
     }
-    step.await(
-        "the server to answer",
-        server.settings().startTimeout(),
-        "redis.start-timeout",
-        () -> server.control().hasAnswered() || !server.isRunning());
+    server.awaitStart(
+        step, "the server to answer", () -> server.control().hasAnswered() || !server.isRunning());
     if (role == Role.PRIMARY && server.ask().map(ServerInfo::role).orElse(role) == Role.REPLICA) {
       throw new RefusedException(
           "the server of "

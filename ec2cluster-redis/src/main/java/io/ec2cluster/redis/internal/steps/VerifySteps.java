@@ -68,19 +68,18 @@ public final class VerifySteps {
   }
 
   private void requireWrites(StepContext step) {
-    try (ServerConnection connection = server.open()) {
-      requireSettings(connection, step);
-      if (connection.info().role() != Role.PRIMARY) {
-        throw new EnvironmentException(
-            ("the server of %s runs as a replica, though it was made a primary: something else "
-                    + "gives it orders (a Sentinel, a person). See its log, %s")
-                .formatted(server.layout().directory(), server.layout().logFile()));
-      }
-      new AcceptedData(server).endRestore();
-      write(connection, step);
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(
+        connection -> {
+          requireSettings(connection, step);
+          if (connection.info().role() != Role.PRIMARY) {
+            throw new EnvironmentException(
+                ("the server of %s runs as a replica, though it was made a primary: something else "
+                        + "gives it orders (a Sentinel, a person). See its log, %s")
+                    .formatted(server.layout().directory(), server.layout().logFile()));
+          }
+          new AcceptedData(server).endRestore();
+          write(connection, step);
+        });
   }
 
   /**
@@ -200,11 +199,7 @@ public final class VerifySteps {
   }
 
   private void requireSettings(StepContext step) {
-    try (ServerConnection connection = server.open()) {
-      requireSettings(connection, step);
-    } catch (ServerException refused) {
-      throw new EnvironmentException(refused.text(), refused);
-    }
+    server.use(connection -> requireSettings(connection, step));
   }
 
   private Optional<String> fullSyncFailure(long log) {

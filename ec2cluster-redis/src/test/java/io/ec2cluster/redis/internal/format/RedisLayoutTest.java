@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,7 +140,9 @@ class RedisLayoutTest {
             context,
             settings,
             privileged,
-            new LayoutFinder(settings, privileged, settings.tls()).find());
+            new LayoutFinder(settings, privileged, settings.tls()).find(),
+            Files::isWritable,
+            Optional.empty());
 
     Step guard = new BootGuardSteps(server).step();
     context.run(Plan.builder().step(guard).build());

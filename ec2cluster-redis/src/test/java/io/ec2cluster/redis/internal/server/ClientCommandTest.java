@@ -70,7 +70,13 @@ class ClientCommandTest {
     Machine machine = new Machine(root, List.of(), System.getProperty("user.name"), false);
     RedisSettings built = settings.listenAddresses(List.of("127.0.0.1")).build();
     return new ClientCommand(
-            new Server(FakeOperationContext.builder().build(), built, machine, layout))
+            new Server(
+                FakeOperationContext.builder().build(),
+                built,
+                machine,
+                layout,
+                Files::isWritable,
+                Optional.empty()))
         .arguments();
   }
 }
