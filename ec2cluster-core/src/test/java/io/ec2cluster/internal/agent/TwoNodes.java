@@ -64,6 +64,7 @@ import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.FakeRecordTable;
 import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -316,7 +317,12 @@ final class TwoNodes {
         Ec2Cluster.operations(EngineCatalog.of(first), "tiny"),
         operation ->
             new OperationRun(
-                first, operation, settings(1).with(failover), new NoSettings(), backEnd, inputs));
+                first,
+                operation,
+                SettingsCopies.with(settings(1), "failover", failover),
+                new NoSettings(),
+                backEnd,
+                inputs));
   }
 
   private ProgressListener listener() {
@@ -329,18 +335,21 @@ final class TwoNodes {
   }
 
   private ClusterSettings settings(int node) {
-    return ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
-        .withStateDir(folder.resolve("state" + node))
-        .with(backups)
-        .with(
-            new AgentSettings(
-                listen,
-                false,
-                Duration.ofSeconds(5),
-                Optional.of(Duration.ofSeconds(30)),
-                Duration.ofMinutes(5),
-                Map.of(),
-                retention));
+    return SettingsCopies.with(
+        SettingsCopies.with(
+            ClusterSettings.of("maindb", CloudKind.LOCAL, Optional.of(folder), names)
+                .withStateDir(folder.resolve("state" + node)),
+            "backup",
+            backups),
+        "agent",
+        new AgentSettings(
+            listen,
+            false,
+            Duration.ofSeconds(5),
+            Optional.of(Duration.ofSeconds(30)),
+            Duration.ofMinutes(5),
+            Map.of(),
+            retention));
   }
 
   private FakeCloud cloud(int node, HostedZone zone) {

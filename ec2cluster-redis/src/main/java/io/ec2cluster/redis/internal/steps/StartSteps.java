@@ -13,7 +13,6 @@ import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
@@ -39,7 +38,7 @@ public final class StartSteps {
         Step.named("start redis")
             .description(
                 "Start the server of " + server.layout().directory() + " as " + role.label())
-            .check(step -> isAlreadyInRole() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isAlreadyInRole())
             .action(this::start));
   }
 
@@ -70,11 +69,8 @@ public final class StartSteps {
       startStopped(step);
       return;
     }
-    step.await(
-        "the server to answer",
-        server.settings().startTimeout(),
-        "redis.start-timeout",
-        () -> server.control().hasAnswered() || !server.isRunning());
+    server.awaitStart(
+        step, "the server to answer", () -> server.control().hasAnswered() || !server.isRunning());
     if (role == Role.PRIMARY && server.ask().map(ServerInfo::role).orElse(role) == Role.REPLICA) {
       throw new RefusedException(
           "the server of "
