@@ -1,9 +1,9 @@
 package io.ec2cluster.script;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.process.ConfiguredProgram;
 import io.ec2cluster.internal.process.ProgramEnvironment;
 import io.ec2cluster.internal.shared.FileNames;
@@ -11,7 +11,6 @@ import io.ec2cluster.internal.shared.Sha256;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
@@ -81,12 +80,9 @@ final class ScriptNode implements EngineNode {
   }
 
   private CommandResult ask(ConfiguredProgram program) {
-    try {
-      return program.ask(context.commands(), environment.ofNode());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedOperationException("interrupted while " + program + " ran", interrupted);
-    }
+    return Interruptible.ask(
+        "interrupted while " + program + " ran",
+        () -> program.ask(context.commands(), environment.ofNode()));
   }
 
   @Override
@@ -133,7 +129,7 @@ final class ScriptNode implements EngineNode {
     return List.of(
         Step.named("run script.start")
             .description("Start the engine as " + role.label() + ": " + start)
-            .check(step -> runs() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> runs())
             .action(step -> start.run(context.commands(), environment.of(assignment.get()), step)));
   }
 
@@ -145,7 +141,7 @@ final class ScriptNode implements EngineNode {
     return List.of(
         Step.named("run script.check")
             .description("See that the engine runs: " + program("check", settings.check()))
-            .check(step -> runs() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> runs())
             .action(step -> await(step, "script.check to answer 0", this::runs)));
   }
 
@@ -176,7 +172,7 @@ final class ScriptNode implements EngineNode {
                 settings.stop().isEmpty()
                     ? "See that the engine is stopped"
                     : "Stop the engine: " + program("stop", settings.stop()))
-            .check(step -> isProvenStopped() ? Check.State.DONE : Check.State.NEEDED)
+            .doneIf(() -> isProvenStopped())
             .action(this::stop));
   }
 
@@ -207,11 +203,7 @@ final class ScriptNode implements EngineNode {
   private Step become(Role role, ConfiguredProgram program, Supplier<Assignment> assignment) {
     return Step.named("run " + program.setting())
         .description("Make this node the " + role.label() + ": " + program)
-        .check(
-            step ->
-                marker().isDone(fingerprint(assignment.get())) && runs()
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> marker().isDone(fingerprint(assignment.get())) && runs())
         .action(
             step -> {
               Assignment decided = assignment.get();
