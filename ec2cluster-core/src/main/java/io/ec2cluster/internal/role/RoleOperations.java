@@ -246,7 +246,8 @@ public final class RoleOperations {
         (context, options) -> {
           LocalEngine local = LocalEngine.of(context, engine);
           Candidate candidate = new LocalCandidate(context).of(local.node());
-          return new Promotion(local, candidate, proof, Optional.of(listener))
+          return proof
+              .promotion(local, candidate, listener)
               .plan(view.orElseGet(() -> RoleSteps.roleStore(context).view()), pool);
         });
   }

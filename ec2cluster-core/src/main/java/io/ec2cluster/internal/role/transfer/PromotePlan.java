@@ -29,7 +29,7 @@ public final class PromotePlan {
   private final Candidate candidate;
   private final RoleTransfer transfer;
   private final RoleOffer offer;
-  private final Promotion promotion;
+  private final PromotionWithoutHeartbeats promotion;
   private final PromoteOptions options;
 
   public PromotePlan(
@@ -40,8 +40,7 @@ public final class PromotePlan {
     this.transfer = transfer;
     this.offer =
         new RoleOffer(transfer, candidate.self().instanceId(), NodeCommand.of(context, local.id()));
-    this.promotion =
-        new Promotion(local, candidate, new Promotion.WithoutHeartbeats(options), Optional.empty());
+    this.promotion = new PromotionWithoutHeartbeats(local, candidate, options, Optional.empty());
     this.options = options;
   }
 

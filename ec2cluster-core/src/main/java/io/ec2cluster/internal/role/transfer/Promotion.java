@@ -5,23 +5,17 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.WriteLeaseFile;
 import io.ec2cluster.internal.role.admission.AdmissionFacts;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission.Cause;
 import io.ec2cluster.internal.role.admission.PrimaryAdmission.Moment;
-import io.ec2cluster.internal.role.admission.PrimaryAdmission.Option;
-import io.ec2cluster.internal.role.admission.PromotionChecks;
 import io.ec2cluster.internal.role.admission.TakeoverChecks;
-import io.ec2cluster.internal.role.candidates.FenceStep;
-import io.ec2cluster.internal.role.candidates.FormerPrimaryCheck;
 import io.ec2cluster.internal.role.phase.RolePhase;
 import io.ec2cluster.internal.role.steps.LocalCandidate;
 import io.ec2cluster.internal.role.steps.LocalEngine;
 import io.ec2cluster.internal.role.steps.PoolMembers;
 import io.ec2cluster.internal.role.steps.ReaderPool;
 import io.ec2cluster.internal.role.steps.RoleSteps;
-import io.ec2cluster.internal.role.steps.ServerStatus;
 import io.ec2cluster.internal.shared.member.Members;
 import io.ec2cluster.role.Candidate;
 import io.ec2cluster.role.ClusterChange.Swap;
@@ -55,8 +49,8 @@ import java.util.stream.Stream;
 
 /**
  * Makes this replica the primary, for commands and agent alike. They differ only in the {@link
- * Proof} that the old primary has stopped. {@link RolePhase} explains the terms. An object serves
- * one run.
+ * Proof} that the old primary has stopped, and each kind of proof has a subclass that supplies the
+ * first two steps. {@link RolePhase} explains the terms. An object serves one run.
  *
  * <p>The steps, and what happens if the node or the process dies during or right after each:
  *
@@ -90,15 +84,25 @@ import java.util.stream.Stream;
  * candidate is left. A server that may have been asked to promote itself is killed first. For a
  * server that has lost data in a crash, see {@link #checkResumption}.
  */
-public final class Promotion {
+public abstract sealed class Promotion permits PromotionByHeartbeats, PromotionWithoutHeartbeats {
   /** How this node knows that the old primary accepts no more writes. */
-  public sealed interface Proof {}
+  public sealed interface Proof {
+    /** The promotion that rests on this proof, which tells an agent about its progress. */
+    Promotion promotion(
+        LocalEngine local, Candidate candidate, BiConsumer<Event, RoleRecord> agent);
+  }
 
   /**
    * The record shows an offer or a released role, or the old primary's instance is down, or is
    * stopped by {@code --fence}, or the user vouches by {@code --force}. The claim will be unarmed.
    */
-  public record WithoutHeartbeats(PromoteOptions options) implements Proof {}
+  public record WithoutHeartbeats(PromoteOptions options) implements Proof {
+    @Override
+    public Promotion promotion(
+        LocalEngine local, Candidate candidate, BiConsumer<Event, RoleRecord> agent) {
+      return new PromotionWithoutHeartbeats(local, candidate, options, Optional.of(agent));
+    }
+  }
 
   /**
    * The old primary's write lease has run out, or has ended with its offer. The failover protocol
@@ -114,7 +118,13 @@ public final class Promotion {
       boolean requested,
       Optional<Position> chosenAt,
       Optional<Set<String>> synchronous)
-      implements Proof {}
+      implements Proof {
+    @Override
+    public Promotion promotion(
+        LocalEngine local, Candidate candidate, BiConsumer<Event, RoleRecord> agent) {
+      return new PromotionByHeartbeats(local, candidate, this, agent);
+    }
+  }
 
   /** What an agent is told. */
   public enum Event {
@@ -132,48 +142,61 @@ public final class Promotion {
    *
    * @param doubts the former owners that may still accept writes, as far as the record shows
    */
-  private record Admitted(
+  record Admitted(
       RoleView view,
       PromotionVerdict.Allowed verdict,
       Cause cause,
       Supplier<PoolMembers> pool,
       List<RoleRecord> doubts) {}
 
+  final OperationContext context;
+  final EngineNode node;
+  final Candidate candidate;
+  final RoleTransfer transfer;
+  final RoleSteps steps;
   private final LocalEngine local;
-  private final OperationContext context;
-  private final EngineNode node;
-  private final Candidate candidate;
-  private final RoleTransfer transfer;
-  private final RoleSteps steps;
-  private final Proof proof;
-  private final PromoteOptions options;
   private final Optional<BiConsumer<Event, RoleRecord>> agent;
 
-  private Optional<Admitted> admitted = Optional.empty();
-  private Optional<Position> chosenAt = Optional.empty();
+  Optional<Admitted> admitted = Optional.empty();
+  Optional<Position> chosenAt = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
   private Optional<Assignment> assignment = Optional.empty();
   private final Set<Event> reported = EnumSet.noneOf(Event.class);
 
   /** Whether the server may have been asked to promote itself, which cannot be taken back. */
-  private boolean requested;
+  boolean requested;
 
-  public Promotion(
-      LocalEngine local,
-      Candidate candidate,
-      Proof proof,
-      Optional<BiConsumer<Event, RoleRecord>> agent) {
+  Promotion(LocalEngine local, Candidate candidate, Optional<BiConsumer<Event, RoleRecord>> agent) {
     this.local = local;
     this.context = local.context();
     this.node = local.node();
     this.candidate = candidate;
     this.transfer = RoleSteps.transfer(context, candidate);
     this.steps = new RoleSteps(local, "promote", candidate, () -> assignment);
-    this.proof = proof;
-    this.options =
-        proof instanceof WithoutHeartbeats given ? given.options() : PromoteOptions.plain();
     this.agent = agent;
   }
+
+  /** Which checks of the admission apply. */
+  abstract Cause cause(RoleView view, PromotionVerdict.Allowed verdict);
+
+  /** The members that the admission and the engine have to know. */
+  abstract PoolMembers readMembers(RoleRecord claim);
+
+  /**
+   * Completes the first step, and sets {@link #chosenAt} and {@link #requested}.
+   *
+   * @param promoted whether an earlier attempt has made the server a primary
+   */
+  abstract void begin(Standing own, boolean promoted);
+
+  /** The {@link RoleChange} that hooks are told, unless the role was offered. */
+  abstract String reason();
+
+  /** Adds the steps after which this node holds the claim. */
+  abstract void claim(Plan.Builder plan);
+
+  /** Adds what has to stop the old primary of a node that is admitted already. */
+  void fence(Plan.Builder plan) {}
 
   /**
    * Admits this node now, and returns the other steps.
@@ -191,43 +214,12 @@ public final class Promotion {
       context.reportRole(Role.PRIMARY, assignment().epoch());
       return finish(plan);
     }
-    FormerPrimaryCheck old = facts().oldPrimaries();
-    if (options.fence().isPresent() && !old.open().isEmpty()) {
-      plan.step(new FenceStep(context, options.fence().get()).step(old));
-    }
+    fence(plan);
     return promote(plan);
   }
 
-  /**
-   * Like {@link #plan}, but this node is admitted only at the end of a step that waits for an
-   * offer.
-   */
-  Plan planAfter(Step waiting) {
-    Action admitting =
-        step -> {
-          waiting.action().run(step);
-          if (!admit(transfer.observe(), Optional.empty())) {
-            throw new RefusedException(
-                "this node became the published primary while it waited: run 'ec2cluster status'");
-          }
-        };
-    return promote(Plan.builder().step(waiting.withAction(admitting)));
-  }
-
-  /** Refuses if this node could not take the role of the primary that invites it. */
-  void requireAble(RoleView view) {
-    if (verdict(view).isPresent()) {
-      PrimaryAdmission.require(
-          Cause.INVITATION,
-          Moment.BEFORE_CLAIM,
-          new AdmissionFacts(context, node).withOption(Option.FORCE, options.force()));
-      // Planning can refuse too, and has to do so before the primary stops.
-      Plan unused = promote(Plan.builder());
-    }
-  }
-
   /** Returns false if this node is the published primary already. */
-  private boolean admit(RoleView view, Optional<PoolMembers> knownPool) {
+  final boolean admit(RoleView view, Optional<PoolMembers> knownPool) {
     Optional<PromotionVerdict.Allowed> found = verdict(view);
     if (found.isEmpty()) {
       return false;
@@ -249,42 +241,21 @@ public final class Promotion {
                 cause(view, verdict),
                 pool,
                 promoted ? List.of() : verdict.doubts()));
-    if (proof instanceof ByHeartbeats claimed) {
-      chosenAt = claimed.chosenAt();
-      requested =
-          promoted || (claimed.requested() && !TakeoverChecks.hasRestartedWithLess(facts()));
-    } else {
-      chosenAt = own.position();
-      requested = verdict.resumed();
-      requireAdmission(
-          facts()
-              .withOption(Option.FENCE, options.fence().isPresent())
-              .withOption(Option.ACCEPT_DATA_LOSS, options.acceptDataLoss()),
-          context.progress());
-    }
+    begin(own, promoted);
     // Read now, so that a failure comes before the claim.
     PoolMembers unused = pool.get();
-    String reason = proof instanceof ByHeartbeats ? RoleChange.TAKEOVER : RoleChange.PROMOTE;
     verdict
         .next()
         .previous()
         .ifPresent(
             old ->
                 steps.setPromotionReason(
-                    offeredBy().isPresent() ? RoleChange.HANDOVER : reason,
+                    offeredBy().isPresent() ? RoleChange.HANDOVER : reason(),
                     old.owner().instanceId()));
     return true;
   }
 
-  /** A heartbeat or an offer says how much data is enough. Otherwise only the other replicas do. */
-  private PoolMembers readMembers(RoleRecord claim) {
-    PoolMembers pool = PoolMembers.read(context, node);
-    return proof instanceof ByHeartbeats || RolePhase.followsOffer(claim) || options.force()
-        ? pool
-        : pool.withOutsiders(context, node, claim);
-  }
-
-  private Optional<PromotionVerdict.Allowed> verdict(RoleView view) {
+  final Optional<PromotionVerdict.Allowed> verdict(RoleView view) {
     PromotionVerdict verdict = transfer.judge(view);
     if (verdict instanceof PromotionVerdict.Refuse refuse) {
       throw new RefusedException(refuse.reason());
@@ -294,103 +265,26 @@ public final class Promotion {
         : Optional.empty();
   }
 
-  private Cause cause(RoleView view, PromotionVerdict.Allowed verdict) {
-    String self = candidate.self().instanceId();
-    if (proof instanceof ByHeartbeats claimed) {
-      if (!verdict.resumed()) {
-        throw new RefusedException(
-            "the role record, as just read, does not name this node: the reading may be out of date");
-      }
-      Cause first = RolePhase.isBeingTaken(verdict.next(), self) ? Cause.HANDOVER : Cause.TAKEOVER;
-      return claimed.requested() ? Cause.RESUME : first;
-    }
-    boolean offered = view.record().filter(record -> record.isOfferedTo(self)).isPresent();
-    Cause first = offered ? Cause.UNARMED_HANDOVER : Cause.PROMOTE;
-    return verdict.resumed() ? Cause.PROMOTE_AGAIN : first;
-  }
-
-  private void requireAdmission(AdmissionFacts facts, StepContext step) {
-    PrimaryAdmission.require(admitted().cause(), Moment.BEFORE_CLAIM, facts);
-    if (admitted().cause() == Cause.PROMOTE) {
-      PromotionChecks.warn(facts, step);
-    }
-  }
-
-  private AdmissionFacts facts() {
+  AdmissionFacts facts() {
     boolean untouched = !requested && admitted().cause() != Cause.RESUME;
     return new AdmissionFacts(context, node)
         .withRecord(admitted().verdict().next())
         .withPool(admitted().pool())
         .withDoubts(admitted().doubts())
-        .withHeartbeat(
-            proof instanceof ByHeartbeats claimed ? claimed.heartbeat() : Heartbeat.none())
-        .withChosenPosition(untouched ? chosenAt : Optional.empty())
-        .withOption(Option.FORCE, options.force());
+        .withChosenPosition(untouched ? chosenAt : Optional.empty());
   }
 
-  private Plan promote(Plan.Builder plan) {
-    if (proof instanceof ByHeartbeats claimed) {
-      plan.step(claimStep("Go on, because the role record names this node", this::adoptClaim));
-      claimed.synchronous().ifPresent(ids -> plan.steps(node.synchronise(() -> ids)));
-    } else {
-      plan.step(
-              FinalPosition.reached(
-                  node,
-                  () -> admitted.map(Admitted::verdict),
-                  () -> chosenAt,
-                  reached -> chosenAt = Optional.of(reached),
-                  options.force()))
-          .step(claimStep(claimDescription(), this::writeClaim))
-          .step(
-              Step.named("look at the old primary again")
-                  .description("Stop the promotion if the old primary has come back")
-                  .action(
-                      step ->
-                          PrimaryAdmission.require(
-                              admitted().cause(), Moment.AFTER_CLAIM, facts())));
-    }
+  final Plan promote(Plan.Builder plan) {
+    claim(plan);
     plan.steps(steps.promoting(engineSteps().stream().map(this::guarded).toList()));
     return finish(plan.steps(steps.publishing(publication())));
   }
 
-  private Step claimStep(String description, Action claim) {
+  final Step claimStep(String description, Action claim) {
     return Step.named("take the role").description(description).undo(this::giveBack).action(claim);
   }
 
-  private String claimDescription() {
-    String details =
-        admitted
-            .map(Admitted::verdict)
-            .map(
-                verdict ->
-                    "epoch %s: %s; %s"
-                        .formatted(
-                            verdict.next().epoch(),
-                            verdict.reason(),
-                            facts().oldPrimaries().described()))
-            .orElse("once it is offered");
-    return "Write this node into the role record " + context.names().record() + ", " + details;
-  }
-
-  private void writeClaim(StepContext step) throws InterruptedException {
-    if (options.fence().isPresent()) {
-      // The replicas may have received more until the old primary was stopped.
-      requireAdmission(facts(), step);
-    }
-    steps.announceWork();
-    if (options.force()) {
-      facts().oldPrimaries().warn(step);
-    }
-    hold(transfer.take(admitted().view(), admitted().verdict()), step);
-  }
-
-  private void adoptClaim(StepContext step) {
-    // The command that held the node's lock until now may have retired the write lease.
-    WriteLeaseFile.of(context).reinstate();
-    hold(transfer.resume(admitted().view()), step);
-  }
-
-  private void hold(Tenure taken, StepContext step) {
+  final void hold(Tenure taken, StepContext step) {
     RoleRecord claim = taken.record();
     List<Member> members = admitted().pool().get().others();
     tenure = Optional.of(taken);
@@ -413,21 +307,8 @@ public final class Promotion {
     }
   }
 
-  /**
-   * The engine's steps of the promotion. A stopped primary of an engine without positions is
-   * started instead, because such an engine may only know how to promote a running replica.
-   */
-  private List<Step> engineSteps() {
-    if (proof instanceof ByHeartbeats
-        && requested
-        && ServerStatus.isStoppedPrimaryWithoutPosition(node)) {
-      return Stream.of(
-              node.prepare(Role.PRIMARY, this::assignment),
-              node.start(Role.PRIMARY, this::assignment),
-              node.verify(Role.PRIMARY, this::assignment))
-          .flatMap(List::stream)
-          .toList();
-    }
+  /** The engine's steps of the promotion. */
+  List<Step> engineSteps() {
     return node.promote(this::assignment);
   }
 
@@ -568,7 +449,7 @@ public final class Promotion {
     reported.add(event);
   }
 
-  private Admitted admitted() {
+  final Admitted admitted() {
     return admitted.orElseThrow();
   }
 
@@ -576,7 +457,7 @@ public final class Promotion {
     return tenure.orElseThrow();
   }
 
-  private Assignment assignment() {
+  final Assignment assignment() {
     return assignment.orElseThrow();
   }
 }
