@@ -281,8 +281,8 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
-                  <targetClasses>io.ec2cluster.internal.failover.${mutation.class}</targetClasses>
-                  <targetTests>io.ec2cluster.internal.failover.*Test</targetTests>
+                  <targetClasses>io.ec2cluster.internal.primary.failover.${mutation.class}</targetClasses>
+                  <targetTests>io.ec2cluster.internal.primary.failover.*Test</targetTests>
                   <reportsDirectory>${project.build.directory}/pit-reports/protocol</reportsDirectory>
                 </configuration>
               </execution>
@@ -315,7 +315,7 @@
               <failWhenNoMutations>false</failWhenNoMutations>
               <excludedClasses>
                 <!-- Its mutants would kill other people's processes. -->
-                <param>io.ec2cluster.internal.failover.Watchdog</param>
+                <param>io.ec2cluster.internal.primary.failover.Watchdog</param>
               </excludedClasses>
               <excludedTestClasses>
                 <!-- These take long, or wait in real time. -->

@@ -144,13 +144,13 @@
                     <include>io/ec2cluster/role/StatusReport*</include>
                     <include>io/ec2cluster/spi/ClusterAddress.class</include>
                     <include>io/ec2cluster/spi/Member.class</include>
-                    <include>io/ec2cluster/internal/view/*</include>
-                    <include>io/ec2cluster/internal/shared/DaemonThreads*</include>
-                    <include>io/ec2cluster/internal/shared/JsonTree*</include>
-                    <include>io/ec2cluster/internal/json/JsonRecordReader*</include>
-                    <include>io/ec2cluster/internal/shared/RecordShape*</include>
-                    <include>io/ec2cluster/internal/failover/Topology*</include>
-                    <include>io/ec2cluster/internal/authority/TableUse.class</include>
+                    <include>io/ec2cluster/internal/health/view/*</include>
+                    <include>io/ec2cluster/internal/os/threads/DaemonThreads*</include>
+                    <include>io/ec2cluster/internal/os/text/JsonTree*</include>
+                    <include>io/ec2cluster/internal/os/json/JsonRecordReader*</include>
+                    <include>io/ec2cluster/internal/os/text/RecordShape*</include>
+                    <include>io/ec2cluster/internal/primary/failover/Topology*</include>
+                    <include>io/ec2cluster/internal/store/TableUse.class</include>
                   </includes>
                 </filter>
               </filters>

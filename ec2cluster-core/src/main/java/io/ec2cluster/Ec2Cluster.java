@@ -15,35 +15,35 @@ import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.agent.Agent;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.api.ElectionBuilder;
-import io.ec2cluster.internal.api.ElectionParticipant;
-import io.ec2cluster.internal.api.StoppableCall;
-import io.ec2cluster.internal.api.TypedNode;
-import io.ec2cluster.internal.api.WatchedCluster;
-import io.ec2cluster.internal.authority.SharedBackEnd;
-import io.ec2cluster.internal.aws.client.AwsLibraries;
-import io.ec2cluster.internal.clusterconfig.SharedConfig;
-import io.ec2cluster.internal.doctor.CoreInspections;
-import io.ec2cluster.internal.doctor.FailoverInspections;
-import io.ec2cluster.internal.doctor.HealthInspection;
-import io.ec2cluster.internal.doctor.InspectionRunner;
-import io.ec2cluster.internal.node.BackEnds;
-import io.ec2cluster.internal.node.CoordinationOperations;
-import io.ec2cluster.internal.node.OperationInputs;
-import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.cloud.aws.client.AwsLibraries;
+import io.ec2cluster.internal.cloud.metadata.MetadataFile;
+import io.ec2cluster.internal.commands.backup.BackupOperations;
+import io.ec2cluster.internal.commands.config.ConfigOperations;
+import io.ec2cluster.internal.commands.config.ConfigQueries;
+import io.ec2cluster.internal.commands.lease.LeaseMovePlan;
+import io.ec2cluster.internal.commands.lease.LeaseReclaimPlan;
+import io.ec2cluster.internal.commands.role.MemberGuard;
+import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.commands.role.TypedNode;
+import io.ec2cluster.internal.commands.stack.StackQueries;
+import io.ec2cluster.internal.health.doctor.CoreInspections;
+import io.ec2cluster.internal.health.doctor.FailoverInspections;
+import io.ec2cluster.internal.health.doctor.HealthInspection;
+import io.ec2cluster.internal.health.doctor.InspectionRunner;
+import io.ec2cluster.internal.health.watch.WatchedCluster;
+import io.ec2cluster.internal.os.process.InteractiveProcesses;
+import io.ec2cluster.internal.os.process.ProcessCommands;
+import io.ec2cluster.internal.os.threads.Caller;
+import io.ec2cluster.internal.os.threads.StoppableCall;
 import io.ec2cluster.internal.plan.OperationOptions;
-import io.ec2cluster.internal.process.InteractiveProcesses;
-import io.ec2cluster.internal.process.ProcessCommands;
-import io.ec2cluster.internal.role.BackupOperations;
-import io.ec2cluster.internal.role.MemberGuard;
-import io.ec2cluster.internal.role.RoleOperations;
-import io.ec2cluster.internal.role.config.ConfigOperations;
-import io.ec2cluster.internal.role.config.ConfigQueries;
-import io.ec2cluster.internal.role.stack.StackQueries;
-import io.ec2cluster.internal.role.status.MovePlan;
-import io.ec2cluster.internal.role.status.ReclaimPlan;
-import io.ec2cluster.internal.shared.Caller;
-import io.ec2cluster.metadata.MetadataFile;
+import io.ec2cluster.internal.plan.context.BackEnds;
+import io.ec2cluster.internal.plan.context.CoordinationOperations;
+import io.ec2cluster.internal.plan.context.OperationInputs;
+import io.ec2cluster.internal.plan.context.OperationRun;
+import io.ec2cluster.internal.store.SharedBackEnd;
+import io.ec2cluster.internal.store.config.SharedConfig;
+import io.ec2cluster.internal.store.leader.ElectionBuilder;
+import io.ec2cluster.internal.store.leader.ElectionParticipant;
 import io.ec2cluster.metadata.MetadataSource;
 import io.ec2cluster.role.LeaseCheckOptions;
 import io.ec2cluster.spi.Change;
@@ -180,8 +180,8 @@ public final class Ec2Cluster implements AutoCloseable {
     if (module instanceof RoleEngine role) {
       operations
           .addAll(RoleOperations.of(role))
-          .add(MovePlan.operation(role))
-          .add(ReclaimPlan.operation())
+          .add(LeaseMovePlan.operation(role))
+          .add(LeaseReclaimPlan.operation())
           .addAll(BackupOperations.of(role))
           .addAll(StackQueries.of(role))
           .addAll(ConfigOperations.declared(role));

@@ -3,9 +3,9 @@ package io.ec2cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.script.ScriptSettings;
-import io.ec2cluster.testing.LoopbackPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

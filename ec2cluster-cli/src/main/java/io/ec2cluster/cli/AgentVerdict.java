@@ -9,7 +9,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.cli.Core.Configured;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

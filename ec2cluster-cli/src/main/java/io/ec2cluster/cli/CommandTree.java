@@ -4,7 +4,7 @@ import io.ec2cluster.cli.internal.completion.Shell;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandSpecs;
 import io.ec2cluster.cli.internal.parser.LazyCommand;
-import io.ec2cluster.internal.shared.tls.CertificateOperations;
+import io.ec2cluster.internal.commands.certificates.CertificateOperations;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;

@@ -11,7 +11,7 @@ import io.ec2cluster.cli.internal.output.CommandSubject;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandSpecs;
 import io.ec2cluster.cli.internal.parser.LazyCommand;
-import io.ec2cluster.config.PathText;
+import io.ec2cluster.internal.settings.PathText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.ec2cluster.cli;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.config.TextFile;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.file.TextFile;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -6,7 +6,7 @@ import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.CommandSpecs;
 import io.ec2cluster.cli.internal.parser.CommandSpecs.MissingCommand;
 import io.ec2cluster.cli.internal.parser.LazyCommand;
-import io.ec2cluster.internal.shared.demo.KeptDemos;
+import io.ec2cluster.internal.demo.KeptDemos;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Service;

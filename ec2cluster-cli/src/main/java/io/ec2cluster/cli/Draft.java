@@ -2,8 +2,8 @@ package io.ec2cluster.cli;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.config.TextFile;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

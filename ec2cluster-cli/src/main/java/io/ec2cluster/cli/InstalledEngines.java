@@ -1,6 +1,6 @@
 package io.ec2cluster.cli;
 
-import io.ec2cluster.cli.plugin.PluginFolder;
+import io.ec2cluster.cli.internal.plugin.PluginFolder;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.spi.EngineCatalog;

@@ -4,7 +4,7 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.cli.internal.parser.CommandCall;
-import io.ec2cluster.internal.shared.Warnings;
+import io.ec2cluster.internal.os.text.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.ec2cluster.cli;
 
 import io.ec2cluster.cli.internal.completion.Shell;
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.parser.OptionRecord;
 import io.ec2cluster.cli.internal.relay.Invocation;
 import io.ec2cluster.cli.internal.relay.Relayed;
-import io.ec2cluster.internal.shared.Caller;
+import io.ec2cluster.internal.os.threads.Caller;
 import io.ec2cluster.spi.Change;
 
 /**

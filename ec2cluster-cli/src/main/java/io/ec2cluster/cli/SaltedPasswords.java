@@ -2,7 +2,7 @@ package io.ec2cluster.cli;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import io.ec2cluster.spi.Service;
 import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,7 @@
 package io.ec2cluster.cli;
 
 import io.ec2cluster.cli.internal.output.ProgressText;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

@@ -3,6 +3,7 @@ package io.ec2cluster.architecture;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -13,13 +14,17 @@ final class PackageSlices implements SliceAssignment {
   private static final String ROOT = "io.ec2cluster";
 
   /** They stand in the root package because users look there first, and use all that is below. */
-  private static final Set<String> ENTRANCE =
-      Set.of("Ec2Cluster", "AgentView", "ClusterSurvey", "JsonText");
+  private static final Set<String> ENTRANCE = Set.of("Ec2Cluster", "AgentView");
 
   /** Engines whose root package holds the way in, on top, and the settings, at the bottom. */
   private static final Set<String> WITH_SETTINGS = Set.of(ROOT + ".postgres", ROOT + ".redis");
 
-  private static final String CONFIG = ROOT + ".internal.config";
+  /** The public half is what the internal half reads and makes: one piece of work. */
+  private static final Map<String, String> PUBLIC_HALVES =
+      Map.of(
+          ROOT + ".internal.settings", ROOT + ".config",
+          ROOT + ".internal.settings.syntax", ROOT + ".config",
+          ROOT + ".internal.cloud.aws", ROOT + ".aws");
 
   @Override
   public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
@@ -38,16 +43,12 @@ final class PackageSlices implements SliceAssignment {
               ? "settings"
               : "entrance");
     }
-    // The public half is what the internal half reads and makes: one piece of work.
-    return SliceIdentifier.of(
-        packageName.equals(CONFIG) || packageName.startsWith(CONFIG + ".")
-            ? ROOT + ".config"
-            : packageName);
+    return SliceIdentifier.of(PUBLIC_HALVES.getOrDefault(packageName, packageName));
   }
 
   @Override
   public String getDescription() {
-    return "packages (an entrance apart from its package's other types, config with internal.config)";
+    return "packages (an entrance apart from its package's other types, public halves with theirs)";
   }
 
   private static JavaClass outermost(JavaClass javaClass) {

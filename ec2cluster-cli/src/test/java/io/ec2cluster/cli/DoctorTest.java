@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.ec2cluster.cli.internal.parser.CommandSpecs.MissingCommand;
 import io.ec2cluster.cli.internal.parser.OptionRecord;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
-import io.ec2cluster.config.OptionBinder;
+import io.ec2cluster.internal.settings.OptionBinder;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;

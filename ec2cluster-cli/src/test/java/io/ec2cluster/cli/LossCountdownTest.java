@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;
-import io.ec2cluster.testing.FakeTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

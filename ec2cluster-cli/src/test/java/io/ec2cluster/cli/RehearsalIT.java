@@ -32,7 +32,7 @@ class RehearsalIT {
       List.of(
           "software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider",
           "software.amazon.awssdk.auth.credentials.internal.HttpCredentialsLoader",
-          "io.ec2cluster.internal.aws.imds.IdentityDocument");
+          "io.ec2cluster.internal.cloud.aws.imds.IdentityDocument");
 
   private final Path folder;
 

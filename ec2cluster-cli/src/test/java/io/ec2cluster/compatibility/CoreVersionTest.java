@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Resources;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.shared.engine.CoreVersion;
+import io.ec2cluster.internal.os.CoreVersion;
 import io.ec2cluster.spi.EngineModule;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.ec2cluster.compatibility;
 
 import io.ec2cluster.cli.DocumentedProgram;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.internal.config.DocumentedSetting;
+import io.ec2cluster.internal.settings.DocumentedSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeSet;

@@ -7,7 +7,7 @@ import io.ec2cluster.e2e.script.ScriptNodes;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

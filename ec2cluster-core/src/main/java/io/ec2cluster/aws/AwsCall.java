@@ -21,7 +21,7 @@ public record AwsCall(String what, String action, boolean changes) {
   }
 
   /** The service's usual name, such as {@code Route 53}. */
-  String service() {
+  public String service() {
     String prefix = action.substring(0, action.indexOf(':'));
     return switch (prefix) {
       case "route53" -> "Route 53";
@@ -35,12 +35,12 @@ public record AwsCall(String what, String action, boolean changes) {
   }
 
   /** The service and the action, such as {@code Route 53 ChangeResourceRecordSets}. */
-  String title() {
+  public String title() {
     return service() + " " + action.substring(action.indexOf(':') + 1);
   }
 
   /** Says whether anything may have been changed, after every attempt has failed. */
-  String leftBehind(boolean open) {
+  public String leftBehind(boolean open) {
     if (!changes) {
       return "Nothing was changed.";
     }

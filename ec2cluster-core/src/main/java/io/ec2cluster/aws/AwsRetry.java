@@ -5,9 +5,11 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.aws.client.AwsLibraries;
-import io.ec2cluster.internal.shared.Backoff;
-import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.cloud.aws.AwsFailure;
+import io.ec2cluster.internal.cloud.aws.AwsRetryProgress;
+import io.ec2cluster.internal.cloud.aws.client.AwsLibraries;
+import io.ec2cluster.internal.os.text.Durations;
+import io.ec2cluster.internal.os.threads.Backoff;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -36,7 +38,7 @@ public final class AwsRetry {
   private final AwsRetryProgress progress;
 
   /** Retries calls without reporting it. */
-  AwsRetry(Time time, RandomGenerator random, Duration deadline) {
+  public AwsRetry(Time time, RandomGenerator random, Duration deadline) {
     this(time, random, deadline, ProgressListener.none());
   }
 
@@ -104,7 +106,7 @@ public final class AwsRetry {
    *
    * @param attempt makes one attempt, given the time that is left
    */
-  <T> T runWithin(Duration limit, AwsCall call, Function<Duration, T> attempt) {
+  public <T> T runWithin(Duration limit, AwsCall call, Function<Duration, T> attempt) {
     long end = time.nanos() + limit.toNanos();
     AwsRetry once = atMost(Duration.ZERO);
     for (int tried = 1; ; tried++) {

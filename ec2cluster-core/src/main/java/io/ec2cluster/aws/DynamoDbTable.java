@@ -8,6 +8,7 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.ChangeConflictException;
+import io.ec2cluster.internal.cloud.aws.AwsService;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,6 @@
-/** The AWS back end: Route 53, EC2, DynamoDB, SSM and the instance metadata service. */
+/**
+ * The AWS back end, and the clients that it uses. Begin with {@link io.ec2cluster.aws.AwsCloud}.
+ */
 @NullMarked
 package io.ec2cluster.aws;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.config;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.os.text.SafeText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

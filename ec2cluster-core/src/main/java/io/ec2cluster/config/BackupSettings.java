@@ -2,7 +2,7 @@ package io.ec2cluster.config;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.os.text.SafeText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.ec2cluster.config;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
-import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.os.text.SafeText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ec2cluster.config;
 
 import com.google.common.base.Ascii;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.os.text.SafeText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.ec2cluster.config;
 
-import io.ec2cluster.internal.config.NameSuggestion;
+import io.ec2cluster.internal.settings.NameSuggestion;
 import java.util.Collection;
 import java.util.Optional;
 

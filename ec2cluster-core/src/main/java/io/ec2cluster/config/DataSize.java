@@ -1,7 +1,7 @@
 package io.ec2cluster.config;
 
 import com.google.common.collect.ImmutableSortedMap;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.os.text.Sizes;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

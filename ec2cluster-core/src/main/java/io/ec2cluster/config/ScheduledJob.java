@@ -1,9 +1,9 @@
 package io.ec2cluster.config;
 
 import com.google.common.base.CharMatcher;
-import io.ec2cluster.calendar.CronCalendar;
-import io.ec2cluster.calendar.SystemdCalendar;
-import io.ec2cluster.internal.config.text.SafeText;
+import io.ec2cluster.internal.os.calendar.CronCalendar;
+import io.ec2cluster.internal.os.calendar.SystemdCalendar;
+import io.ec2cluster.internal.os.text.SafeText;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

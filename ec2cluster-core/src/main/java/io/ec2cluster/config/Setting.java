@@ -14,9 +14,9 @@ import java.lang.annotation.Target;
  * or a nested record may be left out. All others need a {@link #defaultValue()} or must be given.
  *
  * <p>Types: {@code String}, {@code int}, {@code long}, {@code boolean}, {@link java.time.Duration},
- * {@link DataSize}, {@link Fraction}, {@link java.nio.file.Path}, {@link
- * io.ec2cluster.dns.DnsName}, {@link Template}, {@link Secret}, {@link PasswordReference}, enums
- * (their constants in kebab case), lists, maps with text keys, optionals, and records of these.
+ * {@link DataSize}, {@link java.nio.file.Path}, {@link io.ec2cluster.dns.DnsName}, {@link
+ * Template}, {@link Secret}, {@link PasswordReference}, enums (their constants in kebab case),
+ * lists, maps with text keys, optionals, and records of these.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

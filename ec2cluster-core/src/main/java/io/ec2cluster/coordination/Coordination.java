@@ -2,7 +2,7 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.lease.LeaseRecord;
+import io.ec2cluster.internal.store.lease.LeaseRecord;
 import java.util.random.RandomGenerator;
 
 /** Shared records and leases of one back end, by which nodes coordinate. Thread-safe. */

@@ -2,7 +2,7 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.lease.LeaseClaim;
+import io.ec2cluster.internal.store.lease.LeaseClaim;
 import java.time.Duration;
 import java.util.Optional;
 

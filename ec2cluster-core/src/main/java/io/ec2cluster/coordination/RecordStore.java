@@ -2,8 +2,8 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.shared.ConditionalWrite;
-import io.ec2cluster.internal.shared.Nonces;
+import io.ec2cluster.internal.os.text.Nonces;
+import io.ec2cluster.internal.os.threads.ConditionalWrite;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package io.ec2cluster.doctor;
 
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.util.Optional;
 
 /** The health checks of a cluster with a primary. Their ids are stable, and more may be added. */

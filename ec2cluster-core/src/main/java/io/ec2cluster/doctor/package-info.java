@@ -1,6 +1,5 @@
 /**
- * The inspections and findings of {@code ec2cluster doctor}, and ready-made checks for engine
- * modules: folders, disk space, ports.
+ * The inspections and findings of {@code ec2cluster doctor}, and the health checks of a cluster.
  */
 @NullMarked
 package io.ec2cluster.doctor;

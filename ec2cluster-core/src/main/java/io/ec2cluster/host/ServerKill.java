@@ -3,7 +3,7 @@ package io.ec2cluster.host;
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

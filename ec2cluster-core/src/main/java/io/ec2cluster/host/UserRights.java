@@ -1,8 +1,9 @@
 package io.ec2cluster.host;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.file.TrustedPath;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.file.TrustedPath;
+import io.ec2cluster.internal.os.process.ProcessCommands;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
@@ -66,14 +67,14 @@ public final class UserRights {
   }
 
   /** The owners of a file and its folder, other than root. */
-  static List<UserPrincipal> owners(Path file) {
+  public static List<UserPrincipal> owners(Path file) {
     return Stream.of(file, file.toAbsolutePath().resolveSibling(""))
         .flatMap(path -> findOwner(path).stream())
         .filter(owner -> !isRoot(owner))
         .toList();
   }
 
-  static boolean isRoot(UserPrincipal user) {
+  public static boolean isRoot(UserPrincipal user) {
     return user.getName().equals("root");
   }
 
@@ -129,7 +130,7 @@ public final class UserRights {
   }
 
   /** Whether the user could make this folder, or can replace all that is in it. */
-  boolean mayKeepDataIn(Path folder) {
+  public boolean mayKeepDataIn(Path folder) {
     return find(
             folder, real -> Files.exists(real) ? mayFill(real) : mayChange(real) || wasData(real))
         .isPresent();

@@ -1,6 +1,5 @@
 /**
- * Access to the machine that an engine runs on, for engine modules: its file tree and users, atomic
- * file writes, its init system and its distribution's packages.
+ * Access to the machine that an engine runs on: its files, its users' rights, and a server's kill.
  */
 @NullMarked
 package io.ec2cluster.host;

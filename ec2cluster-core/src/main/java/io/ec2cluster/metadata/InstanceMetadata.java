@@ -4,7 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
-import io.ec2cluster.internal.metadata.UserData;
+import io.ec2cluster.internal.cloud.metadata.text.UserData;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

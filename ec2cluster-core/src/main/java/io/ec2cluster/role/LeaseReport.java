@@ -1,6 +1,5 @@
 package io.ec2cluster.role;
 
-import io.ec2cluster.dns.RecordSet;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,35 +38,4 @@ public record LeaseReport(
     Optional<String> former,
     String primaryName,
     List<String> primaryTargets,
-    Optional<StorageReport> storage) {
-
-  /** Reports a cluster's role record and primary name. */
-  public static LeaseReport of(RoleNames names, RoleView view) {
-    return of(names, view, Optional.empty());
-  }
-
-  /** Also reports where they are kept. */
-  public static LeaseReport of(RoleNames names, RoleView view, Optional<StorageReport> storage) {
-    Optional<RoleRecord> record = view.record();
-    return new LeaseReport(
-        names.record().text(),
-        record.isPresent(),
-        record.map(RoleRecord::cluster),
-        record.map(r -> r.state().label()),
-        record.map(RoleRecord::epoch),
-        record.map(r -> r.owner().instanceId()),
-        record.map(r -> r.owner().address() + ":" + r.owner().port()),
-        record.map(RoleRecord::everPublished),
-        record.flatMap(RoleRecord::dataIdentity),
-        record.map(RoleRecord::claimedAt),
-        record.flatMap(RoleRecord::publishedAt),
-        record.flatMap(RoleRecord::former).map(Owner::toString),
-        names.primary().text(),
-        view.primary().stream().map(LeaseReport::target).toList(),
-        storage);
-  }
-
-  private static String target(RecordSet set) {
-    return set.target().orElseGet(set::toString);
-  }
-}
+    Optional<StorageReport> storage) {}

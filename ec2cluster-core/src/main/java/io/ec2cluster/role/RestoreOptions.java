@@ -2,8 +2,8 @@ package io.ec2cluster.role;
 
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.config.text.SafeText;
-import io.ec2cluster.internal.shared.Timestamps;
+import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.os.text.Timestamps;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-/** The role record, which only one node can win, and the election that decides who wins it. */
+/** Roles, and the options and reports of the operations that every role engine has. */
 @NullMarked
 package io.ec2cluster.role;
 

@@ -1,6 +1,6 @@
 package io.ec2cluster.script;
 
-import io.ec2cluster.internal.shared.state.StateFile;
+import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.role.Role;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.ec2cluster.script;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.RunnableProgram;
+import io.ec2cluster.internal.os.host.RunnableProgram;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;

@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * Runs command lines on other nodes through a service of the back end, if the setting {@code
- * remote} names that service. Engines use {@link io.ec2cluster.host.OtherNode}, which supports
- * every way to reach a node. Thread-safe.
+ * remote} names that service. Thread-safe.
  */
 public interface RemoteShell {
   /**

@@ -4,7 +4,7 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.dns.ZoneContents;
+import io.ec2cluster.internal.cloud.dns.ZoneContents;
 import java.util.List;
 import java.util.Optional;
 

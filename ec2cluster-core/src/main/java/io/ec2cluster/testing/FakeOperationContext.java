@@ -8,11 +8,14 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.cloud.fake.FakeCloud;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.internal.plan.PlanRunner;
 import io.ec2cluster.internal.plan.RunContext;
 import io.ec2cluster.internal.plan.RunResult;
-import io.ec2cluster.internal.process.ProcessCommands;
-import io.ec2cluster.internal.template.Templates;
+import io.ec2cluster.internal.settings.template.Templates;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
@@ -41,7 +44,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>The defaults are: cluster {@code maindb}, instance {@code i-1} at 127.0.0.1, the names {@code
  * primary.maindb.example.com} and {@code replica.maindb.example.com} in an empty {@link
- * FakeHostedZone}, a {@link FakeTime}, no programs, and seed 1. Not thread-safe.
+ * FakeHostedZone}, a clock that only pauses move, no programs, and seed 1. Not thread-safe.
  */
 public final class FakeOperationContext implements OperationContext {
   private final Builder given;
@@ -138,7 +141,7 @@ public final class FakeOperationContext implements OperationContext {
       return this;
     }
 
-    /** Runs external programs, such as a {@link FakeCommands}. */
+    /** Runs external programs, or stands in for them. */
     public Builder commands(Commands newCommands) {
       commands = newCommands;
       return this;

@@ -1,5 +1,6 @@
 /**
- * In-memory fakes and a clock for testing extensions. The contract tests are a separate artifact.
+ * A cluster and an operation's context in memory, for tests of applications and engines. The
+ * contract tests are a separate artifact.
  */
 @NullMarked
 package io.ec2cluster.testing;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.internal.aws.volumes.DetachedVolumes;
-import io.ec2cluster.internal.aws.volumes.VolumeRules;
+import io.ec2cluster.internal.commands.volumes.DetachedVolumes;
+import io.ec2cluster.internal.commands.volumes.VolumeDeletionRules;
+import io.ec2cluster.internal.store.record.Owner;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.role.Owner;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.SharedSecret;
 import io.ec2cluster.testing.FakeOperationContext;
@@ -98,7 +98,7 @@ class AwsCloudMotoIT {
     createVolume("pruned-too", "7/42");
     ec2.attachVolume(request -> request.volumeId(attached).instanceId(self).device("/dev/sdf"));
     DetachedVolumes volumes = new DetachedVolumes(cloud);
-    VolumeRules rules = new VolumeRules("pruned", 7, 3, "42", Optional.empty());
+    VolumeDeletionRules rules = new VolumeDeletionRules("pruned", 7, 3, "42", Optional.empty());
 
     assertThat(volumes.of(rules))
         .map(found -> Map.entry(found.id(), found.reasonToKeep().isPresent()))

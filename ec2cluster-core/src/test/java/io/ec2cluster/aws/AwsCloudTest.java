@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Cloud;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
+import io.ec2cluster.internal.cloud.aws.AwsFailure;
+import io.ec2cluster.internal.cloud.aws.SteppingTime;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

@@ -2,7 +2,7 @@ package io.ec2cluster.aws;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,7 +17,7 @@ import java.util.Random;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** DynamoDB Local, in memory, as a process of its own that ends with the test. */
-final class DynamoDbLocal implements AutoCloseable {
+public final class DynamoDbLocal implements AutoCloseable {
   private static final Path CLASSPATH = Path.of("target", "dynamodb-local.classpath");
   private static final Duration START = Duration.ofMinutes(2);
 
@@ -34,7 +34,7 @@ final class DynamoDbLocal implements AutoCloseable {
     this.client = clients.regional("DynamoDB", DynamoDbClient.builder());
   }
 
-  static DynamoDbLocal start() {
+  public static DynamoDbLocal start() {
     try {
       int port = LoopbackPorts.free();
       DynamoDbLocal local = new DynamoDbLocal(launch(port), port);
@@ -104,7 +104,7 @@ final class DynamoDbLocal implements AutoCloseable {
     }
   }
 
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     return Map.of(
         "AWS_ENDPOINT_URL_DYNAMODB", "http://127.0.0.1:" + port,
         "AWS_REGION", "eu-west-1",
@@ -117,7 +117,7 @@ final class DynamoDbLocal implements AutoCloseable {
   }
 
   /** A table, which need not exist. */
-  DynamoDbTable table(String name) {
+  public DynamoDbTable table(String name) {
     return new DynamoDbTable(
         () -> client, name, new AwsRetry(Time.system(), new Random(1), Duration.ofSeconds(60)));
   }

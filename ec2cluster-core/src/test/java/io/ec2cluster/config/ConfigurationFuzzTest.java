@@ -2,7 +2,8 @@ package io.ec2cluster.config;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.template.Templates;
+import io.ec2cluster.internal.os.text.Fraction;
+import io.ec2cluster.internal.settings.template.Templates;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.config.ConfigurationScope.Given;
+import io.ec2cluster.internal.os.text.Fraction;
 import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;

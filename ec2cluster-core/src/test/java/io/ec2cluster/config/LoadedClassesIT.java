@@ -2,7 +2,7 @@ package io.ec2cluster.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.template.Templates;
+import io.ec2cluster.internal.settings.template.Templates;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

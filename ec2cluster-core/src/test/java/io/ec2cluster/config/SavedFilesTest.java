@@ -2,10 +2,11 @@ package io.ec2cluster.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.calendar.CronCalendar;
-import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.internal.cloud.metadata.MetadataFile;
+import io.ec2cluster.internal.os.calendar.CronCalendar;
+import io.ec2cluster.internal.os.file.TextFile;
+import io.ec2cluster.internal.os.password.PasswordFile;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.metadata.MetadataFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.ec2cluster.coordination;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.ChangeConflictException;
-import io.ec2cluster.testing.FakeRecordTable;
+import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

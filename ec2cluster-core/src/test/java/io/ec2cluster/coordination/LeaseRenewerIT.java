@@ -3,7 +3,7 @@ package io.ec2cluster.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.testing.FakeRecordTable;
+import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

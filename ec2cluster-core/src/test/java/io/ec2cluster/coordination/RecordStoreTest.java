@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.FaultyTable.Fault;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.primitives.Bytes;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.os.host.LogTail;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.os.host.ServerUser;
+import io.ec2cluster.internal.os.snapshots.SnapshotStore;
 import io.ec2cluster.testing.standin.RootsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

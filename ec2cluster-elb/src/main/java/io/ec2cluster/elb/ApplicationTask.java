@@ -3,7 +3,7 @@ package io.ec2cluster.elb;
 import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Report;
-import io.ec2cluster.elb.service.ServiceManager;
+import io.ec2cluster.elb.internal.service.ServiceManager;
 import java.util.Optional;
 
 /** The application's task in the place of a service's restart. For one use. */

@@ -5,7 +5,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.InvalidSettingException;
-import io.ec2cluster.elb.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.commands.CountCommand.Summary;
 import io.ec2cluster.elb.internal.commands.ElbSettings;
 import io.ec2cluster.elb.internal.commands.LedgerOptions;

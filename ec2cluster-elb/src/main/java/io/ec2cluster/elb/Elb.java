@@ -2,8 +2,8 @@ package io.ec2cluster.elb;
 
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
-import io.ec2cluster.config.Fraction;
 import io.ec2cluster.config.Template;
+import io.ec2cluster.internal.os.text.Fraction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

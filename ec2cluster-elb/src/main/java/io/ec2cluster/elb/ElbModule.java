@@ -1,7 +1,6 @@
 package io.ec2cluster.elb;
 
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.demo.Demonstration;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.elb.internal.commands.CountCommand;
 import io.ec2cluster.elb.internal.commands.ElbInspections;
@@ -14,7 +13,8 @@ import io.ec2cluster.elb.internal.commands.RollCommand;
 import io.ec2cluster.elb.internal.commands.RollbackCommand;
 import io.ec2cluster.elb.internal.demo.ElbDemo;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.shared.engine.CoreVersion;
+import io.ec2cluster.internal.demo.Demonstration;
+import io.ec2cluster.internal.os.CoreVersion;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
 import io.ec2cluster.spi.Operation;

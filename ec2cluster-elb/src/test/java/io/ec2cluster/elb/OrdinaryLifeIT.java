@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
-import io.ec2cluster.elb.balancer.haproxy.RealHaproxy;
+import io.ec2cluster.elb.internal.balancer.haproxy.RealHaproxy;
 import io.ec2cluster.elb.internal.commands.LedgerOptions;
 import io.ec2cluster.elb.internal.commands.RestartCommand;
 import io.ec2cluster.metadata.InstanceMetadata;

@@ -1,11 +1,11 @@
 package io.ec2cluster.etcd;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecordJson;
 import io.ec2cluster.etcd.internal.cluster.GroupStamp;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.internal.os.text.JsonTree;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.io.IOException;
 import java.util.List;

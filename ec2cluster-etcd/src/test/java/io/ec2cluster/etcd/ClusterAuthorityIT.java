@@ -2,7 +2,7 @@ package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.shared.tls.Pem;
+import io.ec2cluster.internal.os.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

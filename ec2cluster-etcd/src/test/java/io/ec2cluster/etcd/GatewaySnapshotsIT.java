@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ec2cluster.etcd.api.EtcdRefusal;
-import io.ec2cluster.etcd.api.EtcdSilence;
-import io.ec2cluster.etcd.api.GatewayLink;
-import io.ec2cluster.etcd.api.GatewayLogin;
-import io.ec2cluster.etcd.api.GatewaySnapshots;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.etcd.internal.api.EtcdRefusal;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.GatewayLink;
+import io.ec2cluster.etcd.internal.api.GatewayLogin;
+import io.ec2cluster.etcd.internal.api.GatewaySnapshots;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

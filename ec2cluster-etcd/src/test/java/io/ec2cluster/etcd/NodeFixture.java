@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdGateway;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.Signals;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;

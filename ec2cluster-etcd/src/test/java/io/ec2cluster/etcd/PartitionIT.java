@@ -3,7 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import java.io.IOException;

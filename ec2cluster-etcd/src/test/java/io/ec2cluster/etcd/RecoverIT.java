@@ -3,8 +3,8 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdGateway;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdGateway;
-import io.ec2cluster.etcd.api.EtcdRefusal;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.EtcdRefusal;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

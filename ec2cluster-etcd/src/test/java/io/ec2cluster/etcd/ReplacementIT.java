@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;

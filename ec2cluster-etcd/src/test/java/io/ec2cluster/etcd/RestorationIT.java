@@ -3,13 +3,13 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
 import io.ec2cluster.etcd.internal.storage.MemberDatabase;
 import io.ec2cluster.etcd.internal.storage.Restoration;
-import io.ec2cluster.etcd.snapshot.SnapshotTool;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.nio.file.Files;

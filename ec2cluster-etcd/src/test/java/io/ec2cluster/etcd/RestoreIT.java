@@ -2,7 +2,7 @@ package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.aws.S3SnapshotStore;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.cloud.aws.S3SnapshotStore;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.etcd.group.ScalingApi;
-import io.ec2cluster.etcd.group.ScalingQuery;
+import io.ec2cluster.etcd.internal.group.ScalingApi;
+import io.ec2cluster.etcd.internal.group.ScalingQuery;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.metadata.InstanceMetadata;
-import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.StandInRequest;
 import io.ec2cluster.testing.standin.StandInResponse;
 import io.ec2cluster.testing.standin.StandInServer;

@@ -3,9 +3,9 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ec2cluster.etcd.api.EtcdGateway;
-import io.ec2cluster.etcd.api.EtcdStatus;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -2,15 +2,15 @@ package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdGateway;
-import io.ec2cluster.etcd.api.GatewayLink;
-import io.ec2cluster.etcd.api.GatewayLogin;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.GatewayLink;
+import io.ec2cluster.etcd.internal.api.GatewayLogin;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.commands.AbandonRules;
-import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

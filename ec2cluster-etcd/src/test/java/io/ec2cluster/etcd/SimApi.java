@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdRefusal;
-import io.ec2cluster.etcd.api.EtcdSilence;
-import io.ec2cluster.etcd.api.EtcdStatus;
-import io.ec2cluster.etcd.api.MemberList;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdRefusal;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
+import io.ec2cluster.etcd.internal.api.MemberList;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import java.net.URI;
 import java.util.HashMap;

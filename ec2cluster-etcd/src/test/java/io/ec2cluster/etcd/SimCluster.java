@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

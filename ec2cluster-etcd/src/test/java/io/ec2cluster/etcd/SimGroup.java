@@ -1,13 +1,13 @@
 package io.ec2cluster.etcd;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.Belonging;
-import io.ec2cluster.etcd.group.Group;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
-import io.ec2cluster.etcd.group.LifecycleHooks;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.group.Belonging;
+import io.ec2cluster.etcd.internal.group.Group;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.group.LifecycleHooks;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.NodeLifecycle;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import java.util.Optional;

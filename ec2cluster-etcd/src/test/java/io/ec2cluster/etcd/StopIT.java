@@ -3,8 +3,8 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

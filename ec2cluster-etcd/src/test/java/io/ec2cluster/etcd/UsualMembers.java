@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import java.util.List;
 
 /** Members at etcd's usual ports, as a group lists them and as a cluster does. */

@@ -3,7 +3,7 @@ package io.ec2cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;

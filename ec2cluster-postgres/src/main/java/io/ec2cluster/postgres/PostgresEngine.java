@@ -7,20 +7,20 @@ import io.ec2cluster.api.ClusterView;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.SharedKey;
 import io.ec2cluster.config.Template;
-import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.internal.shared.engine.CoreVersion;
-import io.ec2cluster.internal.shared.tls.CertificateOperations;
-import io.ec2cluster.postgres.internal.access.PostgresChangeEffects;
+import io.ec2cluster.internal.commands.certificates.CertificateOperations;
+import io.ec2cluster.internal.demo.RoleDemo;
+import io.ec2cluster.internal.os.CoreVersion;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.postgres.internal.access.PostgresSharedKeys;
+import io.ec2cluster.postgres.internal.access.RemovedSettingWarnings;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.migration.MigrationOperations;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
-import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
@@ -147,7 +147,7 @@ public final class PostgresEngine implements RoleEngine {
   public List<String> warnings(ClusterSettings cluster, Record own) {
     PostgresSettings settings = (PostgresSettings) own;
     return Stream.of(
-            Durability.warnings(settings.settings(), cluster),
+            DurabilitySettings.warnings(settings.settings(), cluster),
             ClusterCertificate.warnings(cluster, settings),
             BuiltInPooler.warnings(cluster, settings))
         .flatMap(List::stream)
@@ -201,7 +201,7 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public ChangeEffects effects(Record before, Record after) {
-    return PostgresChangeEffects.of((PostgresSettings) before, (PostgresSettings) after);
+    return RemovedSettingWarnings.of((PostgresSettings) before, (PostgresSettings) after);
   }
 
   @Override

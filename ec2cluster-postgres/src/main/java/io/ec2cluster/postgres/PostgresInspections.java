@@ -2,18 +2,18 @@ package io.ec2cluster.postgres;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.config.DataSize;
-import io.ec2cluster.doctor.DiskSpace;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
-import io.ec2cluster.doctor.ListeningPort;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.inspections.DiskSpace;
+import io.ec2cluster.internal.os.inspections.ListeningPort;
 import io.ec2cluster.postgres.internal.access.ApplicationAccessInspection;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.ConfiguredPgBouncer;
-import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.UnloggedTables;
 import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
@@ -147,11 +147,11 @@ final class PostgresInspections {
     if (here.processes().postmaster().isPresent()) {
       Member self =
           new Member(here.instanceId(), here.serverSettings().ownHost(), here.layout().port());
-      new Durability(here).of(self).forEach(caveat -> found.add(caveat.text()));
+      new DurabilitySettings(here).of(self).forEach(caveat -> found.add(caveat.text()));
     }
     Map<String, String> inFiles = new HashMap<>(here.config().userValues());
     inFiles.putAll(here.settings().settings());
-    found.addAll(Durability.weakening(inFiles, context.settings()));
+    found.addAll(DurabilitySettings.weakening(inFiles, context.settings()));
     return found.isEmpty()
         ? Finding.ok("none puts commits or failover at risk")
         : Finding.warning(String.join("; ", found), "correct them, then run 'ec2cluster reload'");

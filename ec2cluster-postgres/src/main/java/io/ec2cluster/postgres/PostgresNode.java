@@ -5,9 +5,9 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.internal.os.password.PasswordRotations;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
@@ -25,7 +25,7 @@ import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
-import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
@@ -412,7 +412,7 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Optional<String> whyTakeoverLosesCommits() {
-    return Durability.gapOf(server.get().layout().version());
+    return DurabilitySettings.gapOf(server.get().layout().version());
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres;
 
 import com.google.common.base.CharMatcher;
-import io.ec2cluster.config.TextFile;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.os.file.TextFile;
+import io.ec2cluster.internal.settings.SettingProblems;
 import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.hba.InvalidHbaLineException;

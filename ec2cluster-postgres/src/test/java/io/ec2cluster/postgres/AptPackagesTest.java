@@ -1,18 +1,18 @@
 package io.ec2cluster.postgres;
 
-import static io.ec2cluster.testing.FakeCommands.ended;
-import static io.ec2cluster.testing.FakeCommands.succeeded;
+import static io.ec2cluster.internal.os.fake.FakeCommands.ended;
+import static io.ec2cluster.internal.os.fake.FakeCommands.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.UnpackedSoftware;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.packages.AptPackages;
+import io.ec2cluster.internal.os.packages.UnpackedSoftware;
 import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.ec2cluster.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.postgres.internal.jdbc.SpringDefaults;
-import io.ec2cluster.testing.LoopbackPorts;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.internal.os.password.PasswordFile;
 import io.ec2cluster.postgres.internal.connection.HbaFile;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.Lsn;

@@ -8,7 +8,7 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.migration.MigrationStatus;
 import io.ec2cluster.spi.Commands;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.host.PackageCache;
+import io.ec2cluster.internal.os.packages.AptPackages;
+import io.ec2cluster.internal.os.packages.PackageCache;
 import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.spi.Command;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.doctor.Finding;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.server.ServerProcesses;
 import io.ec2cluster.testing.standin.PackagedServer;

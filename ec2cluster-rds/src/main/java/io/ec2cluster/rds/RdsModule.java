@@ -3,7 +3,7 @@ package io.ec2cluster.rds;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.doctor.Inspection;
-import io.ec2cluster.internal.shared.engine.CoreVersion;
+import io.ec2cluster.internal.os.CoreVersion;
 import io.ec2cluster.rds.internal.commands.CreateClusterCommand;
 import io.ec2cluster.rds.internal.commands.HaproxyCommand;
 import io.ec2cluster.rds.internal.commands.ModifyInstanceCommand;

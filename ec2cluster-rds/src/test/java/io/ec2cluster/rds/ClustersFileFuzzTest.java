@@ -1,7 +1,7 @@
 package io.ec2cluster.rds;
 
 import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.config.NamedSections;
+import io.ec2cluster.internal.settings.NamedSections;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.testing.contract.Fuzz;
 import java.nio.charset.StandardCharsets;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.rds.standin.CloudWatchStandIn;
 import io.ec2cluster.rds.standin.Durations;
 import io.ec2cluster.rds.standin.RdsStandIn;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.ec2cluster.rds;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.ec2cluster.rds;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.rds.standin.Durations;
 import io.ec2cluster.rds.standin.RdsStandIn;
 import io.ec2cluster.rds.standin.RdsStandIn.Call;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

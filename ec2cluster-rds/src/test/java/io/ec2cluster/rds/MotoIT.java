@@ -3,7 +3,7 @@ package io.ec2cluster.rds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ec2cluster.rds;
 
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.IamPolicy;
 import io.ec2cluster.testing.standin.MotoIam;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
-import io.ec2cluster.config.NamedSections;
+import io.ec2cluster.internal.settings.NamedSections;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;

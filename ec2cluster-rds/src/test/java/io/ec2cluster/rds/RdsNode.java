@@ -7,7 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
-import io.ec2cluster.config.OptionBinder;
+import io.ec2cluster.internal.settings.OptionBinder;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.Query;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.io.InputStream;

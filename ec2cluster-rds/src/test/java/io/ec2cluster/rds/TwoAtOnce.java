@@ -1,11 +1,11 @@
 package io.ec2cluster.rds;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.rds.standin.Durations;
 import io.ec2cluster.rds.standin.RdsFault;
 import io.ec2cluster.rds.standin.RdsStandIn;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

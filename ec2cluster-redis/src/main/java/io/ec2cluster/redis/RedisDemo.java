@@ -1,12 +1,12 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.demo.DemoEngine;
-import io.ec2cluster.demo.DemoNode;
-import io.ec2cluster.demo.DemoServers;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackageCache;
 import io.ec2cluster.host.ServerKill;
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.demo.DemoEngine;
+import io.ec2cluster.internal.demo.DemoNode;
+import io.ec2cluster.internal.demo.DemoServers;
+import io.ec2cluster.internal.os.packages.PackageCache;
+import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.redis.internal.server.RedisPackages;
 import io.ec2cluster.redis.internal.server.ServerProcesses;

@@ -9,20 +9,20 @@ import io.ec2cluster.api.ClusterView;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.SharedKey;
 import io.ec2cluster.config.Template;
-import io.ec2cluster.demo.RoleDemo;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.internal.shared.engine.CoreVersion;
-import io.ec2cluster.internal.shared.tls.CertificateOperations;
+import io.ec2cluster.internal.commands.certificates.CertificateOperations;
+import io.ec2cluster.internal.demo.RoleDemo;
+import io.ec2cluster.internal.os.CoreVersion;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.ReservedConnection;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.sentinel.SentinelListener;
 import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
-import io.ec2cluster.redis.internal.server.RedisChangeEffects;
 import io.ec2cluster.redis.internal.server.RedisSharedKeys;
+import io.ec2cluster.redis.internal.server.RemovedSettingWarnings;
 import io.ec2cluster.redis.internal.server.RenewedContext;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.PasswordRefresh;
@@ -156,7 +156,7 @@ public final class RedisEngine implements RoleEngine {
 
   @Override
   public ChangeEffects effects(Record before, Record after) {
-    return RedisChangeEffects.of((RedisSettings) before, (RedisSettings) after);
+    return RemovedSettingWarnings.of((RedisSettings) before, (RedisSettings) after);
   }
 
   @Override

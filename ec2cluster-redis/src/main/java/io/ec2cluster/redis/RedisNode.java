@@ -4,7 +4,7 @@ import com.google.common.base.Suppliers;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.redis.internal.connection.Credentials;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.ConnectedReplicas;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Finding.Verdict;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.testing.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.ec2cluster.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.testing.standin.PackagedServer;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Backup;

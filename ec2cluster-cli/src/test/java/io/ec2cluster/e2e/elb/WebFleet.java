@@ -5,7 +5,7 @@ import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;

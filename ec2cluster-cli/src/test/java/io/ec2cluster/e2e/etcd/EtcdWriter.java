@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

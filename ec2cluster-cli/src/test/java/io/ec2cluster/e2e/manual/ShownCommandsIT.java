@@ -17,7 +17,7 @@ import io.ec2cluster.e2e.support.ServerFolder;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.google.common.collect.Iterables;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

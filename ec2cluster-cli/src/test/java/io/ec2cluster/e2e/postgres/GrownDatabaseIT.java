@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.os.process.Proc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.PythonProgram;

@@ -8,7 +8,7 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.RowWriter.Acknowledged;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

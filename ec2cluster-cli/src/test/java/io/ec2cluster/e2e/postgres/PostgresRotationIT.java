@@ -7,7 +7,7 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.ec2cluster.e2e.postgres;
 
 import io.ec2cluster.e2e.elb.HaproxySocket;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;

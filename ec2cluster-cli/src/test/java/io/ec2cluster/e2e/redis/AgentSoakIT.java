@@ -10,7 +10,7 @@ import io.ec2cluster.e2e.support.FaultSchedule;
 import io.ec2cluster.e2e.support.ProcessUsage;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.CuttableLink;
 import io.ec2cluster.testing.standin.Route53Fault;
 import io.ec2cluster.testing.standin.Route53Faults;

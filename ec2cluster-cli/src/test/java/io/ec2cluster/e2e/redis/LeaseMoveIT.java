@@ -9,7 +9,7 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.Route53Fault;

@@ -10,7 +10,7 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoAccount;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;

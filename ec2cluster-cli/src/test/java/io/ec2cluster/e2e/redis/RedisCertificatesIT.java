@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Authority;
 import io.ec2cluster.e2e.support.Eventually;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

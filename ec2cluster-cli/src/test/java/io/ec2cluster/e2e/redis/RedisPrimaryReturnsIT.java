@@ -7,7 +7,7 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

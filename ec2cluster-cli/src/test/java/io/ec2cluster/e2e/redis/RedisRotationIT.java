@@ -6,7 +6,7 @@ import com.google.common.hash.Hashing;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.ec2cluster.e2e.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.support.RemoteShell;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

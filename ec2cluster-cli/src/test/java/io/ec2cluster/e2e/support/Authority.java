@@ -2,9 +2,9 @@ package io.ec2cluster.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.internal.process.ProcessCommands;
-import io.ec2cluster.internal.shared.tls.Pem;
+import io.ec2cluster.internal.os.process.ProcessCommands;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.tls.Pem;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;

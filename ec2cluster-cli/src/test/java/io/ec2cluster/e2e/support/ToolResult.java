@@ -2,7 +2,7 @@ package io.ec2cluster.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import java.util.List;
 
 /** How a command ended and what it said. */

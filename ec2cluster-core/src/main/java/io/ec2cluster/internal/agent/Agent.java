@@ -6,22 +6,25 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.host.ServiceNotice;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
+import io.ec2cluster.internal.agent.backup.BackupScheduler;
+import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HttpListener;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
-import io.ec2cluster.internal.api.WatchedCluster;
-import io.ec2cluster.internal.authority.RoleStorage;
-import io.ec2cluster.internal.clusterconfig.SharedConfig;
-import io.ec2cluster.internal.node.OperationInputs;
-import io.ec2cluster.internal.role.MemberGuard;
-import io.ec2cluster.internal.role.RoleOperations;
-import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.commands.role.MemberGuard;
+import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.health.watch.WatchedCluster;
+import io.ec2cluster.internal.os.host.ServiceNotice;
+import io.ec2cluster.internal.os.text.Durations;
+import io.ec2cluster.internal.plan.context.OperationInputs;
+import io.ec2cluster.internal.store.RoleStorage;
+import io.ec2cluster.internal.store.config.SharedConfig;
 import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.OperationContext;
@@ -231,8 +234,8 @@ public final class Agent {
             new Worker.Loop(
                 engine.id() + " repository", backups::check, () -> time.sleep(BACKUP_TICK)));
         if (settings.backup().verifyEvery().isPresent()) {
-          TrialScheduler trials =
-              new TrialScheduler(engine, role.endPoints(), log, time, backups::refresh);
+          TrialRestoreScheduler trials =
+              new TrialRestoreScheduler(engine, role.endPoints(), log, time, backups::refresh);
           loops.add(
               new Worker.Loop(engine.id() + " trials", trials::act, () -> time.sleep(BACKUP_TICK)));
         }

@@ -6,9 +6,9 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
-import io.ec2cluster.internal.authority.DnsPermission;
-import io.ec2cluster.internal.authority.MirrorSchedule;
-import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.store.DnsPermission;
+import io.ec2cluster.internal.store.MirrorSchedule;
+import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 

@@ -9,16 +9,17 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.actions.ActionRunner;
 import io.ec2cluster.internal.agent.actions.ConfigFollower;
 import io.ec2cluster.internal.agent.actions.ForwardingWorker;
+import io.ec2cluster.internal.agent.actions.HandoverAcceptance;
 import io.ec2cluster.internal.agent.actions.MaintenanceWorker;
 import io.ec2cluster.internal.agent.actions.NodeActions;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
 import io.ec2cluster.internal.agent.actions.PoolerSupervisor;
-import io.ec2cluster.internal.agent.actions.Succession;
 import io.ec2cluster.internal.agent.actions.SwitchRecovery;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.failover.ObserveModeLoop;
 import io.ec2cluster.internal.agent.http.ClientQueries;
@@ -37,15 +38,15 @@ import io.ec2cluster.internal.agent.pool.PoolWatch;
 import io.ec2cluster.internal.agent.rules.NodePolicy;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
-import io.ec2cluster.internal.authority.RoleStorage;
-import io.ec2cluster.internal.failover.AgentClient;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.role.maintenance.Requests;
-import io.ec2cluster.internal.role.status.MemberResponse;
-import io.ec2cluster.internal.role.status.NodeChecks;
-import io.ec2cluster.internal.role.transfer.PoolerPause;
-import io.ec2cluster.internal.shared.DaemonThreads.Work;
+import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.health.status.MemberResponse;
+import io.ec2cluster.internal.health.status.NodeChecks;
+import io.ec2cluster.internal.os.threads.DaemonThreads.Work;
+import io.ec2cluster.internal.primary.failover.AgentClient;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.Topology;
+import io.ec2cluster.internal.primary.transfer.PoolerPause;
+import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -66,7 +67,7 @@ final class RoleAgent {
   private final ClusterSettings settings;
   private final Samples samples;
   private final HealthChecks answers;
-  private final Succession succession;
+  private final HandoverAcceptance succession;
   private final ServerSampler server;
   private final RecordSampler records;
   private final MemberSampler members;
@@ -141,7 +142,7 @@ final class RoleAgent {
     if (forwarding.isPresent()) {
       outside.topology().reportForwarding(RoleStorage.of(context)::forwardsTo);
     }
-    this.succession = new Succession(engine, samples, server, failover, log);
+    this.succession = new HandoverAcceptance(engine, samples, server, failover, log);
     this.runner =
         new ActionRunner(
             new NodeActions(engine, samples, tasks, failover, succession, work, log)::run,
@@ -217,7 +218,7 @@ final class RoleAgent {
     ownPooler.ifPresent(one -> loops.add(loop("pooler", one::round, one::awaitNextRound)));
     forwarding.ifPresent(one -> loops.add(loop("forwarding", one::round, one::awaitNextRound)));
     switchRecovery.ifPresent(one -> loops.add(loop("migration", one::round, one::awaitNextRound)));
-    if (Requests.areTaken(settings)) {
+    if (WorkRequests.areTaken(settings)) {
       loops.add(loop("requests", work::round, work::awaitNextRound));
     }
     config.ifPresent(one -> loops.add(loop("configuration", one::round, one::awaitNextRound)));

@@ -7,10 +7,10 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.internal.shared.Durations;
-import io.ec2cluster.internal.shared.Sizes;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.os.text.Durations;
+import io.ec2cluster.internal.os.text.Sizes;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Backups.Backup;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,7 +135,7 @@ public record BackupHealth(
   private static Findings summary(BackupRepository repository, Inventory inventory) {
     BackupSettings settings = repository.context().settings().backup();
     Instant now = repository.context().time().now();
-    Coverage coverage = inventory.coverage();
+    RestorableTimes coverage = inventory.coverage();
     Verification verification = inventory.verification();
     Optional<Backup> last = inventory.catalog().last();
     Optional<Instant> trialDue = new TrialRestore(repository).due(inventory);
@@ -167,8 +167,8 @@ public record BackupHealth(
                 gap ->
                     gap.until().isPresent()
                         && now.minus(settings.keep()).isBefore(gap.until().get()))
-            .map(Coverage.Gap::cause)
-            .filter(cause -> !cause.equals(Coverage.NEW_HISTORY))
+            .map(RestorableTimes.Gap::cause)
+            .filter(cause -> !cause.equals(RestorableTimes.NEW_HISTORY))
             .map(
                 "some earlier times cannot be restored, because %s: see 'ec2cluster backup list'"
                     ::formatted)

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.backup;
 
-import io.ec2cluster.TextTable;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.os.text.Sizes;
+import io.ec2cluster.internal.os.text.TextTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +26,8 @@ public record BackupReport(
     List<Row> backups,
     Optional<Instant> from,
     Optional<Instant> until,
-    List<Coverage.Period> periods,
-    List<Coverage.Gap> gaps,
+    List<RestorableTimes.Period> periods,
+    List<RestorableTimes.Gap> gaps,
     boolean latest,
     Optional<Instant> verified,
     Optional<String> writer) {
@@ -42,7 +42,7 @@ public record BackupReport(
       Optional<String> damage) {}
 
   public static BackupReport of(Inventory inventory) {
-    Coverage coverage = inventory.coverage();
+    RestorableTimes coverage = inventory.coverage();
     Set<String> kept = inventory.kept();
     return new BackupReport(
         inventory.location(),
@@ -82,7 +82,7 @@ public record BackupReport(
     }
     StringBuilder text = new StringBuilder(TextTable.of(rows)).append('\n');
     for (int index = 0; index < periods.size(); index++) {
-      Coverage.Period period = periods.get(index);
+      RestorableTimes.Period period = periods.get(index);
       text.append(
           "%s can be restored from %s to %s\n".formatted(location, period.from(), period.until()));
       if (index < gaps.size()) {

@@ -37,13 +37,13 @@ public record Inventory(String location, Catalog catalog, Verification verificat
         .findFirst();
   }
 
-  public Coverage coverage() {
-    return Coverage.of(catalog.spans(), verification::isDamaged);
+  public RestorableTimes coverage() {
+    return RestorableTimes.of(catalog.spans(), verification::isDamaged);
   }
 
   /** What a restore may try: a backup that is noted as damaged may lack only some files. */
-  public Coverage coverageAtBest() {
-    return Coverage.of(catalog.spans(), any -> false);
+  public RestorableTimes coverageAtBest() {
+    return RestorableTimes.of(catalog.spans(), any -> false);
   }
 
   public Optional<String> writer() {
@@ -61,7 +61,7 @@ public record Inventory(String location, Catalog catalog, Verification verificat
    * @param openEnd the end, if it is not that of the last period because more log is on its way
    */
   public Backup require(Optional<Instant> time, Optional<Instant> openEnd) {
-    Coverage coverage = coverageAtBest();
+    RestorableTimes coverage = coverageAtBest();
     if (backups().isEmpty() || coverage.periods().isEmpty()) {
       throw new RefusedException(
           "there is no backup in %s%s: see the setting backup; nothing overrides this"
@@ -70,7 +70,7 @@ public record Inventory(String location, Catalog catalog, Verification verificat
     if (time.isEmpty()) {
       return catalog.last().orElseThrow();
     }
-    Optional<Coverage.Gap> gap = coverage.gapAt(time.get());
+    Optional<RestorableTimes.Gap> gap = coverage.gapAt(time.get());
     if (gap.isPresent() && (gap.get().until().isPresent() || openEnd.isEmpty())) {
       throw new RefusedException(
           "%s cannot be restored, because %s. Choose %s or earlier%s; nothing overrides this"

@@ -3,7 +3,7 @@ package io.ec2cluster.internal.backup;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
-import io.ec2cluster.internal.shared.Timestamps;
+import io.ec2cluster.internal.os.text.Timestamps;
 import io.ec2cluster.spi.Backups.Backup;
 import java.time.Instant;
 import java.util.ArrayList;

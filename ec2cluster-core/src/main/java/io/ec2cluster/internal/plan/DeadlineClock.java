@@ -3,7 +3,7 @@ package io.ec2cluster.internal.plan;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.os.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -2,9 +2,9 @@ package io.ec2cluster.internal.plan;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.DeadlineException;
-import io.ec2cluster.internal.shared.DaemonThreads;
-import io.ec2cluster.internal.shared.DaemonThreads.Work;
-import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.os.text.Durations;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads.Work;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

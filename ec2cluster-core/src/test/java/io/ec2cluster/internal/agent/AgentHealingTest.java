@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.coordination.Lease;
-import io.ec2cluster.internal.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.internal.shared.state.NodeFile;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.OperationContext;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.role.maintenance.MemberFacts;
+import io.ec2cluster.internal.health.members.MemberFacts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.role.steps.LastReplicas;
+import io.ec2cluster.internal.primary.steps.LastReplicas;
 import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.Role;

@@ -20,28 +20,36 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.agent.backup.BackupScheduler;
+import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.authority.SharedBackEnd;
-import io.ec2cluster.internal.failover.TableHeartbeatStore;
-import io.ec2cluster.internal.node.OperationInputs;
-import io.ec2cluster.internal.node.OperationRun;
+import io.ec2cluster.internal.cloud.fake.FakeCloud;
+import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
+import io.ec2cluster.internal.health.status.StatusQuery;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.internal.role.status.StatusQuery;
-import io.ec2cluster.internal.role.steps.LocalCandidate;
+import io.ec2cluster.internal.plan.context.OperationInputs;
+import io.ec2cluster.internal.plan.context.OperationRun;
+import io.ec2cluster.internal.primary.election.RoleTransfer;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.store.SharedBackEnd;
+import io.ec2cluster.internal.store.ZoneStore;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleTransfer;
-import io.ec2cluster.role.ZoneStore;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.EngineCatalog;
@@ -57,13 +65,8 @@ import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.FakeCloud;
-import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeHostedZone;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.FakeRecordTable;
-import io.ec2cluster.testing.FakeTime;
-import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.SettingsCopies;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,8 +79,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /** Nodes i-1 and i-2 with an engine in memory over one zone; i-1 has an agent. */
-final class TwoNodes {
-  final FakeTime time = new FakeTime();
+public final class TwoNodes {
+  public final FakeTime time = new FakeTime();
   final FakeHostedZone zone = FakeHostedZone.of("example.com");
   final TinyEngine first = new TinyEngine();
   final TinyEngine second = new TinyEngine();
@@ -100,7 +103,7 @@ final class TwoNodes {
   private RoleAgent agent;
 
   /** i-1 is the primary, i-2 its replica. */
-  TwoNodes(Path folder, FailoverPolicy failover) {
+  public TwoNodes(Path folder, FailoverPolicy failover) {
     this(folder, failover, Optional.empty());
   }
 
@@ -119,7 +122,7 @@ final class TwoNodes {
   }
 
   /** The schedule of backups for the agent of i-1. */
-  BackupScheduler backUpTo(Backups repository) {
+  public BackupScheduler backUpTo(Backups repository) {
     first.backups = Optional.of(repository);
     backups =
         new BackupSettings(
@@ -135,8 +138,8 @@ final class TwoNodes {
   }
 
   /** Its schedule of trial restores, after {@link #backUpTo}. */
-  TrialScheduler trials(BackupScheduler scheduler) {
-    return new TrialScheduler(
+  public TrialRestoreScheduler trials(BackupScheduler scheduler) {
+    return new TrialRestoreScheduler(
         part(), agent.endPoints(), new AgentLog(listener()), time, scheduler::refresh);
   }
 
@@ -217,7 +220,7 @@ final class TwoNodes {
   }
 
   /** Half a minute: probes and readings. */
-  void watchFor30Seconds() {
+  public void watchFor30Seconds() {
     for (int i = 0; i < 60; i++) {
       watchOnce();
       time.advance(Duration.ofMillis(500));
@@ -225,7 +228,7 @@ final class TwoNodes {
   }
 
   /** One round of each of the agent's threads but the lease loop, on this thread. */
-  void watchOnce() {
+  public void watchOnce() {
     List<Worker.Loop> deciding = agent.actors().subList(0, 2);
     for (List<Worker.Loop> loops : List.of(agent.samplers(), deciding, deciding.subList(0, 1))) {
       for (Worker.Loop loop : loops) {
@@ -259,7 +262,7 @@ final class TwoNodes {
   }
 
   /** The other node takes the role though this one still runs. */
-  void promoteSecond() {
+  public void promoteSecond() {
     run(
         2,
         "promote",

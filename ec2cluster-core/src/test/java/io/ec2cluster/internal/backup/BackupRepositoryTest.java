@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.InvalidSettingException;
-import io.ec2cluster.role.Owner;
+import io.ec2cluster.internal.store.record.Owner;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.role.RestoreOptions;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.testing.FakeOperationContext;
 import io.ec2cluster.testing.standin.SettingsCopies;

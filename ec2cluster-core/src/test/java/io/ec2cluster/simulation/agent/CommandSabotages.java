@@ -14,8 +14,8 @@ import static io.ec2cluster.simulation.runtime.Interception.invoke;
 import io.ec2cluster.dns.Change;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.role.ClusterChange.Swap;
-import io.ec2cluster.role.RoleState;
+import io.ec2cluster.internal.store.ClusterChange.Swap;
+import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.simulation.runtime.Interception.Body;
 import io.ec2cluster.simulation.runtime.Interception.Call;
 import io.ec2cluster.spi.Plan;
@@ -122,7 +122,7 @@ final class CommandSabotages {
             .shows(NOT_HEALED, PAIR, Opening.FOUNDING),
         breaking("who leaves the pool makes sure of another that stays")
             .by(
-                "Departure.swap",
+                "PoolDeparture.swap",
                 call ->
                     new Swap(((Swap) call.proceed()).seen().stream().limit(1).toList(), List.of()))
             .shows(

@@ -8,9 +8,9 @@ import static io.ec2cluster.simulation.agent.Sabotage.breaking;
 import static io.ec2cluster.simulation.runtime.Interception.invoke;
 
 import com.google.common.collect.Maps;
-import io.ec2cluster.internal.failover.PrimaryState;
-import io.ec2cluster.internal.failover.Waiver;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.failover.PrimaryState;
+import io.ec2cluster.internal.primary.failover.Waiver;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.simulation.agent.Setup.Storage;
 import io.ec2cluster.simulation.runtime.Interception.Body;
 import io.ec2cluster.simulation.runtime.Interception.Call;

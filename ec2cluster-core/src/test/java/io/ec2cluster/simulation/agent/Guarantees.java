@@ -1,12 +1,12 @@
 package io.ec2cluster.simulation.agent;
 
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.role.phase.RolePhase;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.store.record.Previous;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.role.Previous;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -6,9 +6,9 @@ import static io.ec2cluster.simulation.agent.Sabotage.breaking;
 import static io.ec2cluster.simulation.runtime.Interception.invoke;
 
 import io.ec2cluster.internal.agent.rules.NodeAction;
-import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.RoleTransfer;
-import io.ec2cluster.role.RoleView;
+import io.ec2cluster.internal.primary.election.RoleTransfer;
+import io.ec2cluster.internal.store.record.Handover;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.simulation.agent.Setup.Storage;
 import io.ec2cluster.simulation.runtime.Interception.Body;
 import java.util.List;

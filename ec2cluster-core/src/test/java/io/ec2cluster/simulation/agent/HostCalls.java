@@ -2,10 +2,10 @@ package io.ec2cluster.simulation.agent;
 
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HttpListener;
-import io.ec2cluster.internal.aws.client.AwsLibraries;
-import io.ec2cluster.internal.failover.BootClock;
-import io.ec2cluster.internal.failover.MachineClock;
-import io.ec2cluster.internal.failover.Watchdog;
+import io.ec2cluster.internal.cloud.aws.client.AwsLibraries;
+import io.ec2cluster.internal.primary.failover.BootClock;
+import io.ec2cluster.internal.primary.failover.MachineClock;
+import io.ec2cluster.internal.primary.failover.Watchdog;
 import io.ec2cluster.simulation.runtime.Replaces;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

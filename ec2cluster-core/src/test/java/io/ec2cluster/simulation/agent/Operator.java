@@ -1,6 +1,7 @@
 package io.ec2cluster.simulation.agent;
 
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.HandoverOptions;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseMoveOptions;
@@ -8,7 +9,6 @@ import io.ec2cluster.role.LeaseMoveOptions.Store;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PromoteOptions;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.simulation.runtime.Fiber;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ec2cluster.simulation.runtime;
 
-import io.ec2cluster.internal.file.AtomicFile;
-import io.ec2cluster.internal.file.LockFile;
-import io.ec2cluster.internal.file.TrialWrite;
+import io.ec2cluster.internal.os.file.AtomicFile;
+import io.ec2cluster.internal.os.file.LockFile;
+import io.ec2cluster.internal.os.file.TrialWrite;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -2,11 +2,11 @@ package io.ec2cluster.testing.standin;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ec2cluster.api.Primary;
-import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.json.JsonRecordText;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.internal.os.json.JsonText;
+import io.ec2cluster.internal.primary.failover.Topology;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.testing.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -93,8 +93,7 @@ public final class AgentStandIns implements AutoCloseable {
         exchange -> {
           try (exchange) {
             boolean status = exchange.getRequestURI().getPath().endsWith("/status");
-            String text =
-                status ? STATUS : JsonRecordText.of(Objects.requireNonNull(answers.get(host)));
+            String text = status ? STATUS : JsonText.of(Objects.requireNonNull(answers.get(host)));
             byte[] body = text.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

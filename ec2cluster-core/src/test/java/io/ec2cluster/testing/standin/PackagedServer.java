@@ -1,10 +1,10 @@
 package io.ec2cluster.testing.standin;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackageCache;
-import io.ec2cluster.host.PackagedSoftware;
+import io.ec2cluster.internal.os.packages.AptPackages;
+import io.ec2cluster.internal.os.packages.PackageCache;
+import io.ec2cluster.internal.os.packages.PackagedSoftware;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.File;
 import java.io.IOException;

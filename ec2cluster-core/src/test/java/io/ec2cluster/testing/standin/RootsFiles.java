@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.process.ProcessCommands;
+import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.nio.file.Path;

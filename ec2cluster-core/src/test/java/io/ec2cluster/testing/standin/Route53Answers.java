@@ -2,7 +2,7 @@ package io.ec2cluster.testing.standin;
 
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.dns.BatchResult;
+import io.ec2cluster.internal.cloud.dns.BatchResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

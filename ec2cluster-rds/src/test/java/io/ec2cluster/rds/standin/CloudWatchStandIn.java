@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.ec2cluster.rds.standin;
 
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

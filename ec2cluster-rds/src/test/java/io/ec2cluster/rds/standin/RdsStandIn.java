@@ -1,6 +1,6 @@
 package io.ec2cluster.rds.standin;
 
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.testing.standin.IamPolicy;
 import io.ec2cluster.testing.standin.RateLimit;
 import io.ec2cluster.testing.standin.StandInRequest;

@@ -1,7 +1,7 @@
 package io.ec2cluster.cli.internal.completion;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.util.Arrays;
 import java.util.List;
 import picocli.AutoComplete;

@@ -2,7 +2,7 @@ package io.ec2cluster.cli.internal.completion;
 
 import io.ec2cluster.cli.internal.completion.CommandLevel.Valued;
 import io.ec2cluster.cli.internal.completion.CommandLevel.Word;
-import io.ec2cluster.internal.shared.CommandText;
+import io.ec2cluster.internal.os.text.CommandText;
 import java.util.List;
 import java.util.stream.Collectors;
 

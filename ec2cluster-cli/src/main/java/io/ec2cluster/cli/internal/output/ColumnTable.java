@@ -1,6 +1,6 @@
 package io.ec2cluster.cli.internal.output;
 
-import io.ec2cluster.TextTable;
+import io.ec2cluster.internal.os.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 

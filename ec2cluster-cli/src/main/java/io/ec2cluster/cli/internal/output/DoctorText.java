@@ -2,7 +2,7 @@ package io.ec2cluster.cli.internal.output;
 
 import io.ec2cluster.doctor.DoctorReport;
 import io.ec2cluster.doctor.DoctorReport.Entry;
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.util.List;
 
 /** The text that {@code doctor} prints: a row for each finding, followed by how to fix it. */

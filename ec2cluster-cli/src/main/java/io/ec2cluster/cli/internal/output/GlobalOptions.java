@@ -3,7 +3,7 @@ package io.ec2cluster.cli.internal.output;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ConfigurationScope.Given;
-import io.ec2cluster.config.PathText;
+import io.ec2cluster.internal.settings.PathText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ec2cluster.cli.internal.output;
 
-import io.ec2cluster.StepTitles;
+import io.ec2cluster.internal.os.text.StepTitles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

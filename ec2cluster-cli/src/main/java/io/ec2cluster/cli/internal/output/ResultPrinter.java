@@ -1,12 +1,12 @@
 package io.ec2cluster.cli.internal.output;
 
-import io.ec2cluster.JsonText;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
-import io.ec2cluster.StepTitles;
 import io.ec2cluster.cli.internal.output.GlobalOptions.OutputForm;
+import io.ec2cluster.internal.os.json.JsonText;
+import io.ec2cluster.internal.os.text.StepTitles;
 import io.ec2cluster.spi.Query;
 import java.io.PrintWriter;
 import java.util.List;

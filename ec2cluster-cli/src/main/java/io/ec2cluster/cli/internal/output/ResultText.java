@@ -2,7 +2,7 @@ package io.ec2cluster.cli.internal.output;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report.StepOutcome;
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.time.Duration;
 
 /** Formats results as text. */

@@ -4,7 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.KebabCase;
+import io.ec2cluster.internal.os.text.KebabCase;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ec2cluster.cli.internal.relay;
 
-import io.ec2cluster.internal.shared.Caller;
+import io.ec2cluster.internal.os.threads.Caller;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 

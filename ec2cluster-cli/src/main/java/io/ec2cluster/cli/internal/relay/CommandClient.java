@@ -12,7 +12,7 @@ import io.ec2cluster.cli.internal.output.ResultPrinter;
 import io.ec2cluster.cli.internal.output.Terminal;
 import io.ec2cluster.cli.internal.parser.Arguments;
 import io.ec2cluster.cli.internal.relay.Frame.Kind;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

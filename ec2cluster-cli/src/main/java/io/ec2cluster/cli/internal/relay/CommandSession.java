@@ -4,7 +4,7 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.cli.internal.output.Terminal;
 import io.ec2cluster.cli.internal.relay.Frame.Kind;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;

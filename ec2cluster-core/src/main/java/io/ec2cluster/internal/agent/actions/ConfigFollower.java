@@ -15,21 +15,21 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.monitor.Samples;
-import io.ec2cluster.internal.clusterconfig.ConfigPointer;
-import io.ec2cluster.internal.clusterconfig.ConfigVersion;
-import io.ec2cluster.internal.clusterconfig.CopyState;
-import io.ec2cluster.internal.clusterconfig.NodeCopy;
-import io.ec2cluster.internal.clusterconfig.SharedConfig;
-import io.ec2cluster.internal.failover.Deadline;
+import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.health.members.MemberFacts;
+import io.ec2cluster.internal.health.members.WorkRequest;
+import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.os.threads.Backoff;
 import io.ec2cluster.internal.plan.NestedStepContext;
-import io.ec2cluster.internal.role.RoleOperations;
-import io.ec2cluster.internal.role.maintenance.MemberFacts;
-import io.ec2cluster.internal.role.maintenance.Requests;
-import io.ec2cluster.internal.role.maintenance.WorkRequest;
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.StoredRoleState;
-import io.ec2cluster.internal.shared.Backoff;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.Deadline;
+import io.ec2cluster.internal.primary.steps.StoredRoleState;
+import io.ec2cluster.internal.store.config.ConfigPointer;
+import io.ec2cluster.internal.store.config.ConfigVersion;
+import io.ec2cluster.internal.store.config.CopyState;
+import io.ec2cluster.internal.store.config.NodeCopy;
+import io.ec2cluster.internal.store.config.SharedConfig;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -239,7 +239,7 @@ public final class ConfigFollower {
             // The same log has the steps of the request itself.
           }
         };
-    new Requests(context, context.cloud().records()).askOwn(engine.id(), kind, epoch, quiet);
+    new WorkRequests(context, context.cloud().records()).askOwn(engine.id(), kind, epoch, quiet);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.agent.actions;
 
 import io.ec2cluster.api.Primary;
-import io.ec2cluster.internal.view.SeedDiscovery;
+import io.ec2cluster.internal.health.view.SeedDiscovery;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Member;
 import java.util.Optional;

@@ -7,18 +7,18 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.failover.Deadline;
-import io.ec2cluster.internal.role.RoleOperations;
-import io.ec2cluster.internal.role.maintenance.MemberFacts;
-import io.ec2cluster.internal.role.maintenance.Requests;
-import io.ec2cluster.internal.role.maintenance.WorkRequest;
-import io.ec2cluster.internal.role.steps.StopNote;
+import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.health.members.MemberFacts;
+import io.ec2cluster.internal.health.members.WorkRequest;
+import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.primary.failover.Deadline;
+import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ public final class MaintenanceWorker {
   private final Time time;
   private final StopNote stopped;
   private final Optional<ConfigFollower> config;
-  private final Supplier<Requests> requests;
+  private final Supplier<WorkRequests> requests;
 
   private volatile Optional<WorkRequest> open = Optional.empty();
   private volatile Optional<WorkRequest> running = Optional.empty();
@@ -78,7 +78,7 @@ public final class MaintenanceWorker {
     this.stopped = new StopNote(context);
     this.requests =
         Suppliers.memoize(
-            () -> new Requests(context, context.cloud().records().answeringWithin(TIMEOUT)));
+            () -> new WorkRequests(context, context.cloud().records().answeringWithin(TIMEOUT)));
   }
 
   /** Whether every request that was taken is known to be answered. */

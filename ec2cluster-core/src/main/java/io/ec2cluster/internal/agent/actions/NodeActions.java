@@ -10,19 +10,19 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NextAction;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.failover.WriteFence;
-import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.commands.role.Demotion;
+import io.ec2cluster.internal.commands.role.RecoveryPlans;
 import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.internal.role.Demotion;
-import io.ec2cluster.internal.role.RecoveryPlans;
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.steps.CommitPolicy;
-import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.internal.role.steps.ServerStatus;
-import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.WriteFence;
+import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
+import io.ec2cluster.internal.primary.steps.LastReplicas;
+import io.ec2cluster.internal.primary.steps.ServerStatus;
+import io.ec2cluster.internal.primary.steps.StoredRoleState;
+import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.PoolCheckOptions;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleView;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class NodeActions {
   private final Samples samples;
   private final TaskScheduler tasks;
   private final Optional<FailoverLoop> failover;
-  private final Succession succession;
+  private final HandoverAcceptance succession;
   private final MaintenanceWorker work;
   private final RecoveryActions recovery;
   private final AgentLog log;
@@ -55,7 +55,7 @@ public final class NodeActions {
       Samples samples,
       TaskScheduler tasks,
       Optional<FailoverLoop> failover,
-      Succession succession,
+      HandoverAcceptance succession,
       MaintenanceWorker work,
       AgentLog log) {
     this.engine = engine;
@@ -112,7 +112,7 @@ public final class NodeActions {
     tasks.runDue();
     OperationContext context = engine.context();
     EngineNode node = engine.engine().node(context);
-    CommitPolicy commits = new CommitPolicy(context, node);
+    SynchronousCommitPolicy commits = new SynchronousCommitPolicy(context, node);
     if (samples.isPublished() && commits.isKeptByOperations()) {
       boolean before = hadReplicas;
       hadReplicas = !new LastReplicas(context, node.port()).pool().isEmpty();

@@ -4,7 +4,7 @@ import com.google.common.base.Ascii;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
-import io.ec2cluster.StepTitles;
+import io.ec2cluster.internal.os.text.StepTitles;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -4,13 +4,13 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.StoredRecord;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.PrimaryState;
-import io.ec2cluster.internal.file.AtomicFile;
-import io.ec2cluster.internal.json.JsonRecordReader;
-import io.ec2cluster.internal.json.JsonRecordText;
-import io.ec2cluster.internal.shared.JsonTree;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.os.file.AtomicFile;
+import io.ec2cluster.internal.os.json.JsonRecordReader;
+import io.ec2cluster.internal.os.json.JsonText;
+import io.ec2cluster.internal.os.text.JsonTree;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.PrimaryState;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class PrimaryStateFile {
     }
     written = Optional.empty();
     try {
-      file.write(JsonRecordText.of(content), MODE);
+      file.write(JsonText.of(content), MODE);
       written = Optional.of(content);
     } catch (IOException noRoom) {
       delete();

@@ -2,8 +2,8 @@ package io.ec2cluster.internal.agent.failover;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Comparators;
-import io.ec2cluster.internal.failover.Deadline;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.failover.Deadline;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.util.Optional;
 
 /**

@@ -3,10 +3,10 @@ package io.ec2cluster.internal.agent.failover;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
-import io.ec2cluster.internal.failover.FailoverNode;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.FailoverNode;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.ec2cluster.internal.agent.failover;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.failover.TakeoverCause;
-import io.ec2cluster.internal.failover.TakeoverHistory;
-import io.ec2cluster.internal.shared.Nonces;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.os.text.Nonces;
+import io.ec2cluster.internal.primary.failover.TakeoverCause;
+import io.ec2cluster.internal.primary.failover.TakeoverHistory;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,11 +2,11 @@ package io.ec2cluster.internal.agent.failover;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.agent.common.AgentLog;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.Waiver;
-import io.ec2cluster.internal.failover.Waivers;
-import io.ec2cluster.internal.shared.state.NodeFile;
-import io.ec2cluster.internal.shared.state.StateFile;
+import io.ec2cluster.internal.os.state.NodeFile;
+import io.ec2cluster.internal.os.state.StateFile;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.Waiver;
+import io.ec2cluster.internal.primary.failover.Waivers;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.ec2cluster.internal.agent.failover;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.failover.Watchdog;
-import io.ec2cluster.internal.failover.WriteLeaseFile;
+import io.ec2cluster.internal.primary.failover.Watchdog;
+import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
 import java.util.List;
 import java.util.Optional;
 

@@ -8,8 +8,8 @@ import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.http.HttpListener.HttpResponse;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
-import io.ec2cluster.internal.failover.CandidateFacts;
-import io.ec2cluster.internal.failover.Topology;
+import io.ec2cluster.internal.primary.failover.CandidateFacts;
+import io.ec2cluster.internal.primary.failover.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +65,7 @@ public final class Endpoints {
   record AgentResponse(boolean ok, String reason) {}
 
   /**
-   * What answers the requests of {@link io.ec2cluster.internal.failover.AgentClient}.
+   * What answers the requests of {@link io.ec2cluster.internal.primary.failover.AgentClient}.
    *
    * @param reachability whether the heartbeat lease is watched
    * @param questions by the first word of their path: whether this node agrees, given the words of

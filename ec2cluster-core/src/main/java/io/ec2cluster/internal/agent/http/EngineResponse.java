@@ -2,9 +2,9 @@ package io.ec2cluster.internal.agent.http;
 
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.monitor.Samples;
-import io.ec2cluster.internal.role.steps.ServerStatus;
+import io.ec2cluster.internal.primary.steps.ServerStatus;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Probe.Running;
 import java.time.Duration;
 import java.util.Optional;

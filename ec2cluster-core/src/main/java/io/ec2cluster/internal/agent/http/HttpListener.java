@@ -5,8 +5,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.doctor.ListeningPort;
-import io.ec2cluster.internal.json.JsonRecordText;
+import io.ec2cluster.internal.os.inspections.ListeningPort;
+import io.ec2cluster.internal.os.json.JsonText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -77,7 +77,7 @@ public final class HttpListener implements AutoCloseable {
     record Problem(String error) {}
 
     static HttpResponse json(int status, Record value) {
-      return new HttpResponse(status, JSON, JsonRecordText.of(value));
+      return new HttpResponse(status, JSON, JsonText.of(value));
     }
 
     static HttpResponse problem(int status, String error) {

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.agent.http;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.api.Primary;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

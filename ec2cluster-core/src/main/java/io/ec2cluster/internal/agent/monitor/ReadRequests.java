@@ -1,6 +1,6 @@
 package io.ec2cluster.internal.agent.monitor;
 
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

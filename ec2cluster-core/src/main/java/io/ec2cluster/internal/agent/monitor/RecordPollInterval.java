@@ -1,6 +1,6 @@
 package io.ec2cluster.internal.agent.monitor;
 
-import io.ec2cluster.internal.shared.Backoff;
+import io.ec2cluster.internal.os.threads.Backoff;
 import java.time.Duration;
 
 /**

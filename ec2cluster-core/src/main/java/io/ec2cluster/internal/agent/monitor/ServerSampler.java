@@ -13,14 +13,14 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.agent.rules.ServerState;
-import io.ec2cluster.internal.failover.BootClock;
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.WriteLeaseFile;
-import io.ec2cluster.internal.role.steps.CommitPolicy;
-import io.ec2cluster.internal.role.steps.LastReplicas;
-import io.ec2cluster.internal.role.steps.ServerStatus;
-import io.ec2cluster.internal.role.steps.StopNote;
-import io.ec2cluster.internal.role.steps.StoredRoleState;
+import io.ec2cluster.internal.primary.failover.BootClock;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
+import io.ec2cluster.internal.primary.steps.LastReplicas;
+import io.ec2cluster.internal.primary.steps.ServerStatus;
+import io.ec2cluster.internal.primary.steps.StopNote;
+import io.ec2cluster.internal.primary.steps.StoredRoleState;
+import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
@@ -210,7 +210,7 @@ public final class ServerSampler {
     Set<String> before = term.caughtUp().orElse(Set.of());
     try {
       List<Follower> followers = own.isPrimary() ? node.followers() : List.of();
-      boolean synchronous = new CommitPolicy(engine.context(), node).replicas() > 0;
+      boolean synchronous = new SynchronousCommitPolicy(engine.context(), node).replicas() > 0;
       Set<String> silent = synchronous ? silent(node, term, followers) : Set.of();
       List<Follower> heard =
           followers.stream().filter(one -> !silent.contains(one.instanceId())).toList();

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.monitor;
 
-import io.ec2cluster.internal.failover.AgentClient;
-import io.ec2cluster.internal.failover.Topology;
-import io.ec2cluster.internal.shared.member.Members;
+import io.ec2cluster.internal.primary.failover.AgentClient;
+import io.ec2cluster.internal.primary.failover.Topology;
+import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.role.status.StatusSnapshot;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.StatusReport;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;

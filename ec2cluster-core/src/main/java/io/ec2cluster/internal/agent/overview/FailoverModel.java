@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.agent.overview;
 
-import io.ec2cluster.internal.role.status.FailoverReport;
-import io.ec2cluster.internal.role.status.StatusSnapshot;
+import io.ec2cluster.internal.health.status.FailoverReport;
+import io.ec2cluster.internal.health.status.StatusSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

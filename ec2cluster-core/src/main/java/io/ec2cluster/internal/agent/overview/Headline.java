@@ -1,12 +1,12 @@
 package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.backup.BackupHealth;
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.status.StatusQuery;
-import io.ec2cluster.internal.role.status.StatusSnapshot;
-import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.RoleChange;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.health.status.StatusQuery;
+import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.store.record.Handover;
+import io.ec2cluster.internal.store.record.RoleChange;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.agent.overview.LagHistory.Lag;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.os.text.Sizes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.overview;
 
-import io.ec2cluster.internal.role.status.StatusSnapshot;
-import io.ec2cluster.internal.role.steps.ServerStatus;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.os.text.Sizes;
+import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import io.ec2cluster.spi.Probe.Running;

@@ -1,9 +1,9 @@
 package io.ec2cluster.internal.agent.overview;
 
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.role.Owner;
-import io.ec2cluster.role.RoleChange;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.store.record.Owner;
+import io.ec2cluster.internal.store.record.RoleChange;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.shared.Durations;
+import io.ec2cluster.internal.os.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

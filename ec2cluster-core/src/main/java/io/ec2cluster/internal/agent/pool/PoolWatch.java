@@ -8,7 +8,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.Samples;
-import io.ec2cluster.internal.role.steps.LastReplicas;
+import io.ec2cluster.internal.primary.steps.LastReplicas;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * On the primary: takes {@link Absences absent} members out of the pool. It goes by what the pool
- * check has noted and the server's sampler has seen, and reads the zone only for a removal.
+ * On the primary: takes {@link AbsentMembers absent} members out of the pool. It goes by what the
+ * pool check has noted and the server's sampler has seen, and reads the zone only for a removal.
  */
 public final class PoolWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -38,7 +38,7 @@ public final class PoolWatch {
   private final MaxAges maxAges;
   private final Time time;
   private final AgentLog log;
-  private final Absences absences = new Absences();
+  private final AbsentMembers absences = new AbsentMembers();
 
   public PoolWatch(
       ManagedEngine engine, Samples samples, MaxAges maxAges, Time time, AgentLog log) {
@@ -73,13 +73,13 @@ public final class PoolWatch {
     List<Member> overdue = absences.overdue(pool, followers.get(), this::ask, now);
     if (!overdue.isEmpty()
         && samples.readRecord(context).record().filter(samples::isPublished).isPresent()) {
-      new Eviction(context)
+      new AbsentMemberEviction(context)
           .of(overdue)
           .forEach(
               what ->
                   log.warn(
                       "%s: it has not streamed for %d s"
-                          .formatted(what, Absences.LIMIT.toSeconds())));
+                          .formatted(what, AbsentMembers.LIMIT.toSeconds())));
       overdue.forEach(absences::markRemoved);
     }
   }

@@ -1,6 +1,6 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.internal.shared.Backoff;
+import io.ec2cluster.internal.os.threads.Backoff;
 import java.time.Duration;
 
 /** What the agent can do, with the first and the longest pause before it tries the same again. */

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.internal.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.internal.role.phase.RolePhase;
-import io.ec2cluster.internal.role.transfer.RoleOffer;
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.transfer.RoleOffer;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.rules.NextAction;
 import io.ec2cluster.internal.agent.rules.NodeAction;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.RuleState;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.ec2cluster.internal.agent.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.failover.Standings;
-import io.ec2cluster.internal.role.steps.StopNote;
+import io.ec2cluster.internal.primary.failover.Standings;
+import io.ec2cluster.internal.primary.steps.StopNote;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

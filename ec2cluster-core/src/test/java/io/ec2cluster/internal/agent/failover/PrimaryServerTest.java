@@ -4,8 +4,8 @@ import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.failover.TakeoverCause;
-import io.ec2cluster.internal.role.steps.StopNote;
+import io.ec2cluster.internal.primary.failover.TakeoverCause;
+import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Path;

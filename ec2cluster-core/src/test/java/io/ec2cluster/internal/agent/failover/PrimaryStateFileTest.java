@@ -3,8 +3,8 @@ package io.ec2cluster.internal.agent.failover;
 import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.failover.MadeUpHeartbeats;
-import io.ec2cluster.internal.failover.PrimaryState;
+import io.ec2cluster.internal.primary.failover.MadeUpHeartbeats;
+import io.ec2cluster.internal.primary.failover.PrimaryState;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static io.ec2cluster.internal.agent.rules.MadeUpRecords.invitedBy;
 import static io.ec2cluster.internal.agent.rules.MadeUpRecords.publishedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.role.RoleRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.agent.failover;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.failover.Standings;
+import io.ec2cluster.internal.primary.failover.Standings;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;

@@ -2,9 +2,9 @@ package io.ec2cluster.internal.agent.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.failover.Heartbeat;
-import io.ec2cluster.internal.failover.MadeUpHeartbeats;
-import io.ec2cluster.internal.role.status.FailoverQuery;
+import io.ec2cluster.internal.health.status.FailoverQuery;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.MadeUpHeartbeats;
 import io.ec2cluster.spi.Query;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.failover.Standings;
 import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.primary.failover.Standings;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Standing;
 import java.io.IOException;

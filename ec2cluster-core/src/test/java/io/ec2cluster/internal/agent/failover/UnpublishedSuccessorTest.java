@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.internal.agent.rules.MadeUpRecords;
-import io.ec2cluster.internal.role.RecoveryPlans;
+import io.ec2cluster.internal.commands.role.RecoveryPlans;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.PrimaryLocation;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.ec2cluster.internal.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.doctor.HealthCheck;
-import io.ec2cluster.internal.failover.TakeoverHistory.Entry;
-import io.ec2cluster.internal.role.status.FailoverReport;
-import io.ec2cluster.internal.role.status.MemberResponse;
+import io.ec2cluster.internal.health.status.FailoverReport;
+import io.ec2cluster.internal.health.status.MemberResponse;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.primary.failover.TakeoverHistory.Entry;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.StatusReport;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

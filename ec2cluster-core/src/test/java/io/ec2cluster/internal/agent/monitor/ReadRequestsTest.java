@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent.monitor;
 import static io.ec2cluster.internal.agent.rules.MadeUpRecords.offered;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.role.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

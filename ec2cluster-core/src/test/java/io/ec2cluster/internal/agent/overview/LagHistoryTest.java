@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.internal.agent.overview.LagHistory.Lag;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

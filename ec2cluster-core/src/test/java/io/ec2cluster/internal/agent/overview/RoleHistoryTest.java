@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
-import io.ec2cluster.role.RoleState;
+import io.ec2cluster.internal.store.record.RoleState;
 import org.junit.jupiter.api.Test;
 
 class RoleHistoryTest {

@@ -1,11 +1,11 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.role.Handover;
-import io.ec2cluster.role.Invitation;
-import io.ec2cluster.role.Owner;
-import io.ec2cluster.role.Previous;
-import io.ec2cluster.role.RoleRecord;
-import io.ec2cluster.role.RoleState;
+import io.ec2cluster.internal.store.record.Handover;
+import io.ec2cluster.internal.store.record.Invitation;
+import io.ec2cluster.internal.store.record.Owner;
+import io.ec2cluster.internal.store.record.Previous;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleState;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.ec2cluster.elb.internal.commands;
 
-import io.ec2cluster.elb.balancer.Target;
+import io.ec2cluster.elb.internal.balancer.Target;
+import io.ec2cluster.elb.internal.ledger.Entry;
+import io.ec2cluster.elb.internal.ledger.Ledger;
+import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.turn.FleetView;
+import io.ec2cluster.elb.internal.turn.LeaveBalancerRules;
+import io.ec2cluster.elb.internal.turn.Verdict;
 import io.ec2cluster.elb.internal.zone.ZoneFloor;
-import io.ec2cluster.elb.ledger.Entry;
-import io.ec2cluster.elb.ledger.Ledger;
-import io.ec2cluster.elb.restart.FleetReading;
-import io.ec2cluster.elb.restart.Post;
-import io.ec2cluster.elb.turn.FleetView;
-import io.ec2cluster.elb.turn.TurnRules;
-import io.ec2cluster.elb.turn.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ record BalancerStatus(
     long floor,
     Verdict verdict,
     List<ZoneFloor> zones) {
-  private static BalancerStatus of(Post post, RestartFactory factory, TurnRules rules)
+  private static BalancerStatus of(Post post, RestartFactory factory, LeaveBalancerRules rules)
       throws InterruptedException {
     Ledger ledger = post.book().read().ledger();
     FleetReading reading = FleetReading.of(post.balancer());
@@ -50,7 +50,7 @@ record BalancerStatus(
   }
 
   /** The state of each load balancer, in order. */
-  static List<BalancerStatus> of(List<Post> posts, RestartFactory factory, TurnRules rules)
+  static List<BalancerStatus> of(List<Post> posts, RestartFactory factory, LeaveBalancerRules rules)
       throws InterruptedException {
     List<BalancerStatus> standings = new ArrayList<>();
     for (Post post : posts) {

@@ -1,10 +1,10 @@
 package io.ec2cluster.elb.internal.commands;
 
-import io.ec2cluster.TextTable;
-import io.ec2cluster.elb.balancer.BalancerId;
-import io.ec2cluster.elb.balancer.Target;
+import io.ec2cluster.elb.internal.balancer.BalancerId;
+import io.ec2cluster.elb.internal.balancer.Target;
+import io.ec2cluster.elb.internal.ledger.Entry;
 import io.ec2cluster.elb.internal.zone.ZoneFloor;
-import io.ec2cluster.elb.ledger.Entry;
+import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Query;
 import java.util.ArrayList;

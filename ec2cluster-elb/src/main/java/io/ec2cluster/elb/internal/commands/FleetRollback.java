@@ -4,11 +4,11 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
+import io.ec2cluster.elb.internal.roll.RollBook;
 import io.ec2cluster.elb.internal.roll.RollJournal;
+import io.ec2cluster.elb.internal.roll.RollRecord;
 import io.ec2cluster.elb.internal.roll.Workers;
-import io.ec2cluster.elb.roll.RollBook;
-import io.ec2cluster.elb.roll.RollRecord;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,13 +26,17 @@ final class FleetRollback {
   private final RollBook book;
   private final RollJournal journal;
   private final RollRemote remote;
-  private final HealthWatch watch;
+  private final ReleaseHealthWatch watch;
   private final List<String> back = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
   private RollRecord record;
 
   FleetRollback(
-      RollBook book, RollJournal journal, RollRecord record, RollRemote remote, HealthWatch watch) {
+      RollBook book,
+      RollJournal journal,
+      RollRecord record,
+      RollRemote remote,
+      ReleaseHealthWatch watch) {
     this.book = book;
     this.journal = journal;
     this.record = record;

@@ -1,9 +1,9 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.elb.balancer.LoadBalancer;
-import io.ec2cluster.elb.ledger.Ledger;
-import io.ec2cluster.elb.turn.FleetView;
+import io.ec2cluster.elb.internal.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.ledger.Ledger;
+import io.ec2cluster.elb.internal.turn.FleetView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

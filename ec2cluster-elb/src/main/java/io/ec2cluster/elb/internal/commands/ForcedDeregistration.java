@@ -1,11 +1,11 @@
 package io.ec2cluster.elb.internal.commands;
 
-import io.ec2cluster.elb.balancer.LoadBalancer;
-import io.ec2cluster.elb.ledger.LedgerBook;
-import io.ec2cluster.elb.restart.FleetReading;
-import io.ec2cluster.elb.restart.Intent;
-import io.ec2cluster.elb.restart.IntentBook;
-import io.ec2cluster.elb.restart.Post;
+import io.ec2cluster.elb.internal.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.ledger.LedgerBook;
+import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.Intent;
+import io.ec2cluster.elb.internal.restart.IntentBook;
+import io.ec2cluster.elb.internal.restart.Post;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;

@@ -2,12 +2,12 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.shared.process.ExitText;
+import io.ec2cluster.internal.os.process.ExitText;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ec2cluster.elb.internal.commands;
 
-import io.ec2cluster.host.NodeNote;
-import io.ec2cluster.internal.shared.state.NodeFile;
+import io.ec2cluster.internal.os.host.NodeNote;
+import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.spi.OperationContext;
 import java.util.Optional;
 import java.util.stream.Stream;

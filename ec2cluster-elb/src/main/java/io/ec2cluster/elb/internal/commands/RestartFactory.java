@@ -10,22 +10,22 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.elb.balancer.BalancerId;
-import io.ec2cluster.elb.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.balancer.BalancerId;
+import io.ec2cluster.elb.internal.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.ledger.LedgerBook;
+import io.ec2cluster.elb.internal.restart.CourseRun;
+import io.ec2cluster.elb.internal.restart.Draining;
+import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.IntentBook;
+import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.roll.RollBook;
 import io.ec2cluster.elb.internal.roll.RollJournal;
-import io.ec2cluster.elb.ledger.LedgerBook;
-import io.ec2cluster.elb.restart.CourseRun;
-import io.ec2cluster.elb.restart.Draining;
-import io.ec2cluster.elb.restart.FleetReading;
-import io.ec2cluster.elb.restart.IntentBook;
-import io.ec2cluster.elb.restart.Post;
-import io.ec2cluster.elb.roll.RollBook;
-import io.ec2cluster.elb.service.ServiceManager;
-import io.ec2cluster.elb.service.ServiceManagerChoice;
-import io.ec2cluster.elb.turn.CourseTerms;
-import io.ec2cluster.elb.turn.TurnRules;
+import io.ec2cluster.elb.internal.service.ServiceManager;
+import io.ec2cluster.elb.internal.service.ServiceManagerChoice;
+import io.ec2cluster.elb.internal.turn.CourseTerms;
+import io.ec2cluster.elb.internal.turn.LeaveBalancerRules;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.local.LocalCloud;
+import io.ec2cluster.internal.cloud.local.LocalCloud;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.Collection;
@@ -228,8 +228,8 @@ public final class RestartFactory {
         settings.registerTimeout());
   }
 
-  TurnRules rules(boolean allowZero) {
-    return new TurnRules(settings.floor(), allowZero, settings.zoneQuorum());
+  LeaveBalancerRules rules(boolean allowZero) {
+    return new LeaveBalancerRules(settings.floor(), allowZero, settings.zoneQuorum());
   }
 
   /**

@@ -1,11 +1,11 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.elb.restart.CourseRun;
-import io.ec2cluster.elb.restart.Deeds;
-import io.ec2cluster.elb.restart.Post;
-import io.ec2cluster.elb.turn.Move;
-import io.ec2cluster.elb.turn.RestartCourse;
+import io.ec2cluster.elb.internal.restart.CourseRun;
+import io.ec2cluster.elb.internal.restart.Deeds;
+import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.turn.Move;
+import io.ec2cluster.elb.internal.turn.RestartCourse;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
 

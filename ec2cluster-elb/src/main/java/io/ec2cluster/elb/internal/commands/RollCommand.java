@@ -5,17 +5,17 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
+import io.ec2cluster.elb.internal.roll.RollBook;
 import io.ec2cluster.elb.internal.roll.RollJournal;
-import io.ec2cluster.elb.restart.Post;
-import io.ec2cluster.elb.roll.RollBook;
-import io.ec2cluster.elb.roll.RollRecord;
-import io.ec2cluster.host.OtherNode;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.elb.internal.roll.RollRecord;
+import io.ec2cluster.internal.os.host.OtherNode;
+import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.internal.settings.SettingProblems;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,8 +133,8 @@ public final class RollCommand {
             state.id(),
             fleet.members(state.rollsBack() ? List.of() : order),
             fleet.instanceTimeout());
-    HealthWatch health =
-        new HealthWatch(
+    ReleaseHealthWatch health =
+        new ReleaseHealthWatch(
             posts, remote::findFault, settings.poll(), settings.registerTimeout(), context.time());
     Set<String> downBefore =
         Sets.difference(

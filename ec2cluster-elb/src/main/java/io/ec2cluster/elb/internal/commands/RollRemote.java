@@ -1,8 +1,8 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Outcome;
-import io.ec2cluster.host.OtherNode;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.host.OtherNode;
+import io.ec2cluster.internal.os.text.JsonTree;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;

@@ -7,12 +7,12 @@ import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.elb.internal.roll.HealthWatch;
+import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
+import io.ec2cluster.elb.internal.roll.RollBook;
 import io.ec2cluster.elb.internal.roll.RollGuard;
 import io.ec2cluster.elb.internal.roll.RollJournal;
-import io.ec2cluster.elb.roll.RollBook;
-import io.ec2cluster.elb.roll.RollRecord;
-import io.ec2cluster.elb.roll.Rolling;
+import io.ec2cluster.elb.internal.roll.RollRecord;
+import io.ec2cluster.elb.internal.roll.Rolling;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class RollRun implements RollGuard {
   private final RollBook book;
   private final RollJournal journal;
   private final RollRemote remote;
-  private final HealthWatch health;
+  private final ReleaseHealthWatch health;
   private final Rolling rolling;
   private final Time time;
   private final RollJournal.State initial;
@@ -49,7 +49,7 @@ final class RollRun implements RollGuard {
       RollRecord record,
       RollJournal.State state,
       RollRemote remote,
-      HealthWatch health,
+      ReleaseHealthWatch health,
       Set<String> downBefore,
       int parallel,
       Time time) {

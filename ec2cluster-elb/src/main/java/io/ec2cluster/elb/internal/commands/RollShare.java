@@ -1,8 +1,8 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.elb.internal.restart.Post;
 import io.ec2cluster.elb.internal.roll.RollJournal;
-import io.ec2cluster.elb.restart.Post;
 import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.elb.service.ServiceManager;
+import io.ec2cluster.elb.internal.service.ServiceManager;
 import io.ec2cluster.spi.StepContext;
 import java.util.Optional;
 

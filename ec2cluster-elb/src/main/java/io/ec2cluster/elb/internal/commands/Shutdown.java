@@ -2,7 +2,7 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.elb.service.ServiceManager;
+import io.ec2cluster.elb.internal.service.ServiceManager;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Commands;
 import java.time.Duration;

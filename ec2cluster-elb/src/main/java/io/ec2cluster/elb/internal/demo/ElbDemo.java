@@ -1,10 +1,10 @@
 package io.ec2cluster.elb.internal.demo;
 
-import io.ec2cluster.demo.DemoCluster;
-import io.ec2cluster.demo.DemoNode;
-import io.ec2cluster.demo.DemoPlay;
-import io.ec2cluster.demo.DemoShow;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.demo.DemoCluster;
+import io.ec2cluster.internal.demo.DemoNode;
+import io.ec2cluster.internal.demo.DemoPlay;
+import io.ec2cluster.internal.demo.DemoShow;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
 import java.util.function.Function;

@@ -2,8 +2,8 @@ package io.ec2cluster.elb.internal.demo;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackageCache;
-import io.ec2cluster.host.PackagedSoftware;
+import io.ec2cluster.internal.os.packages.PackageCache;
+import io.ec2cluster.internal.os.packages.PackagedSoftware;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.ec2cluster.elb.internal.roll;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.Ec2ClusterException;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-/** What stops a bad release: watching the restarted instances, and rolling them back. */
+/** The same restart on every instance of a fleet, controlled and watched from one place. */
 @NullMarked
 package io.ec2cluster.elb.internal.roll;
 

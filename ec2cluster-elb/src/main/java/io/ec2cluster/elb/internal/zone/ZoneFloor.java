@@ -1,6 +1,6 @@
 package io.ec2cluster.elb.internal.zone;
 
-import io.ec2cluster.config.Fraction;
+import io.ec2cluster.internal.os.text.Fraction;
 import java.util.Optional;
 
 /**

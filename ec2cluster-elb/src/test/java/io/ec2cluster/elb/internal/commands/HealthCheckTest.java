@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
-import io.ec2cluster.testing.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

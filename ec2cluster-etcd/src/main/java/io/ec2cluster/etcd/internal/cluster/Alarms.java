@@ -1,9 +1,9 @@
 package io.ec2cluster.etcd.internal.cluster;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.etcd.internal.cluster;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordStore;
 import io.ec2cluster.coordination.StoredRecord;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.Optional;
 
 /** Stores the founding record among the back end's records. */

@@ -1,9 +1,9 @@
 package io.ec2cluster.etcd.internal.cluster;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.records.Published;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.records.Published;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd.internal.cluster;
 
-import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import java.util.Map;
 
 /**

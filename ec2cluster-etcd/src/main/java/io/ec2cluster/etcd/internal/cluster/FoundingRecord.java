@@ -1,9 +1,9 @@
 package io.ec2cluster.etcd.internal.cluster;
 
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd.internal.cluster;
 
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.util.Collections;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd.internal.cluster;
 
 import com.google.common.collect.ImmutableSortedMap;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

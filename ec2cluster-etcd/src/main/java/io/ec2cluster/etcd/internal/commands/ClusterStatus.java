@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
-import io.ec2cluster.etcd.records.RecordsReport;
+import io.ec2cluster.etcd.internal.records.RecordsReport;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;

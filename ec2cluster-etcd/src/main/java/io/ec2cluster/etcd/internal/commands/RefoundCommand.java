@@ -2,9 +2,9 @@ package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.etcd.group.GroupMember;
 import io.ec2cluster.etcd.internal.cluster.AbandonmentNote;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;

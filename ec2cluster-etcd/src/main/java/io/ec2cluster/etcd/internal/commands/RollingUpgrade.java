@@ -1,13 +1,13 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
-import io.ec2cluster.host.OtherNode;
+import io.ec2cluster.internal.os.host.OtherNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;

@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import java.util.Optional;
 
 /**

@@ -2,8 +2,8 @@ package io.ec2cluster.etcd.internal.commands;
 
 import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.snapshot.SnapshotFacts;
-import io.ec2cluster.etcd.snapshot.SnapshotPlace;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdStatus;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
-import io.ec2cluster.etcd.snapshot.SnapshotFacts;
-import io.ec2cluster.etcd.snapshot.SnapshotFile;
-import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotFile;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Path;
 import java.security.SecureRandom;

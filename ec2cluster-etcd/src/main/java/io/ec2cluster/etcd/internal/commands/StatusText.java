@@ -1,10 +1,10 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import com.google.common.base.Ascii;
-import io.ec2cluster.TextTable;
 import io.ec2cluster.config.DataSize;
 import io.ec2cluster.etcd.internal.commands.MembersReport.Row;
-import io.ec2cluster.etcd.records.RecordsReport;
+import io.ec2cluster.etcd.internal.records.RecordsReport;
+import io.ec2cluster.internal.os.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

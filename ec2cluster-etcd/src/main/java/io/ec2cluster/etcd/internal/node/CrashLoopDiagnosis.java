@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.node;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.etcd.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.StartRules.Situation;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.internal.shared.Backoff;
+import io.ec2cluster.internal.os.threads.Backoff;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import java.util.List;
 import java.util.Optional;
 

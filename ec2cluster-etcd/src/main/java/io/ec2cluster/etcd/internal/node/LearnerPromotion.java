@@ -1,7 +1,7 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdStatus;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 
 /**

@@ -2,8 +2,8 @@ package io.ec2cluster.etcd.internal.node;
 
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import java.time.Duration;
 import java.util.List;

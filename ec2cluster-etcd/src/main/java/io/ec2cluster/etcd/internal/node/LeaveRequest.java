@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;

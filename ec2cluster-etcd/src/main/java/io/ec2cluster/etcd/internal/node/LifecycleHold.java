@@ -2,9 +2,9 @@ package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.group.LifecycleHooks;
-import io.ec2cluster.etcd.group.LifecycleHooks.Hook;
-import io.ec2cluster.etcd.group.LifecycleHooks.Transition;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks.Hook;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

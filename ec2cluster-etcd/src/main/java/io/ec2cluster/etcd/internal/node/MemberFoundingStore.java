@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.StampedRecord;

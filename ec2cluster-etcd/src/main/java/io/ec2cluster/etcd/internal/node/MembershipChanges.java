@@ -1,14 +1,14 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdRefusal;
-import io.ec2cluster.etcd.api.MemberList;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdRefusal;
+import io.ec2cluster.etcd.internal.api.MemberList;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.server.EtcdLaunch;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.group.Group;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
+import io.ec2cluster.etcd.internal.group.Group;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.records.Published;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdServer;
-import io.ec2cluster.etcd.records.Published;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

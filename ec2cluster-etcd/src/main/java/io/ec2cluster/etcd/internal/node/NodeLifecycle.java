@@ -1,9 +1,9 @@
 package io.ec2cluster.etcd.internal.node;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.group.Belonging;
-import io.ec2cluster.etcd.group.LifecycleHooks;
-import io.ec2cluster.etcd.group.LifecycleHooks.Transition;
+import io.ec2cluster.etcd.internal.group.Belonging;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks;
+import io.ec2cluster.etcd.internal.group.LifecycleHooks.Transition;
 import java.util.function.Consumer;
 
 /**

@@ -1,14 +1,14 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.http.RepeatedPost;
 import io.ec2cluster.etcd.internal.http.SingleRequest;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
-import io.ec2cluster.internal.shared.DaemonThreads;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

@@ -1,10 +1,11 @@
 package io.ec2cluster.etcd.internal.node;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.StampedRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import java.util.List;
 import java.util.Optional;

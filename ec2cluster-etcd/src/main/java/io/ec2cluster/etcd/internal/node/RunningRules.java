@@ -1,13 +1,13 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdStatus;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.etcd.records.Published;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
+import io.ec2cluster.etcd.internal.records.Published;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd.internal.node;
 
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import java.util.List;
 
 /** What a node does while its etcd does not run. */

@@ -2,13 +2,13 @@ package io.ec2cluster.etcd.internal.recovery;
 
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.node.Node;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;

@@ -2,14 +2,14 @@ package io.ec2cluster.etcd.internal.recovery;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.FoundingStore;
 import io.ec2cluster.etcd.internal.cluster.Recovery;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.node.StabilityTimer;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class RecoveryDriver {
   private final boolean acceptDataLoss;
   private final Set<String> poweredOff;
   private final StabilityTimer<Recovery> unchanged;
-  private Survey survey = new Survey(Set.of(), Map.of());
+  private RecoverySourceChoice survey = new RecoverySourceChoice(Set.of(), Map.of());
 
   RecoveryDriver(
       FoundingStore store,
@@ -59,7 +59,7 @@ final class RecoveryDriver {
   }
 
   /** The latest answers. */
-  Survey survey() {
+  RecoverySourceChoice survey() {
     return survey;
   }
 
@@ -95,12 +95,12 @@ final class RecoveryDriver {
             () -> new RefusedException("the cluster's record has been deleted: see 'etcd status'"));
   }
 
-  private Survey read(GroupView group, Recovery recovery) {
+  private RecoverySourceChoice read(GroupView group, Recovery recovery) {
     Map<String, NodeReport> answers = new HashMap<>();
     for (GroupMember node : group.running()) {
       reports.find(node.name(), recovery).ifPresent(report -> answers.put(node.name(), report));
     }
-    return new Survey(
+    return new RecoverySourceChoice(
         group.members().stream().map(GroupMember::name).collect(Collectors.toSet()), answers);
   }
 

@@ -1,6 +1,6 @@
 package io.ec2cluster.etcd.internal.server;
 
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.Optional;
 import java.util.Set;
 

@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.internal.server;
 
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
-import io.ec2cluster.etcd.tls.TlsSettings;
+import io.ec2cluster.etcd.internal.tls.TlsSettings;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

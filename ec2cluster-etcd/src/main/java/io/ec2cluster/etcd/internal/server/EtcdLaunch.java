@@ -1,9 +1,9 @@
 package io.ec2cluster.etcd.internal.server;
 
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd.internal.server;
 
 import com.google.common.base.Strings;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdStatus;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.ec2cluster.etcd.internal.settings;
 
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.etcd.group.ScalingQuery;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.etcd.internal.group.ScalingQuery;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

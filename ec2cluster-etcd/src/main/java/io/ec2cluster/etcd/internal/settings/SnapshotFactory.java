@@ -1,10 +1,10 @@
 package io.ec2cluster.etcd.internal.settings;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.aws.S3SnapshotStore;
-import io.ec2cluster.etcd.snapshot.SnapshotAddress;
-import io.ec2cluster.etcd.snapshot.SnapshotPlace;
-import io.ec2cluster.etcd.snapshot.SnapshotTool;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotAddress;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
+import io.ec2cluster.internal.cloud.aws.S3SnapshotStore;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;

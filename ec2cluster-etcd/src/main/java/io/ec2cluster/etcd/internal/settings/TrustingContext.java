@@ -1,8 +1,8 @@
 package io.ec2cluster.etcd.internal.settings;
 
-import io.ec2cluster.doctor.CertificatePair;
-import io.ec2cluster.internal.shared.tls.ClientCredentials;
-import io.ec2cluster.internal.shared.tls.KeyStores;
+import io.ec2cluster.internal.os.inspections.CertificatePair;
+import io.ec2cluster.internal.os.tls.ClientCredentials;
+import io.ec2cluster.internal.os.tls.KeyStores;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;

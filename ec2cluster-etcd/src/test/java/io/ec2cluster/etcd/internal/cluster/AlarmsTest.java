@@ -2,10 +2,10 @@ package io.ec2cluster.etcd.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.ec2cluster.etcd.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
-import io.ec2cluster.etcd.api.EtcdGateway;
+import io.ec2cluster.etcd.internal.api.EtcdGateway;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

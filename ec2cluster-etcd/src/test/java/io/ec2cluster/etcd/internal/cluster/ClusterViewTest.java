@@ -2,10 +2,10 @@ package io.ec2cluster.etcd.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.server.RestartBackoff;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +52,7 @@ class ClusterViewTest {
   @Test
   void memberIsGoneAfterTheGracePeriodAndTwoReads() {
     FakeTime time = new FakeTime();
-    GoneMembers goneMembers = new GoneMembers(time, Duration.ofMinutes(5));
+    DeadMemberDetector goneMembers = new DeadMemberDetector(time, Duration.ofMinutes(5));
     Set<EtcdId> gone = Set.of(new EtcdId(1));
 
     assertThat(goneMembers.observe(gone)).isEmpty();

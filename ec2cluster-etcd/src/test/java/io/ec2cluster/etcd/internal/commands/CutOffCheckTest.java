@@ -3,8 +3,8 @@ package io.ec2cluster.etcd.internal.commands;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.testing.LoopbackPorts;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

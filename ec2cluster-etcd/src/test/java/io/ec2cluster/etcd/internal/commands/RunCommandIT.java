@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.etcd.Eventually;
 import io.ec2cluster.etcd.NodeFixture;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdSilence;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.testing.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.nio.file.Files;

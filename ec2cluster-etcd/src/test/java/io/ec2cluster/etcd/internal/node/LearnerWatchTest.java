@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.ec2cluster.etcd.UsualMembers;
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdApi;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdStatus;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.ec2cluster.etcd.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
+import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.LeaveRules.Act;
 import java.util.ArrayList;
 import java.util.HashSet;

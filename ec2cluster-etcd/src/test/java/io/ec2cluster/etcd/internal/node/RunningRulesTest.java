@@ -2,11 +2,11 @@ package io.ec2cluster.etcd.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.api.EtcdStatus;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.EtcdId;
+import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.node.RunningRules.Inputs;
 import java.time.Duration;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.ec2cluster.etcd.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.etcd.api.ClusterMember;
-import io.ec2cluster.etcd.api.EtcdId;
-import io.ec2cluster.etcd.group.GroupMember;
-import io.ec2cluster.etcd.group.GroupView;
+import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
 import io.ec2cluster.etcd.internal.cluster.FoundedIds;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
+import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.node.StartRules.Situation;
 import io.ec2cluster.etcd.internal.server.DataDirectory;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.ec2cluster.etcd.internal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.testing.FakeTime;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

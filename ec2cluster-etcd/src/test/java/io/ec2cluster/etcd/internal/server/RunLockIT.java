@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.internal.shared.ProcessLock;
+import io.ec2cluster.internal.os.file.ProcessLock;
 import io.ec2cluster.testing.standin.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;

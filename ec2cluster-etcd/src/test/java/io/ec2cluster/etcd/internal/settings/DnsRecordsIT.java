@@ -10,7 +10,7 @@ import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.etcd.Eventually;
 import io.ec2cluster.etcd.NodeFixture;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.local.LocalHostedZone;
+import io.ec2cluster.internal.cloud.local.LocalHostedZone;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

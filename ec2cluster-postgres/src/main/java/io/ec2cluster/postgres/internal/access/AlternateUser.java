@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -73,7 +73,7 @@ final class AlternateUser {
                 : CREATE.formatted(quoted, verifier, SqlQuoting.identifier(user)));
     if (!role.exists()) {
       // It needs the REPLICATION of its user, which no member inherits.
-      new DeclaredUsers(server).step().action().run(step);
+      new RemovedUserLockout(server).step().action().run(step);
     }
     step.note("the user '%s' has the new password, and '%s' keeps its own".formatted(name, user));
   }

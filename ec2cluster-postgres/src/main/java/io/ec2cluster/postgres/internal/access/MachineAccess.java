@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.access;
 
 import com.google.common.collect.Maps;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.server.Server;

@@ -2,8 +2,8 @@ package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordFile;
-import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.os.password.PasswordFile;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;

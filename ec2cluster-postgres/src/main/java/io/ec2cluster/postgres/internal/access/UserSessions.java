@@ -4,7 +4,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.array;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;

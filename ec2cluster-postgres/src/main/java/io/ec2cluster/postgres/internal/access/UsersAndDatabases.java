@@ -67,14 +67,14 @@ public final class UsersAndDatabases {
     List<Step> steps = new ArrayList<>();
     if (reload && server.settings().manage()) {
       // These come first, so that nothing that fails later leaves a way in.
-      steps.add(new DeclaredUsers(server).step());
+      steps.add(new RemovedUserLockout(server).step());
       steps.addAll(new PasswordFiles(server).steps());
     }
     steps.addAll(creation());
     if (!server.inUse().keepsWorking()) {
       boolean hasUsers = !server.settings().users().isEmpty();
       if (hasUsers && server.settings().manage()) {
-        steps.add(new DeclaredUsers(server).step());
+        steps.add(new RemovedUserLockout(server).step());
       }
       steps.addAll(new UserPasswords(server).steps());
       if (reload || hasUsers) {

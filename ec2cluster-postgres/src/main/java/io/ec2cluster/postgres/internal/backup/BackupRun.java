@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.backup;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ObjectArrays;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.Command;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.backup;
 
 import com.google.common.base.Splitter;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.spi.Backups.Backup;

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * Checks backups without restoring them. pgBackRest's {@code verify} reads the whole repository,
  * and ends with 0 whatever it finds.
  */
-record ChecksumCheck(Server server, Survey survey, StepContext step) {
+record ChecksumCheck(Server server, BackupSurvey survey, StepContext step) {
   /** A file, and the error's code if it could not be read (source, {@code verifyProcess}). */
   private static final Pattern COMPLAINT =
       Pattern.compile(

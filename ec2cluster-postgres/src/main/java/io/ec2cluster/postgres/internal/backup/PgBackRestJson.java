@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.backup;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -6,8 +6,9 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.DaemonThreads;
-import io.ec2cluster.internal.shared.engine.RoleRecords;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.internal.primary.steps.RoleRecords;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
@@ -17,7 +18,6 @@ import io.ec2cluster.postgres.internal.server.MajorVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.table.TableRestore;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Catalog;
 import io.ec2cluster.spi.Backups.Request;
@@ -67,7 +67,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   /**
    * The last listing, if it was of {@code backup.to}. Core makes one before a backup or restore.
    */
-  private Optional<Survey> listed = Optional.empty();
+  private Optional<BackupSurvey> listed = Optional.empty();
 
   /** Whether a restore has treated this node's data as the primary's. */
   private boolean flushed;
@@ -80,7 +80,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
    *
    * @param sound whether that is a primary's sound data, which has what a hole in the archive lacks
    */
-  private record Source(Survey survey, boolean sound) {}
+  private record Source(BackupSurvey survey, boolean sound) {}
 
   public PostgresBackups(Supplier<Server> servers) {
     this.servers = servers;
@@ -106,7 +106,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     // Each note costs a call of pgBackRest, and so does each part of the listing.
     Future<Map<String, String>> notes = DaemonThreads.submit("backup-notes", archive::notes);
     try {
-      Survey survey = Survey.of(servers.get(), stanza, archive, OptionalInt.empty());
+      BackupSurvey survey = BackupSurvey.of(servers.get(), stanza, archive, OptionalInt.empty());
       listed = Optional.of(survey).filter(any -> location.equals(program().to()));
       return (exact ? survey.dated(OptionalInt.empty()) : survey)
           .catalog(DaemonThreads.resultOf(notes));
@@ -118,7 +118,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   /** The stanza of the last listing, which serves only once, or else a new reading. */
   private Stanza justListed(String location) throws InterruptedException {
     Optional<Stanza> known =
-        listed.map(Survey::stanza).filter(stanza -> stanza.location().equals(location));
+        listed.map(BackupSurvey::stanza).filter(stanza -> stanza.location().equals(location));
     listed = Optional.empty();
     return known.isPresent() ? known.get() : read(location);
   }
@@ -279,7 +279,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
       throws InterruptedException {
     Server server = servers.get();
     Source source = beforeDeletion.isPresent() ? beforeDeletion.get() : source(location, time);
-    Survey survey = source.survey();
+    BackupSurvey survey = source.survey();
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.REPLACEMENT, beside())) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
@@ -293,12 +293,12 @@ public final class PostgresBackups implements Backups, Backups.Tables {
             }
             recovery.replay(route);
             if (copy) {
-              Isolation.apply(scratch.server(), step);
+              RestoredCopyIsolation.apply(scratch.server(), step);
             }
           });
       scratch.finish();
       if (copy) {
-        Isolation.applyToSettings(server, scratch.data(), step);
+        RestoredCopyIsolation.applyToSettings(server, scratch.data(), step);
       }
       fetched = Optional.of(scratch.data());
     }
@@ -317,7 +317,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
         sound);
   }
 
-  private Survey forRestore(String location, Optional<Instant> time, OptionalInt own)
+  private BackupSurvey forRestore(String location, Optional<Instant> time, OptionalInt own)
       throws InterruptedException {
     Server server = servers.get();
     // Between a restore's plan and its flush the log has grown, but its backup is still there.
@@ -325,7 +325,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     stanza
         .version()
         .ifPresent(version -> MajorVersion.require(server, "the backup in " + location, version));
-    Survey survey = Survey.of(server, stanza, stanza.archive(true), own);
+    BackupSurvey survey = BackupSurvey.of(server, stanza, stanza.archive(true), own);
     return time.isEmpty() && survey.isUnbroken() ? survey : survey.dated(own);
   }
 
@@ -348,13 +348,13 @@ public final class PostgresBackups implements Backups, Backups.Tables {
           "--into: found %s, expected a folder outside of the data directory, because every backup and new replica would copy it"
               .formatted(folder));
     }
-    Survey survey = forRestore(location, time, OptionalInt.empty());
+    BackupSurvey survey = forRestore(location, time, OptionalInt.empty());
     boolean running = false;
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.INSPECTION, folder)) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
       scratch.guard(() -> recovery.replay(recovery.unpack(survey.routesTo(time, false, step))));
-      Isolation.apply(scratch.server(), step);
+      RestoredCopyIsolation.apply(scratch.server(), step);
       scratch.finish();
       running = true;
     } finally {
@@ -392,7 +392,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   @Override
   public String restore(TableRequest request, StepContext step) throws InterruptedException {
     Server server = servers.get();
-    Survey survey = forRestore(request.location(), request.time(), OptionalInt.of(ownTimeline()));
+    BackupSurvey survey =
+        forRestore(request.location(), request.time(), OptionalInt.of(ownTimeline()));
     TableRestore table = new TableRestore(server, request, step);
     Path folder = beside();
     try (ScratchServer scratch =
@@ -406,7 +407,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
           });
       remove(scratch.data());
       Path data = server.data().path();
-      new DiskGuard(List.of(data, data.resolve("pg_wal")), table::cancel).run(table::apply);
+      new RestoreDiskGuard(List.of(data, data.resolve("pg_wal")), table::cancel).run(table::apply);
       return table.advice();
     } finally {
       evenIfInterrupted(table::cancel);
@@ -425,7 +426,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     evenIfInterrupted(() -> ScratchServer.remove(servers.get(), folder));
   }
 
-  private static void evenIfInterrupted(DiskGuard.Work work) throws InterruptedException {
+  private static void evenIfInterrupted(RestoreDiskGuard.Work work) throws InterruptedException {
     boolean interrupted = Thread.interrupted();
     try {
       work.run();
@@ -438,7 +439,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
   @Override
   public void verify(StepContext step) throws InterruptedException {
-    Survey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
+    BackupSurvey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
     try (ScratchServer scratch =
         new ScratchServer(servers.get(), survey.stanza(), Purpose.TRIAL, beside())) {
       Recovery recovery = new Recovery(servers.get(), survey, scratch, Optional.empty(), step);
@@ -493,7 +494,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
     @Override
     public void verifyFiles(StepContext step) throws InterruptedException {
-      Survey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
+      BackupSurvey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
       new ChecksumCheck(servers.get(), survey, step)
           .requireOne(survey.routesTo(Optional.empty(), true, step).subList(0, 1), Purpose.TRIAL);
     }

@@ -54,7 +54,7 @@ final class Recovery {
   private static final int LINES_SHOWN = 5;
 
   private final Server node;
-  private final Survey survey;
+  private final BackupSurvey survey;
   private final ScratchServer scratch;
   private final Optional<Instant> time;
   private final StepContext step;
@@ -62,7 +62,11 @@ final class Recovery {
   private int reserved;
 
   Recovery(
-      Server node, Survey survey, ScratchServer scratch, Optional<Instant> time, StepContext step) {
+      Server node,
+      BackupSurvey survey,
+      ScratchServer scratch,
+      Optional<Instant> time,
+      StepContext step) {
     this.node = node;
     this.survey = survey;
     this.scratch = scratch;

@@ -6,20 +6,20 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
+import io.ec2cluster.postgres.internal.server.AsyncArchiveSpool;
 import io.ec2cluster.postgres.internal.server.EveryDatabase;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.Spool;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +156,7 @@ final class ScratchServer implements AutoCloseable {
     if (Files.exists(folder)) {
       kill(node, folder);
       kill(node, folder.resolve("data"));
-      new Spool(node, folder).clear();
+      new AsyncArchiveSpool(node, folder).clear();
       new Tablespaces(node).deleteThoseOf(folder);
       new Tablespaces(node).deleteThoseOf(folder.resolve("data"));
       OwnedFiles.deleteTree(folder);
@@ -168,12 +168,12 @@ final class ScratchServer implements AutoCloseable {
    * Runs work with this server, and ends it before its disk is full. Data that replaces a stopped
    * server's may use all of it.
    */
-  void guard(DiskGuard.Work work) throws InterruptedException {
+  void guard(RestoreDiskGuard.Work work) throws InterruptedException {
     if (purpose == Purpose.REPLACEMENT && node.processes().postmaster().isEmpty()) {
       work.run();
       return;
     }
-    new DiskGuard(
+    new RestoreDiskGuard(
             List.of(folder.resolveSibling("")),
             () -> {
               kill(node, data());
@@ -303,7 +303,7 @@ final class ScratchServer implements AutoCloseable {
                 .withEnvironment(program.environment(stanza.location()))
                 .withEnvironment(ownOptions()));
     awaitEndOfReplay(step);
-    new Spool(node, folder).clear();
+    new AsyncArchiveSpool(node, folder).clear();
     return new RecoveryLog(OwnedFiles.read(log));
   }
 

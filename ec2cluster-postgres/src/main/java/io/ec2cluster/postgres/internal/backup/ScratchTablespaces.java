@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.server.Server;

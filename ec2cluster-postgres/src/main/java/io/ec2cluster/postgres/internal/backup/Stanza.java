@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.shared.JsonTree;
+import io.ec2cluster.internal.os.text.JsonTree;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;

@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.IndexCollations;
 import io.ec2cluster.postgres.internal.server.Platform;

@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres.internal.data;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.DataDirectory;

@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.data;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.PrimaryLocation;

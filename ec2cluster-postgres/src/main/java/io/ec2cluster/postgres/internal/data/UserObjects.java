@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.data;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.postgres.internal.format.CatalogFile;
 import java.io.IOException;
 import java.io.InputStream;

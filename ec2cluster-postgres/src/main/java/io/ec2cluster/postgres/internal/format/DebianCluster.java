@@ -4,7 +4,7 @@ import com.google.common.primitives.Ints;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.UserRights;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.ec2cluster.postgres.internal.format;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.ec2cluster.host.MemoryShares;
-import io.ec2cluster.internal.shared.RdsFormula;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.os.host.MemoryShares;
+import io.ec2cluster.internal.os.text.RdsFormula;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Map;

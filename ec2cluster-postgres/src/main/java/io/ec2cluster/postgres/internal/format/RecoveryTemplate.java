@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.config.TemplateSyntax;
-import io.ec2cluster.config.TextFile;
+import io.ec2cluster.internal.os.file.TextFile;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Path;

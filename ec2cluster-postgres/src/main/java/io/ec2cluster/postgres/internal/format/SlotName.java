@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.format;
 
 import com.google.common.base.Ascii;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.hba;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import io.ec2cluster.config.TextFile;
+import io.ec2cluster.internal.os.file.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.ec2cluster.postgres.internal.health;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.internal.shared.Durations;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
+import io.ec2cluster.internal.os.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.health;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;

@@ -3,12 +3,12 @@ package io.ec2cluster.postgres.internal.migration;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,7 +97,7 @@ final class AbandonedSwitch {
           case FENCING ->
               sides.plan(
                   List.of(
-                      new Fallback(sides, new Clients(sides, Optional.empty()))
+                      new SwitchFallback(sides, new Clients(sides, Optional.empty()))
                           .afterInterruptedSwitch()));
           case OPENING, TIDYING ->
               new SwitchPlan(

@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.DeadlineException;
-import io.ec2cluster.internal.shared.DaemonThreads;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

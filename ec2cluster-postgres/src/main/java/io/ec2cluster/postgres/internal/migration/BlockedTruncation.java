@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.migration;
 
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,8 @@ final class BlockedTruncation {
   }
 
   /**
-   * One for each database that may be stuck. The caller checks for {@link Obstacles} after them.
+   * One for each database that may be stuck. The caller checks for {@link SwitchObstacles} after
+   * them.
    */
   static List<Step> steps(Sides sides) throws InterruptedException {
     List<Step> steps = new ArrayList<>();
@@ -76,7 +77,7 @@ final class BlockedTruncation {
       return false;
     }
     return (migration.isIncomplete(copy) ? migration.isSwitched() : mayFailAtKeys())
-        && Damage.of(sides, copy).isEmpty();
+        && CopyDamage.of(sides, copy).isEmpty();
   }
 
   /** A subscription that fails is active for a moment at each attempt. */
@@ -145,7 +146,7 @@ final class BlockedTruncation {
         migration.isSwitched()
             ? new Migration.Baseline(old.source().again(follower, database), old.target())
             : new Migration.Baseline(old.source(), old.target().again(follower, database));
-    if (Damage.of(sides, copy).isEmpty()) {
+    if (CopyDamage.of(sides, copy).isEmpty()) {
       sides.record(migration.withBaseline(copy, next).withIncomplete(copy, false));
     }
   }

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import com.google.common.collect.Sets;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.StepContext;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import com.google.common.net.HostAndPort;
-import io.ec2cluster.ClusterSurvey;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.internal.shared.IpAddresses;
+import io.ec2cluster.internal.health.watch.ClusterSurvey;
+import io.ec2cluster.internal.os.text.IpAddresses;
 import io.ec2cluster.postgres.internal.server.Server;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.shared.ProcessLock;
+import io.ec2cluster.internal.os.file.ProcessLock;
 import java.nio.file.Path;
 import java.util.Optional;
 

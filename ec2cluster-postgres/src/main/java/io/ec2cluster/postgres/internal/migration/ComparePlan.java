@@ -1,11 +1,11 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.MigrateCompareOptions;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class ComparePlan {
   }
 
   private void refuseObstacles() throws InterruptedException {
-    new Obstacles(sides).behindFence().refuseIfAny("the tables cannot be compared");
+    new SwitchObstacles(sides).behindFence().refuseIfAny("the tables cannot be compared");
   }
 
   private void compare(StepContext step) throws InterruptedException {

@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.config.DataSize;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +67,8 @@ final class Comparison {
       sides.record(sides.migration().withDifference(copy, tables));
       if (!tables.isEmpty()) {
         problems.add(
-            Obstacles.differs(copy, Problems.listed(tables)), new Obstacles(sides).remedy());
+            SwitchObstacles.differs(copy, Problems.listed(tables)),
+            new SwitchObstacles(sides).remedy());
       }
     }
     return problems;

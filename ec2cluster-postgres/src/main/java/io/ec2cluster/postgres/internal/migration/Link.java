@@ -2,9 +2,9 @@ package io.ec2cluster.postgres.internal.migration;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.util.HexFormat;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.internal.os.password.PasswordFile;
 import io.ec2cluster.postgres.MigrateCompareOptions;
 import io.ec2cluster.postgres.MigrateEndOptions;
 import io.ec2cluster.postgres.MigrateStartOptions;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
-import io.ec2cluster.TextTable;
 import io.ec2cluster.config.DataSize;
+import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.spi.Query;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,7 +81,7 @@ public record MigrationStatus(
     boolean steady = migration.stage() == Migration.Stage.STEADY;
     boolean canSwitch =
         steady && (!migration.isSwitched() || migration.method() == Migration.Method.REVERSIBLE);
-    Problems problems = canSwitch ? new Obstacles(sides).all(false) : new Problems();
+    Problems problems = canSwitch ? new SwitchObstacles(sides).all(false) : new Problems();
     List<Database> databases = new ArrayList<>();
     List<String> roles = new ArrayList<>();
     for (Migration.Copy copy : migration.copies()) {

@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.MigrateStartOptions;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,7 +70,7 @@ final class OnlineCopy {
 
   private void follow() throws InterruptedException {
     if (!sides.migration().isIncomplete(copy)) {
-      Damage damage = Damage.of(sides, copy);
+      CopyDamage damage = CopyDamage.of(sides, copy);
       if (damage.isEmpty() && sides.migration().difference(copy).isEmpty()) {
         requireRows();
       } else {
@@ -82,7 +82,7 @@ final class OnlineCopy {
       Optional<EnvironmentException> failure = awaitRows();
       try (Restore restore = new Restore(sides, database, step)) {
         restore.readSchema();
-        Damage damage = Damage.of(sides, copy);
+        CopyDamage damage = CopyDamage.of(sides, copy);
         if (damage.isEmpty()) {
           if (failure.isPresent()) {
             throw failure.get();
@@ -129,7 +129,7 @@ final class OnlineCopy {
    * Replaces the stale objects. The baseline stays until the end, so whatever an interrupted repair
    * has touched is stale for the next one.
    */
-  private void repair(Damage damage) throws InterruptedException {
+  private void repair(CopyDamage damage) throws InterruptedException {
     if (damage.total() || (!options.copyAgain() && !damage.onTarget().isEmpty())) {
       refuse(damage, "Repeat the command with --copy-again");
     }
@@ -184,7 +184,7 @@ final class OnlineCopy {
             .withDifference(copy, List.of()));
   }
 
-  private void refuse(Damage damage, String remedy) {
+  private void refuse(CopyDamage damage, String remedy) {
     Problems problems = new Problems();
     damage.descriptions().forEach(what -> problems.add(Problems.in(database) + what, remedy));
     problems.refuseIfAny("the copy cannot be completed");

@@ -4,10 +4,10 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.ClusterAddress;
 import io.ec2cluster.spi.Forwarding;
 import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.DeadlineException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -2,11 +2,11 @@ package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.shared.state.StateFile;
+import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

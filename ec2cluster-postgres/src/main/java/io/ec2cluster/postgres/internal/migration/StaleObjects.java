@@ -66,17 +66,17 @@ final class StaleObjects {
 
   private final Sides sides;
   private final String database;
-  private final Damage damage;
+  private final CopyDamage damage;
   private final Set<String> dropped = new TreeSet<>();
 
-  private StaleObjects(Sides sides, String database, Damage damage) {
+  private StaleObjects(Sides sides, String database, CopyDamage damage) {
     this.sides = sides;
     this.database = database;
     this.damage = damage;
   }
 
   /** Changes nothing yet. */
-  static StaleObjects find(Sides sides, Migration.Copy copy, Damage damage)
+  static StaleObjects find(Sides sides, Migration.Copy copy, CopyDamage damage)
       throws InterruptedException {
     StaleObjects stale = new StaleObjects(sides, copy.database(), damage);
     Migration.Baseline baseline = sides.migration().baseline(copy).orElseThrow();

@@ -4,8 +4,8 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -139,7 +139,7 @@ final class StartPlan {
       return options.copyAgain();
     }
     Migration migration = sides.migration();
-    Damage damage = Damage.of(sides, copy);
+    CopyDamage damage = CopyDamage.of(sides, copy);
     List<String> reasons = new ArrayList<>(damage.descriptions());
     migration
         .difference(copy)

@@ -3,11 +3,11 @@ package io.ec2cluster.postgres.internal.migration;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.MigrateSwitchOptions;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class SwitchPlan {
     }
     List<Step> steps = new ArrayList<>();
     if (migration.stage() == Migration.Stage.FENCING) {
-      steps.add(new Fallback(sides, clients).afterInterruptedSwitch());
+      steps.add(new SwitchFallback(sides, clients).afterInterruptedSwitch());
     } else if (migration.stage() != Migration.Stage.OPENING) {
       clients.lateResume().ifPresent(steps::add);
     }
@@ -130,7 +130,7 @@ final class SwitchPlan {
 
   /** Returns the differences that do not stop the switch. */
   private List<Difference> refuseObstacles() throws InterruptedException {
-    Problems problems = new Obstacles(sides).all(compares());
+    Problems problems = new SwitchObstacles(sides).all(compares());
     List<Difference> differences = Differences.find(sides, sides.migration().databases(), problems);
     differences.stream()
         .filter(one -> one.breaking() && !options.accept().contains(one.name()))
@@ -238,7 +238,7 @@ final class SwitchPlan {
       }
     }
     if (!problems.all().isEmpty()) {
-      problems.inquire(new Fallback(sides, clients)::watchAgain);
+      problems.inquire(new SwitchFallback(sides, clients)::watchAgain);
     }
     refuse(problems);
   }
@@ -296,7 +296,7 @@ final class SwitchPlan {
     } else {
       drain(step);
     }
-    refuse(new Obstacles(sides).behindFence());
+    refuse(new SwitchObstacles(sides).behindFence());
     Optional<Migration> drained = new FenceLease(sides.source(), sides.migration()).drained();
     if (drained.isPresent()) {
       fenced = drained;
@@ -348,7 +348,7 @@ final class SwitchPlan {
     if (fenced.isEmpty()) {
       return;
     }
-    Fallback fallback = new Fallback(sides, clients);
+    SwitchFallback fallback = new SwitchFallback(sides, clients);
     try {
       if (deciding && !isDecided()) {
         sides.reread();
@@ -440,7 +440,7 @@ final class SwitchPlan {
               + " cannot follow, because "
               + to.name()
               + " has lost the slot. "
-              + new Obstacles(sides).remedy());
+              + new SwitchObstacles(sides).remedy());
       return;
     }
     WorkerRole worker = new WorkerRole(from, copy.database(), link.name());

@@ -2,16 +2,16 @@ package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.TimeLimit;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Follows the primary's {@link Access} in a session that stays open. Not thread-safe. */
+/** Follows the primary's {@link PoolerAccess} in a session that stays open. Not thread-safe. */
 final class AccessWatch implements AutoCloseable {
   /** A smart shutdown of the primary waits for the session. */
   private static final Duration LIFETIME = Duration.ofMinutes(2);
@@ -22,20 +22,20 @@ final class AccessWatch implements AutoCloseable {
 
   private final Server server;
   private final PoolerFiles files;
-  private final AccessQuery query;
+  private final PoolerAccessQuery query;
   private Optional<Session> session = Optional.empty();
-  private Optional<Access> access = Optional.empty();
+  private Optional<PoolerAccess> access = Optional.empty();
   private String readFor = "";
 
   /** What the primary has said in one round. */
-  record Reading(Access access, PoolerLabel.Source source, ConnectionBudget budget) {}
+  record Reading(PoolerAccess access, PoolerLabel.Source source, ConnectionBudget budget) {}
 
   private record Session(Member primary, ServerConnection connection, TimeLimit life) {}
 
   AccessWatch(Server server) {
     this.server = server;
     this.files = new PoolerFiles(server);
-    this.query = new AccessQuery(server);
+    this.query = new PoolerAccessQuery(server);
   }
 
   /** Empty while no primary answers there, which others report. */
@@ -65,7 +65,7 @@ final class AccessWatch implements AutoCloseable {
     }
   }
 
-  /** See {@link AccessQuery#activity}; empty unless a session is open and answers. */
+  /** See {@link PoolerAccessQuery#activity}; empty unless a session is open and answers. */
   Optional<List<String>> activity(Member primary) {
     Optional<Session> open = session.filter(one -> one.primary().equals(primary));
     try {
@@ -93,7 +93,7 @@ final class AccessWatch implements AutoCloseable {
 
   private Optional<Reading> read(Member primary) throws SQLException {
     ServerConnection connection = connectionTo(primary);
-    Optional<AccessQuery.State> state = query.state(connection);
+    Optional<PoolerAccessQuery.State> state = query.state(connection);
     if (state.isEmpty()) {
       return Optional.empty();
     }
@@ -108,7 +108,7 @@ final class AccessWatch implements AutoCloseable {
   }
 
   /** An edit of pg_hba.conf counts only once the primary has read it, and found no fault. */
-  private String loadedRules(Member primary, AccessQuery.State state) {
+  private String loadedRules(Member primary, PoolerAccessQuery.State state) {
     List<String> kept = Splitter.on('\n').limit(3).splitToList(files.read(PoolerFiles.RULES));
     boolean known = kept.size() == 3;
     if (known

@@ -2,13 +2,13 @@ package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

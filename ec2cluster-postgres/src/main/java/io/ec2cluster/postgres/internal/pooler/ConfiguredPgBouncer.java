@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.pooler;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.internal.os.password.PasswordFile;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.CommandResult;

@@ -4,10 +4,10 @@ import com.google.common.net.InetAddresses;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.TimeLimit;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
@@ -32,7 +32,10 @@ final class PoolerCheck {
   private volatile Optional<SQLException> lastFailure = Optional.empty();
 
   private record Reading(
-      Member primary, Optional<AccessQuery.State> state, Access access, TimeLimit life) {}
+      Member primary,
+      Optional<PoolerAccessQuery.State> state,
+      PoolerAccess access,
+      TimeLimit life) {}
 
   PoolerCheck(Server server) {
     this.server = server;
@@ -60,8 +63,8 @@ final class PoolerCheck {
     // Before the primary is asked, so that the label cannot be the newer one.
     Optional<PoolerLabel> label = pooler.findLabel();
     Reading reading = read(primary, label, lastFailure);
-    Optional<AccessQuery.State> state = reading.state();
-    Access access = reading.access();
+    Optional<PoolerAccessQuery.State> state = reading.state();
+    PoolerAccess access = reading.access();
     List<Finding> found = new ArrayList<>();
     if (label.isPresent() && state.isPresent()) {
       if (!label.get().source().covers(state.get()) && staysAt(pooler, label.get())) {
@@ -106,10 +109,10 @@ final class PoolerCheck {
     if (shared.isPresent()) {
       return shared.get();
     }
-    AccessQuery query = new AccessQuery(server);
+    PoolerAccessQuery query = new PoolerAccessQuery(server);
     try (ServerConnection connection = query.connect(primary)) {
-      Optional<AccessQuery.State> state = query.state(connection);
-      String rules = state.map(AccessQuery.State::rules).orElse("");
+      Optional<PoolerAccessQuery.State> state = query.state(connection);
+      String rules = state.map(PoolerAccessQuery.State::rules).orElse("");
       last =
           Optional.of(
               new Reading(
@@ -162,8 +165,8 @@ final class PoolerCheck {
   }
 
   /** Some users may be meant to connect directly, but not all of them. */
-  private static Optional<Finding> refusal(Access access, Member member, InetAddress source) {
-    Map<Access.Login, Boolean> logins = access.loginsFrom(source);
+  private static Optional<Finding> refusal(PoolerAccess access, Member member, InetAddress source) {
+    Map<PoolerAccess.Login, Boolean> logins = access.loginsFrom(source);
     return logins.keySet().stream()
         .filter(login -> !logins.getOrDefault(login, true))
         .findFirst()

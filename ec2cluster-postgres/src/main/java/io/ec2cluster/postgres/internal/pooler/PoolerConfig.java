@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;

@@ -31,7 +31,7 @@ final class PoolerFiles {
   /** The primary's rules, as it has last loaded them. */
   static final String RULES = "rules";
 
-  /** The {@link Access#premises} of its connections to the primary. */
+  /** The {@link PoolerAccess#premises} of its connections to the primary. */
   static final String PREMISES = "premises";
 
   /** Exists from before a file is changed until PgBouncer has read it. */

@@ -24,12 +24,12 @@ record PoolerLabel(int size, Source source) {
    * @param loaded when the primary had last read its files
    */
   record Source(long loaded, String rules, String catalogs) {
-    static Source of(AccessQuery.State state, String rules) {
+    static Source of(PoolerAccessQuery.State state, String rules) {
       return new Source(state.loaded(), hash(rules), hash(state.catalogs()));
     }
 
     /** An edit of pg_hba.conf does not count until the primary has loaded it. */
-    boolean covers(AccessQuery.State now) {
+    boolean covers(PoolerAccessQuery.State now) {
       return catalogs.equals(hash(now.catalogs()))
           && (loaded >= now.loaded() || rules.equals(hash(now.rules())));
     }

@@ -4,10 +4,10 @@ import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.os.process.Proc;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -116,7 +116,7 @@ final class PoolerUpkeep implements AutoCloseable {
     boolean changed = files.exists(PoolerFiles.UNREAD);
     run();
     if (reading.isPresent()) {
-      Access access = reading.get().access();
+      PoolerAccess access = reading.get().access();
       reconnect(files.leadsTo(primary.orElseThrow()) ? access.closed() : Set.of());
       if (!files.exists(PoolerFiles.UNREAD)) {
         sizing.apply(reading.get());
@@ -134,7 +134,7 @@ final class PoolerUpkeep implements AutoCloseable {
    * PgBouncer notices new users by itself, but new rules only at RELOAD (janitor.c). Until then a
    * removed user has to stay, or the old rules would admit it with an empty password.
    */
-  private void write(Access access) {
+  private void write(PoolerAccess access) {
     keys.notice(access, files.read(PoolerFiles.USERS));
     files.update(
         PoolerFiles.HBA,
@@ -155,7 +155,7 @@ final class PoolerUpkeep implements AutoCloseable {
   /**
    * Else a new role would get the sessions of one that had its name, and no client new defaults.
    */
-  private void replaceOutdatedSessions(Access access) throws InterruptedException {
+  private void replaceOutdatedSessions(PoolerAccess access) throws InterruptedException {
     Set<String> before = Set.copyOf(files.read(PoolerFiles.PREMISES).lines().toList());
     if (!access.premises().containsAll(before)) {
       BuiltInPgBouncer.own(server).reconnect(access.databases());

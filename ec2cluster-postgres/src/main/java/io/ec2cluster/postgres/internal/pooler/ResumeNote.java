@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres.internal.pooler;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
-import io.ec2cluster.internal.shared.FileNames;
+import io.ec2cluster.internal.os.file.FileAccess;
+import io.ec2cluster.internal.os.file.FileNames;
 import io.ec2cluster.spi.OperationContext;
 import java.io.IOException;
 import java.nio.file.Files;

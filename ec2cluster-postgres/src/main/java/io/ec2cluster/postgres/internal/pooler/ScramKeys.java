@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.pooler;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
 
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.Passwords;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.server.Server;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class ScramKeys {
   }
 
   /** Notes the users whose verifiers are not those of PgBouncer's present file. */
-  void notice(Access access, String authFile) {
+  void notice(PoolerAccess access, String authFile) {
     for (String name : server.settings().users().keySet()) {
       Stream.of(name, Passwords.alternate(name))
           .filter(
@@ -41,7 +41,7 @@ final class ScramKeys {
   }
 
   /** Logs in as each of them whose new password is known. PgBouncer must have read the file. */
-  void renew(Access access) throws InterruptedException {
+  void renew(PoolerAccess access) throws InterruptedException {
     attemptsLeft.replaceAll((user, left) -> left - 1);
     attemptsLeft.values().removeIf(left -> left < 0);
     for (String user : List.copyOf(attemptsLeft.keySet())) {

@@ -2,8 +2,8 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.internal.shared.engine.MembersPassword;
+import io.ec2cluster.internal.os.password.MembersPassword;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.Conninfo;

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.replication;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.server.Server;

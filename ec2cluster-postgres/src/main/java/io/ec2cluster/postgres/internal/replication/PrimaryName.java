@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.config.DnsTarget;
+import io.ec2cluster.internal.settings.DnsTarget;
 import io.ec2cluster.spi.Assignment;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
-import io.ec2cluster.internal.shared.Caller;
+import io.ec2cluster.internal.os.threads.Caller;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection.Address;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
 import io.ec2cluster.config.DataSize;
-import io.ec2cluster.internal.shared.RefusedLogin;
+import io.ec2cluster.internal.os.text.RefusedLogin;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.LocalSql;
@@ -29,11 +29,11 @@ public final class ServerProbe {
       """;
 
   private final Server server;
-  private final ReplicaLagCheck lagCheck;
+  private final ReplicaPoolLagCheck lagCheck;
 
   public ServerProbe(Server server) {
     this.server = server;
-    this.lagCheck = new ReplicaLagCheck(server);
+    this.lagCheck = new ReplicaPoolLagCheck(server);
   }
 
   public Probe probe() throws InterruptedException {

@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.replication;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.authority.RoleStorage;
+import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ConfFile;

@@ -58,7 +58,7 @@ public record SynchronizedSlots(Server server) {
         && Stream.of(generated, server.config().userValues())
             .anyMatch(
                 values ->
-                    !Durability.isOff(values.getOrDefault(FailoverSlots.SYNC, "off"))
+                    !DurabilitySettings.isOff(values.getOrDefault(FailoverSlots.SYNC, "off"))
                         || !values.getOrDefault(SETTING, "").isEmpty());
   }
 

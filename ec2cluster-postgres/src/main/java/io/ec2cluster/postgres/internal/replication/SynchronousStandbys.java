@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Step;

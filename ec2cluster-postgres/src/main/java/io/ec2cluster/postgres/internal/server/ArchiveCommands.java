@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.internal.shared.CommandText;
+import io.ec2cluster.internal.os.text.CommandText;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,8 +64,8 @@ public record ArchiveCommands(Server server) {
                         server.config().userValues().getOrDefault("archive_timeout", "60s")));
   }
 
-  public Spool spool() {
-    return new Spool(server, folder());
+  public AsyncArchiveSpool spool() {
+    return new AsyncArchiveSpool(server, folder());
   }
 
   /**

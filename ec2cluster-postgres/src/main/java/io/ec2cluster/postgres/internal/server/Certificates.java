@@ -7,9 +7,9 @@ import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.tls.CertificateTerms;
-import io.ec2cluster.internal.shared.tls.NodeCertificate;
-import io.ec2cluster.internal.shared.tls.Pem;
+import io.ec2cluster.internal.os.tls.CertificateExpiryChecks;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
+import io.ec2cluster.internal.os.tls.Pem;
 import io.ec2cluster.postgres.internal.connection.ServedCertificate;
 import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
@@ -199,7 +199,7 @@ public final class Certificates {
           files("ssl_cert_file").stream()
               .anyMatch(file -> file.toFile().lastModified() > started.toEpochMilli());
       return found.isEmpty() && replaced
-          ? CertificateTerms.ofChain(
+          ? CertificateExpiryChecks.ofChain(
               "the certificate that the server uses until 'ec2cluster reload'",
               ServedCertificate.at(server.serverSettings().ownHost(), server.layout().port()),
               server.context().time().now())
@@ -213,11 +213,15 @@ public final class Certificates {
     Instant now = server.context().time().now();
     return Stream.concat(
             files("ssl_cert_file").stream()
-                .map(file -> CertificateTerms.ofChain("the certificate " + file, read(file), now)),
+                .map(
+                    file ->
+                        CertificateExpiryChecks.ofChain(
+                            "the certificate " + file, read(file), now)),
             files("ssl_ca_file").stream()
                 .map(
                     file ->
-                        CertificateTerms.ofAuthorities("the authority " + file, read(file), now)))
+                        CertificateExpiryChecks.ofAuthorities(
+                            "the authority " + file, read(file), now)))
         .flatMap(List::stream)
         .toList();
   }

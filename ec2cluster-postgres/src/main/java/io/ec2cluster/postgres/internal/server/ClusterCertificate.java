@@ -2,10 +2,10 @@ package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.internal.shared.tls.CertificateFolder;
-import io.ec2cluster.internal.shared.tls.CertificateOperations;
-import io.ec2cluster.internal.shared.tls.NodeCertificate;
-import io.ec2cluster.internal.shared.tls.TlsServer;
+import io.ec2cluster.internal.commands.certificates.CertificateOperations;
+import io.ec2cluster.internal.os.tls.CertificateFolder;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
+import io.ec2cluster.internal.os.tls.TlsServer;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.host.PasswordRotations;
+import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.PassFile.Login;

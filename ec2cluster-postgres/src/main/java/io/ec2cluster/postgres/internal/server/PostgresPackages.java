@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.PackagedSoftware;
+import io.ec2cluster.internal.os.packages.PackagedSoftware;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;

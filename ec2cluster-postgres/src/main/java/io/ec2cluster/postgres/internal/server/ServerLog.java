@@ -1,10 +1,10 @@
 package io.ec2cluster.postgres.internal.server;
 
-import io.ec2cluster.host.LogTail;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.UserRights;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
+import io.ec2cluster.internal.os.host.LogTail;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
-import io.ec2cluster.internal.shared.FileCache;
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.os.file.FileCache;
+import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.server;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.shared.process.ExitText;
+import io.ec2cluster.internal.os.process.ExitText;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.spi.Command;

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.server;
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.shared.IpAddresses;
+import io.ec2cluster.internal.os.text.IpAddresses;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.spi.CommandResult;
 import java.nio.file.Path;

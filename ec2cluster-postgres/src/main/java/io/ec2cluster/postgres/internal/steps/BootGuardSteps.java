@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
-import io.ec2cluster.host.BootGuard;
+import io.ec2cluster.internal.os.host.BootGuard;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Step;

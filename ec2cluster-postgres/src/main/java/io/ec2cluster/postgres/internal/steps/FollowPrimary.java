@@ -1,8 +1,9 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.primitives.Ints;
-import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.internal.shared.member.Members;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
@@ -25,7 +26,6 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

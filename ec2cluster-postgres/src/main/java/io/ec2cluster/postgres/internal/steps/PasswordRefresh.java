@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.postgres.PostgresSettings;
-import io.ec2cluster.postgres.internal.access.DeclaredUsers;
+import io.ec2cluster.postgres.internal.access.RemovedUserLockout;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -32,7 +32,7 @@ public final class PasswordRefresh {
       steps.addAll(new UserPasswords(server).steps());
     }
     if (state.isPresent()) {
-      steps.add(new DeclaredUsers(server).endingSessions());
+      steps.add(new RemovedUserLockout(server).endingSessions());
       steps.addAll(new PasswordRotation(server).steps());
     }
     return Plan.builder().steps(steps).build();

@@ -2,8 +2,8 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.format.ControlFile;

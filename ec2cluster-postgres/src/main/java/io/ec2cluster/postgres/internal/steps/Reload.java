@@ -4,15 +4,15 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Interruptible;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.internal.shared.tls.NodeCertificate;
-import io.ec2cluster.postgres.internal.access.DeclaredUsers;
+import io.ec2cluster.internal.os.password.PasswordRotations;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.postgres.internal.access.Extensions;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.MachineAccess;
 import io.ec2cluster.postgres.internal.access.PasswordFiles;
+import io.ec2cluster.postgres.internal.access.RemovedUserLockout;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
@@ -20,7 +20,7 @@ import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
-import io.ec2cluster.postgres.internal.replication.Durability;
+import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationNeeds;
@@ -213,7 +213,7 @@ public final class Reload implements Maintenance {
                                 ? " with ALTER SYSTEM RESET " + name
                                 : "")));
     run(PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps()), step);
-    run(List.of(new DeclaredUsers(server).endingSessions()), step);
+    run(List.of(new RemovedUserLockout(server).endingSessions()), step);
     if (assignment.role() == Role.PRIMARY) {
       run(new UsersAndDatabases(server).steps(), step);
       if (new PgBackRest(server).isOn()) {
@@ -325,7 +325,7 @@ public final class Reload implements Maintenance {
 
   @Override
   public List<Caveat> caveatsOf(Member member) {
-    return new Durability(server).of(member);
+    return new DurabilitySettings(server).of(member);
   }
 
   @Override

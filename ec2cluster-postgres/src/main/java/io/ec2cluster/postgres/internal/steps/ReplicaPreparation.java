@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.shared.member.Members;
+import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.data.BaseBackup;

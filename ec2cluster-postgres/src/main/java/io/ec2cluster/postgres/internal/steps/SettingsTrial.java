@@ -3,9 +3,9 @@ package io.ec2cluster.postgres.internal.steps;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.postgres.internal.access.DeclaredUsers;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.PasswordFiles;
+import io.ec2cluster.postgres.internal.access.RemovedUserLockout;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -90,7 +90,7 @@ public final class SettingsTrial {
   }
 
   private void markFormerUsers(StepContext step) throws InterruptedException {
-    DeclaredUsers users = new DeclaredUsers(server);
+    RemovedUserLockout users = new RemovedUserLockout(server);
     users.markFormer();
     List<String> former =
         inUse.source() == SettingsInUse.Source.RELOADED ? List.of() : users.undeclared();

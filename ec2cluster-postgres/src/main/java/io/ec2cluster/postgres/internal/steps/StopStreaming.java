@@ -1,6 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Step;

@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerControl;

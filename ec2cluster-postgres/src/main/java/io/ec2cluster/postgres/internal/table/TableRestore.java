@@ -5,7 +5,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.table.Database.StatementException;

@@ -84,10 +84,10 @@ class PostgresSharedKeysTest {
           settings: {any.workers: 1, app.a: 1} | settings: {} | reads any.workers only at the start
           """)
   void whatStaysIsNamed(String before, String after, String warning) {
-    assertThat(PostgresChangeEffects.of(read(before), read(after)).warnings())
+    assertThat(RemovedSettingWarnings.of(read(before), read(after)).warnings())
         .singleElement()
         .asString()
         .contains(warning);
-    assertThat(PostgresChangeEffects.of(read(before), read(before)).warnings()).isEmpty();
+    assertThat(RemovedSettingWarnings.of(read(before), read(before)).warnings()).isEmpty();
   }
 }

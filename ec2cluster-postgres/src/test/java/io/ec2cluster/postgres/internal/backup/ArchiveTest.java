@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.postgres.PostgresSettingsBuilder;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
-import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
-import io.ec2cluster.testing.FakeTime;
 import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;

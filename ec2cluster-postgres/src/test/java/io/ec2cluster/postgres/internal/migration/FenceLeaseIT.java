@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.ProgressListener;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.RunContext;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.spi.Forwarding;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.PlanRunner;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.TimeLimit;
-import io.ec2cluster.testing.FakeTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.AptPackages;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackageCache;
+import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.os.packages.AptPackages;
+import io.ec2cluster.internal.os.packages.PackageCache;
 import io.ec2cluster.postgres.PostgresEngine;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.ec2cluster.postgres.internal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.fake.FakeCommands;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.spi.Command;
-import io.ec2cluster.testing.FakeCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.google.common.collect.Streams;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
-import io.ec2cluster.aws.AwsService;
+import io.ec2cluster.internal.cloud.aws.AwsService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsRetry;
-import io.ec2cluster.aws.AwsService;
+import io.ec2cluster.internal.cloud.aws.AwsService;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.ec2cluster.rds.internal.commands;
 
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.store.ReplicaPool;
 import io.ec2cluster.rds.internal.api.CloudWatchApi;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
@@ -12,7 +13,6 @@ import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.readers.PoolView;
 import io.ec2cluster.rds.internal.readers.ReaderPool;
 import io.ec2cluster.rds.internal.readers.ReplicaLags;
-import io.ec2cluster.role.ReplicaPool;
 import io.ec2cluster.spi.OperationContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.host.ServiceNotice;
+import io.ec2cluster.internal.os.host.ServiceNotice;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.run.AwsFleet;
 import io.ec2cluster.rds.internal.run.Controller;

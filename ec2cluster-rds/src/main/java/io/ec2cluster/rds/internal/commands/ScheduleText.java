@@ -1,8 +1,8 @@
 package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.calendar.CronCommand;
-import io.ec2cluster.calendar.UnitCommand;
+import io.ec2cluster.internal.os.calendar.CronCommand;
+import io.ec2cluster.internal.os.calendar.UnitCommand;
 import io.ec2cluster.rds.internal.commands.ScheduleReport.Entry;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.commands;
 
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
@@ -13,7 +14,6 @@ import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.TimeLimit;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.ec2cluster.rds.internal.commands;
 
 import com.google.common.base.Ascii;
-import io.ec2cluster.TextTable;
+import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.rds.internal.commands.FleetStatus.Cluster;
 import io.ec2cluster.rds.internal.commands.FleetStatus.Instance;
 import io.ec2cluster.rds.internal.commands.FleetStatus.Kind;

@@ -3,7 +3,7 @@ package io.ec2cluster.rds.internal.fleet;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.config.ConfigurationException;
 import io.ec2cluster.config.ConfigurationProblem;
-import io.ec2cluster.config.NamedSections;
+import io.ec2cluster.internal.settings.NamedSections;
 import io.ec2cluster.rds.internal.settings.InstanceNaming;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.RdsSettings;

@@ -2,7 +2,7 @@ package io.ec2cluster.rds.internal.haproxy;
 
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ec2cluster.rds.internal.readers;
 
 import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.fleet.Fleet;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

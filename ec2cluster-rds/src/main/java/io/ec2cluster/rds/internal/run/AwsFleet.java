@@ -178,7 +178,7 @@ public final class AwsFleet implements FleetAccess {
     Map<String, ConnectionCount> clients = new HashMap<>();
     for (DbInstance replica : stamped.others().values()) {
       if (policy.countsClients(replica, fleet)
-          && Departures.since(replica, Stamp.REMOVE).isPresent()) {
+          && ReplicaDepartures.since(replica, Stamp.REMOVE).isPresent()) {
         Attempt.run(
                 () -> count(replica), failure -> failed.accept(policy.uncounted(replica, failure)))
             .flatMap(count -> count)

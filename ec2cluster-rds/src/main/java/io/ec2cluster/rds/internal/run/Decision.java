@@ -50,7 +50,7 @@ public record Decision(
 
   /** Decides. This reads nothing and changes nothing. */
   public static Decision of(Snapshot snapshot) {
-    return new Decider(snapshot).decide();
+    return new ScalingDecider(snapshot).decide();
   }
 
   public String summary() {

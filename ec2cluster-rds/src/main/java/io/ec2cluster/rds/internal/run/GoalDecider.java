@@ -34,9 +34,9 @@ final class GoalDecider {
   private final Fleet fleet;
   private final Ownership ownership;
   private final Goal goal;
-  private final Conditions conditions;
+  private final ReplicaConditions conditions;
   private final ReplicaLags lags;
-  private final Departures departures;
+  private final ReplicaDepartures departures;
   private final Routing routing;
   private final Set<String> touched;
   private final FleetPlan plan;
@@ -66,9 +66,9 @@ final class GoalDecider {
     this.fleet = snapshot.fleet();
     this.ownership = snapshot.ownership();
     this.goal = goal;
-    this.conditions = new Conditions(snapshot);
+    this.conditions = new ReplicaConditions(snapshot);
     this.lags = conditions.lags();
-    this.departures = new Departures(snapshot, conditions);
+    this.departures = new ReplicaDepartures(snapshot, conditions);
     this.routing = new Routing(conditions);
     this.touched = new HashSet<>(touched);
     if (goal instanceof Goal.InstanceClass one
@@ -237,7 +237,7 @@ final class GoalDecider {
   }
 
   private static boolean isRequested(DbInstance instance) {
-    return Departures.since(instance, Stamp.REQUESTED).isPresent();
+    return ReplicaDepartures.since(instance, Stamp.REQUESTED).isPresent();
   }
 
   /** All leave their readers together, so the TTL is awaited once. */

@@ -84,7 +84,7 @@ final class Interference {
               .formatted(
                   replica.id(), snapshot.settings().master().instanceId(), replica.description()));
     }
-    if (Departures.since(replica, Stamp.REMOVE).isPresent()
+    if (ReplicaDepartures.since(replica, Stamp.REMOVE).isPresent()
         && snapshot.routes().stream().anyMatch(route -> route.members().contains(replica.id()))) {
       throw new DeadlineException(
           "%s is not deleted, because it gets readers again: somebody else changes the fleet. If 'rds run' looks after this cluster, change the size in its configuration"

@@ -1,5 +1,6 @@
 package io.ec2cluster.rds.internal.run;
 
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
@@ -7,7 +8,6 @@ import io.ec2cluster.rds.internal.readers.ReplicaLags;
 import io.ec2cluster.rds.internal.settings.AutoscaleSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
-import io.ec2cluster.spi.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * stays the same when readers move, and a new replica that connection pools do not use yet causes
  * no further one.
  */
-record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int target) {
+record LoadTarget(Snapshot snapshot, ReplicaConditions conditions, Metric metric, int target) {
 
   /** The median of this many minutes ignores a spike, and a minute that is not complete yet. */
   private static final int MINUTES = 5;
@@ -58,7 +58,7 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
   }
 
   /** What the present load needs. */
-  Size now(List<String> readers) {
+  FleetSize now(List<String> readers) {
     NavigableMap<Instant, Double> totals = totals(replicas(), this::ofReaders);
     double load = present(totals);
     if (metric == Metric.CPU && load > SATURATED * readers.size()) {
@@ -68,11 +68,11 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
     if (readers.isEmpty() && load <= target) {
       // The master's load includes the writers', so it cannot tell how many replicas are needed.
       double master = present(totals(List.of(master()), id -> snapshot.history(metric, id)));
-      return new Size(
+      return new FleetSize(
           master > target ? 1 : 0,
           "the master has %s, and the target is %s".formatted(shown(master), shown(target)));
     }
-    return new Size(
+    return new FleetSize(
         needed(load),
         "the load is %s in all, and the target is %s each".formatted(shown(load), shown(target)));
   }
@@ -80,7 +80,7 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
   /**
    * What the highest load of a past time needed; empty unless all readers have reported throughout.
    */
-  Optional<Size> atPeak(List<String> readers, Duration time) {
+  Optional<FleetSize> atPeak(List<String> readers, Duration time) {
     if (readers.isEmpty() || !readers.stream().allMatch(id -> hasReported(id, time))) {
       return Optional.empty();
     }
@@ -90,7 +90,7 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
             && peak(Stream.concat(replicas().stream(), Stream.of(master())).toList(), time)
                 <= target;
     return Optional.of(
-        new Size(
+        new FleetSize(
             masterCopes ? 0 : Math.max(1, needed(peak)),
             "the highest load in %s was %s in all, and the target is %s each"
                 .formatted(TimeLimit.rounded(time), shown(peak), shown(target))));
@@ -114,7 +114,7 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
   private List<Datapoint> ofReaders(String id) {
     Optional<DbInstance> replica = snapshot.fleet().find(id);
     if (replica.isEmpty()
-        || Conditions.isNew(replica.get())
+        || ReplicaConditions.isNew(replica.get())
         || replica.get().state().equals("creating")) {
       return List.of();
     }
@@ -164,7 +164,7 @@ record LoadTarget(Snapshot snapshot, Conditions conditions, Metric metric, int t
   private List<String> replicas() {
     return snapshot.settings().replicas().stream()
         .map(ReplicaSettings::id)
-        .filter(id -> conditions.of(id) != Conditions.Condition.FOREIGN)
+        .filter(id -> conditions.of(id) != ReplicaConditions.Condition.FOREIGN)
         .toList();
   }
 

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Chooses the replicas that get readers. */
-record ReaderChoice(Conditions conditions, ReplicaLags lags) {
+record ReaderChoice(ReplicaConditions conditions, ReplicaLags lags) {
 
   /** The replicas that get readers; none if the master is the better choice. */
   List<String> serving() {
@@ -24,7 +24,8 @@ record ReaderChoice(Conditions conditions, ReplicaLags lags) {
     List<String> best =
         up.stream()
             .map(DbInstance::id)
-            .filter(id -> conditions.of(id) == Conditions.Condition.SOUND || alike.contains(id))
+            .filter(
+                id -> conditions.of(id) == ReplicaConditions.Condition.SOUND || alike.contains(id))
             .toList();
     if (!best.isEmpty()) {
       return best;
@@ -59,12 +60,14 @@ record ReaderChoice(Conditions conditions, ReplicaLags lags) {
   private List<String> laggingAlike(List<DbInstance> up) {
     List<String> replicating =
         up.stream()
-            .filter(replica -> !Conditions.isNew(replica))
+            .filter(replica -> !ReplicaConditions.isNew(replica))
             .map(DbInstance::id)
             .filter(id -> lags.newest().containsKey(id) && !lags.isStopped(id))
             .toList();
     long lagging =
-        replicating.stream().filter(id -> conditions.of(id) != Conditions.Condition.SOUND).count();
+        replicating.stream()
+            .filter(id -> conditions.of(id) != ReplicaConditions.Condition.SOUND)
+            .count();
     if (lagging < 2 || 2 * lagging <= replicating.size()) {
       return List.of();
     }

@@ -15,7 +15,7 @@ final class Routing {
 
   private final Optional<DbInstance> master;
 
-  Routing(Conditions conditions) {
+  Routing(ReplicaConditions conditions) {
     this.master = conditions.master();
   }
 

@@ -34,16 +34,16 @@ record Timetable(Snapshot snapshot) {
   private record Start(ScheduleEntry entry, Instant at) {}
 
   /** The size in force, or a larger one for which the replicas have to be begun now. */
-  Optional<Size> size() {
+  Optional<FleetSize> size() {
     Predicate<ScheduleEntry> sized = entry -> entry.maxReplicas().isPresent();
     return Stream.concat(inForce(sized).stream(), upcoming(sized, lead()))
         .map(this::size)
-        .reduce(Size::atLeast);
+        .reduce(FleetSize::atLeast);
   }
 
-  private Size size(Start start) {
+  private FleetSize size(Start start) {
     int replicas = start.entry.maxReplicas().orElseThrow();
-    return new Size(
+    return new FleetSize(
         replicas,
         "the schedule asks for %d %s %s"
             .formatted(

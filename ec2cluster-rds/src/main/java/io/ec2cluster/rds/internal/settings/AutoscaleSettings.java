@@ -2,7 +2,7 @@ package io.ec2cluster.rds.internal.settings;
 
 import com.google.common.primitives.Ints;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.rds.internal.settings;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.config.InvalidSettingException;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.ec2cluster.rds.internal.settings;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,7 @@
 package io.ec2cluster.rds.internal.settings;
 
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.settings.SettingProblems;
 import io.ec2cluster.rds.internal.haproxy.HaproxySettings;
 import java.time.Duration;
 import java.time.ZoneId;

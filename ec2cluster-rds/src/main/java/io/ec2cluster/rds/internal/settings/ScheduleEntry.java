@@ -1,9 +1,9 @@
 package io.ec2cluster.rds.internal.settings;
 
-import io.ec2cluster.calendar.CronCalendar;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
+import io.ec2cluster.internal.os.calendar.CronCalendar;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.ec2cluster.rds.internal.settings;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.config.Setting;
-import io.ec2cluster.internal.shared.engine.SettingProblems;
-import io.ec2cluster.spi.TimeLimit;
+import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.time.Duration;
 
 /**

@@ -3,9 +3,9 @@ package io.ec2cluster.rds.internal.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.JsonText;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ConfigurationException;
+import io.ec2cluster.internal.os.json.JsonText;
 import io.ec2cluster.rds.RdsFixture;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.ec2cluster.rds.internal.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.JsonText;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
+import io.ec2cluster.internal.os.json.JsonText;
 import io.ec2cluster.rds.RdsFixture;
 import io.ec2cluster.rds.standin.StandInInstance;
 import io.ec2cluster.spi.Query;

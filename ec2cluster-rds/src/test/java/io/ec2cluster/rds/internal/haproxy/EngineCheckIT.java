@@ -2,9 +2,9 @@ package io.ec2cluster.rds.internal.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.rds.internal.haproxy.HaproxySettings.HealthCheck;
 import io.ec2cluster.rds.internal.haproxy.Proxy.Server;
-import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.InstalledProgram;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.DataInputStream;

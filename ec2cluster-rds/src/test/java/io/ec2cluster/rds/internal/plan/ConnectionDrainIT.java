@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.rds.RdsFixture;
 import io.ec2cluster.rds.standin.RdsFault;
 import io.ec2cluster.rds.standin.RdsStandIn.Call;
 import io.ec2cluster.rds.standin.StandInInstance;
-import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;

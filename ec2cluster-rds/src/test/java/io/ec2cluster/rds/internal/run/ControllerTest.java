@@ -143,9 +143,9 @@ class ControllerTest {
       change.request().send(fleet, fleet.time().now());
     }
 
-    Conditions judged = new Conditions(blind);
-    assertThat(judged.of("r1")).isEqualTo(Conditions.Condition.BROKEN);
-    assertThat(judged.of("r2")).isEqualTo(Conditions.Condition.SOUND);
+    ReplicaConditions judged = new ReplicaConditions(blind);
+    assertThat(judged.of("r1")).isEqualTo(ReplicaConditions.Condition.BROKEN);
+    assertThat(judged.of("r2")).isEqualTo(ReplicaConditions.Condition.SOUND);
     assertThat(
             Stamp.since(fleet.read().fleet().find("r1").orElseThrow(), Stamp.HEALTH, Stamp.STALE))
         .isPresent();

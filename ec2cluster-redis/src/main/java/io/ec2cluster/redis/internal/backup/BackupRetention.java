@@ -1,7 +1,7 @@
 package io.ec2cluster.redis.internal.backup;
 
 import com.google.common.collect.Comparators;
-import io.ec2cluster.host.SnapshotStore;
+import io.ec2cluster.internal.os.snapshots.SnapshotStore;
 import io.ec2cluster.spi.Backups.Backup;
 import io.ec2cluster.spi.Backups.Request;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.ec2cluster.redis.internal.connection;
 
 import io.ec2cluster.config.Secret;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PasswordFile;
-import io.ec2cluster.host.Passwords;
-import io.ec2cluster.internal.shared.engine.MembersPassword;
+import io.ec2cluster.internal.os.password.MembersPassword;
+import io.ec2cluster.internal.os.password.PasswordFile;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import java.util.Optional;

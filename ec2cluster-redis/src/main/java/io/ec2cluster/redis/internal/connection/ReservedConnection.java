@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.connection;
 
-import io.ec2cluster.internal.shared.Caller;
+import io.ec2cluster.internal.os.threads.Caller;
 import io.ec2cluster.redis.RedisSettings;
 import java.time.Duration;
 import java.util.Map;

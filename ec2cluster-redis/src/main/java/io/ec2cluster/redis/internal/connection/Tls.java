@@ -2,11 +2,11 @@ package io.ec2cluster.redis.internal.connection;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.tls.CertificateFolder;
-import io.ec2cluster.internal.shared.tls.ClusterAuthority;
-import io.ec2cluster.internal.shared.tls.KeyStores;
-import io.ec2cluster.internal.shared.tls.Pem;
-import io.ec2cluster.internal.shared.tls.PemFile;
+import io.ec2cluster.internal.os.tls.CertificateFolder;
+import io.ec2cluster.internal.os.tls.ClusterAuthority;
+import io.ec2cluster.internal.os.tls.KeyStores;
+import io.ec2cluster.internal.os.tls.Pem;
+import io.ec2cluster.internal.os.tls.PemFile;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
 import java.nio.file.Path;

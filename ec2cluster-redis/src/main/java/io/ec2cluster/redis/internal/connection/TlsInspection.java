@@ -1,9 +1,9 @@
 package io.ec2cluster.redis.internal.connection;
 
-import io.ec2cluster.doctor.CertificatePair;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.internal.shared.tls.CertificateTerms;
+import io.ec2cluster.internal.os.inspections.CertificatePair;
+import io.ec2cluster.internal.os.tls.CertificateExpiryChecks;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -85,11 +85,12 @@ public final class TlsInspection {
             tls.certificate().stream()
                 .map(
                     file ->
-                        CertificateTerms.ofChain("the certificate " + file, tls.read(file), now)),
+                        CertificateExpiryChecks.ofChain(
+                            "the certificate " + file, tls.read(file), now)),
             tls.authorities().stream()
                 .map(
                     file ->
-                        CertificateTerms.ofAuthorities(
+                        CertificateExpiryChecks.ofAuthorities(
                             "the authority " + file, tls.read(file), now)))
         .flatMap(List::stream)
         .toList();

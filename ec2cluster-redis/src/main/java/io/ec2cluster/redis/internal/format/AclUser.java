@@ -3,7 +3,7 @@ package io.ec2cluster.redis.internal.format;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ec2cluster.redis.internal.format;
 
 import com.google.common.collect.ImmutableMap;
-import io.ec2cluster.host.MemoryShares;
+import io.ec2cluster.internal.os.host.MemoryShares;
 import java.util.Map;
 
 /** The server settings that may be a share of the node's memory. */

@@ -2,11 +2,11 @@ package io.ec2cluster.redis.internal.replication;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
-import io.ec2cluster.internal.shared.engine.RoleRecords;
+import io.ec2cluster.internal.primary.steps.RoleRecords;
+import io.ec2cluster.internal.store.record.Previous;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.role.Previous;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;

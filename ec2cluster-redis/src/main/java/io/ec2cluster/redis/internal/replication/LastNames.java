@@ -2,8 +2,8 @@ package io.ec2cluster.redis.internal.replication;
 
 import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.Interruptible;
-import io.ec2cluster.internal.shared.DaemonThreads;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.replication;
 
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
-import io.ec2cluster.internal.shared.Sizes;
+import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.redis.internal.connection.TlsInspection;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;

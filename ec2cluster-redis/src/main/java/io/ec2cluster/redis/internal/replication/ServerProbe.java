@@ -21,11 +21,11 @@ import java.util.OptionalLong;
 /** Whether the server runs, and in which role. */
 public final class ServerProbe {
   private final Server server;
-  private final ReplicaLagCheck lagCheck;
+  private final ReplicaPoolLagCheck lagCheck;
 
   public ServerProbe(Server server) {
     this.server = server;
-    this.lagCheck = new ReplicaLagCheck(server);
+    this.lagCheck = new ReplicaPoolLagCheck(server);
   }
 
   public Probe probe() {

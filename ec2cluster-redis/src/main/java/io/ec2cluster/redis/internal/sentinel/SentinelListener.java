@@ -6,7 +6,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.api.ClusterView;
 import io.ec2cluster.api.Subscription;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.host.PasswordFile;
+import io.ec2cluster.internal.os.password.PasswordFile;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.spi.OperationContext;
 import java.io.Closeable;

@@ -3,7 +3,7 @@ package io.ec2cluster.redis.internal.sentinel;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.api.Primary;
 import io.ec2cluster.api.Replica;
-import io.ec2cluster.internal.shared.Sha256;
+import io.ec2cluster.internal.os.text.Sha256;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.internal.shared.state.StartPermit;
+import io.ec2cluster.internal.os.state.StartPermit;
 import java.nio.file.Files;
 
 /** Whether the data on disk may start as a primary without a comparison with the replicas' data. */

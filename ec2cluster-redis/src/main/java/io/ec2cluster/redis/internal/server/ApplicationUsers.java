@@ -4,17 +4,17 @@ import com.google.common.collect.ImmutableList;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.PasswordReference;
-import io.ec2cluster.host.PasswordFile;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.host.Passwords;
-import io.ec2cluster.internal.shared.engine.RoleRecords;
+import io.ec2cluster.internal.os.password.PasswordFile;
+import io.ec2cluster.internal.os.password.PasswordRotations;
+import io.ec2cluster.internal.os.password.Passwords;
+import io.ec2cluster.internal.primary.steps.RoleRecords;
+import io.ec2cluster.internal.store.record.Owner;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ConfTokenizer;
-import io.ec2cluster.role.Owner;
-import io.ec2cluster.role.RoleRecord;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * The users of {@code redis.users}. Redis does not replicate users, so each node writes them into
- * its own files, where they outlast every restart and change of role. {@link RemovedUsers} deletes
- * them.
+ * its own files, where they outlast every restart and change of role. {@link RemovedUserLockout}
+ * deletes them.
  */
 public final class ApplicationUsers {
   /** Before version 7, all of CLIENT and ACL counts as administrative. ROLE does in all. */

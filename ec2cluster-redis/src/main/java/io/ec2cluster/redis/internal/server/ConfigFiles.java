@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ConfTokenizer;
 import io.ec2cluster.redis.internal.format.RedisConf;

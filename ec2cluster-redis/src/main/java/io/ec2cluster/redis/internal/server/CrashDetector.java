@@ -1,7 +1,7 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.host.BootGuard;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.host.BootGuard;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.UserRights;
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.redis.internal.format.ConfTokenizer;
 import io.ec2cluster.redis.internal.format.RdbHeader;
 import io.ec2cluster.redis.internal.format.RedisConf;

@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.os.process.Proc;
 import java.util.List;
 import java.util.Optional;
 

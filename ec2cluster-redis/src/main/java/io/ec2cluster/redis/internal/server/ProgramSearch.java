@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackageCache;
+import io.ec2cluster.internal.os.packages.PackageCache;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;

@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.collect.ImmutableList;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.host.PackagedSoftware;
+import io.ec2cluster.internal.os.packages.PackagedSoftware;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.redis.internal.server;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.shared.tls.CertificateFolder;
+import io.ec2cluster.internal.os.tls.CertificateFolder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;

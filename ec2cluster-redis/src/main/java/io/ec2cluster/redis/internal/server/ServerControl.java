@@ -2,11 +2,11 @@ package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.LogTail;
-import io.ec2cluster.internal.shared.engine.GuardedStart;
-import io.ec2cluster.internal.shared.process.ExitText;
-import io.ec2cluster.internal.shared.state.StartPermit;
-import io.ec2cluster.internal.shared.tls.NodeCertificate;
+import io.ec2cluster.internal.commands.lease.GuardedStart;
+import io.ec2cluster.internal.os.host.LogTail;
+import io.ec2cluster.internal.os.process.ExitText;
+import io.ec2cluster.internal.os.state.StartPermit;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;

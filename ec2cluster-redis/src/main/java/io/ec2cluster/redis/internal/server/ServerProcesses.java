@@ -6,7 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.host.UserRights;
-import io.ec2cluster.internal.shared.Proc;
+import io.ec2cluster.internal.os.process.Proc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

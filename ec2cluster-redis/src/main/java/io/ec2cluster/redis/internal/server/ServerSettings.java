@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.internal.shared.IpAddresses;
+import io.ec2cluster.internal.os.text.IpAddresses;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.spi.Assignment;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.collect.Maps;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.Interruptible;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.util.LinkedHashMap;

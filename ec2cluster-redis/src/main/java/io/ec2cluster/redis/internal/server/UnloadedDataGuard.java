@@ -1,6 +1,6 @@
 package io.ec2cluster.redis.internal.server;
 
-import io.ec2cluster.internal.shared.FileAccess;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.redis.internal.format.RdbHeader;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.doctor.Inspection;
-import io.ec2cluster.host.BootGuard;
+import io.ec2cluster.internal.os.host.BootGuard;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.spi.Step;
 

@@ -3,7 +3,7 @@ package io.ec2cluster.redis.internal.steps;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
-import io.ec2cluster.redis.internal.server.RemovedUsers;
+import io.ec2cluster.redis.internal.server.RemovedUserLockout;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -22,7 +22,7 @@ public final class PasswordRefresh {
     Server server = node.get();
     return server.config().isManaged() && server.ask().isPresent()
         ? Plan.builder()
-            .steps(noting(new RemovedUsers(server)))
+            .steps(noting(new RemovedUserLockout(server)))
             .steps(new ApplicationUsers(server).passwordSteps())
             .steps(new PasswordRotation(server).steps())
             .build()
@@ -30,7 +30,7 @@ public final class PasswordRefresh {
   }
 
   /** An earlier version has created its users without a note. */
-  private static List<Step> noting(RemovedUsers users) {
+  private static List<Step> noting(RemovedUserLockout users) {
     return users.hasNotedDeclared()
         ? List.of()
         : List.of(

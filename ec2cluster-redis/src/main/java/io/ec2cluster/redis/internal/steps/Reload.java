@@ -3,19 +3,19 @@ package io.ec2cluster.redis.internal.steps;
 import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.PasswordRotations;
-import io.ec2cluster.internal.shared.tls.NodeCertificate;
+import io.ec2cluster.internal.os.password.PasswordRotations;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
-import io.ec2cluster.redis.internal.replication.MemoryLimit;
+import io.ec2cluster.redis.internal.replication.MaxMemoryGuard;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordRotation;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
-import io.ec2cluster.redis.internal.server.RemovedUsers;
+import io.ec2cluster.redis.internal.server.RemovedUserLockout;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
@@ -90,7 +90,8 @@ public final class Reload implements Maintenance {
   public void checkValues() throws InterruptedException {
     SettingsValidator.require(server);
     server.use(
-        connection -> MemoryLimit.require(server.serverSettings().configured(), connection.info()));
+        connection ->
+            MaxMemoryGuard.require(server.serverSettings().configured(), connection.info()));
   }
 
   @Override
@@ -116,7 +117,7 @@ public final class Reload implements Maintenance {
     }
     new SettingsSteps(server, assignment.role(), () -> assignment).write();
     new SettingsTrial(server).accept();
-    new RemovedUsers(server).delete(step);
+    new RemovedUserLockout(server).delete(step);
     new UserSteps(server).apply();
     new UnlistedUsers(server).accessWarning().ifPresent(text -> step.note("warning: " + text));
     for (Step rotation : PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps())) {
@@ -142,7 +143,8 @@ public final class Reload implements Maintenance {
   public Set<String> unapplied() {
     Set<String> names = new TreeSet<>(server.inUse().untried());
     server.use(connection -> names.addAll(differing(connection).keySet()));
-    if (!new ApplicationUsers(server).exist() || !new RemovedUsers(server).names().isEmpty()) {
+    if (!new ApplicationUsers(server).exist()
+        || !new RemovedUserLockout(server).names().isEmpty()) {
       names.add("users");
     }
     return names;

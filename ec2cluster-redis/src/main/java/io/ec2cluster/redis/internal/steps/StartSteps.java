@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.shared.member.Members;
+import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;

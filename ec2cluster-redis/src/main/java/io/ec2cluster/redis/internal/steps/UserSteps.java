@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
-import io.ec2cluster.redis.internal.server.RemovedUsers;
+import io.ec2cluster.redis.internal.server.RemovedUserLockout;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.spi.Step;
 
@@ -31,7 +31,7 @@ final class UserSteps {
 
   void apply() throws InterruptedException {
     if (!hasNotedUsers()) {
-      new RemovedUsers(server).noteDeclared();
+      new RemovedUserLockout(server).noteDeclared();
     }
     if (!hasUsers()) {
       users.create();
@@ -45,7 +45,7 @@ final class UserSteps {
   }
 
   private boolean hasNotedUsers() {
-    return keepsUsers() || new RemovedUsers(server).hasNotedDeclared();
+    return keepsUsers() || new RemovedUserLockout(server).hasNotedDeclared();
   }
 
   private boolean keepsUsers() {

@@ -2,8 +2,8 @@ package io.ec2cluster.redis.internal.steps;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.host.LogTail;
-import io.ec2cluster.internal.shared.member.Members;
+import io.ec2cluster.internal.os.host.LogTail;
+import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.fake.FakeCommands;
 import io.ec2cluster.redis.RedisSettings;
 import io.ec2cluster.redis.RedisSettingsBuilder;
 import io.ec2cluster.redis.internal.server.LayoutFinder;
@@ -12,7 +13,6 @@ import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.steps.BootGuardSteps;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
-import io.ec2cluster.testing.FakeCommands;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -65,17 +65,17 @@ class RedisSharedKeysTest {
           users: {a: {password: 'ssm:/a', rules: +get}} | users: {a: {password: 'ssm:/a'}} | all keys
           """)
   void whatStaysIsNamed(String before, String after, String warning) {
-    assertThat(RedisChangeEffects.of(read(before), read(after)).warnings())
+    assertThat(RemovedSettingWarnings.of(read(before), read(after)).warnings())
         .singleElement()
         .asString()
         .contains(warning);
-    assertThat(RedisChangeEffects.of(read(before), read(before)).warnings()).isEmpty();
+    assertThat(RemovedSettingWarnings.of(read(before), read(before)).warnings()).isEmpty();
   }
 
   @Test
   void onlyARemovedSettingNeedsARestart() {
     assertThat(
-            RedisChangeEffects.of(
+            RemovedSettingWarnings.of(
                     read("settings: {hz: 20, timeout: 1}"), read("settings: {timeout: 2}"))
                 .restarts())
         .containsExactly("hz");

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ec2cluster.cli.internal.plugin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.ec2cluster.cli.predecessor;
-
-import org.jspecify.annotations.NullMarked;

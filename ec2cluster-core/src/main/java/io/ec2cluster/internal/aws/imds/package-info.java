@@ -1,5 +1,0 @@
-/** Access to the instance metadata service. */
-@NullMarked
-package io.ec2cluster.internal.aws.imds;
-
-import org.jspecify.annotations.NullMarked;

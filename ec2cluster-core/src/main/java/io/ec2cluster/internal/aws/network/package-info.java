@@ -1,5 +1,0 @@
-/** How the nodes reach the services of AWS. */
-@NullMarked
-package io.ec2cluster.internal.aws.network;
-
-import org.jspecify.annotations.NullMarked;

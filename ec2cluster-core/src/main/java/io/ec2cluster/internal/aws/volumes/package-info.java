@@ -1,5 +1,0 @@
-/** The data volumes that the instances of a group have left behind. */
-@NullMarked
-package io.ec2cluster.internal.aws.volumes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The cluster's configuration: its store, and this node's copy of a version. */
-@NullMarked
-package io.ec2cluster.internal.clusterconfig;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The command {@code doctor}: core's own inspections, and how inspections are run. */
-@NullMarked
-package io.ec2cluster.internal.doctor;
-
-import org.jspecify.annotations.NullMarked;

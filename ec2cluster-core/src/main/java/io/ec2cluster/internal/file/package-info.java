@@ -1,7 +1,0 @@
-/**
- * Safe file access: atomic replacement, locks, and protection against links placed by other users.
- */
-@NullMarked
-package io.ec2cluster.internal.file;
-
-import org.jspecify.annotations.NullMarked;

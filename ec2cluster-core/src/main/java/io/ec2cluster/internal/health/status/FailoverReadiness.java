@@ -1,0 +1,93 @@
+package io.ec2cluster.internal.health.status;
+
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.doctor.HealthCheck;
+import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.store.RoleStorage;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.spi.OperationContext;
+import java.util.Optional;
+
+/** Whether a replica would take over automatically, for {@code status}. */
+public final class FailoverReadiness {
+  /** For a role record without a token, which nobody may take over. */
+  static final String UNARMED =
+      "failover is not armed: start 'ec2cluster agent' on the primary. If it is running, wait until any 'init' or 'handover' has ended; if this lasts, the agent's log says why";
+
+  public static final String IN_ZONE =
+      "automatic failover needs the role record in DynamoDB, and it is in Route 53: run 'ec2cluster lease move --to table'";
+
+  private FailoverReadiness() {}
+
+  /** Whether the role record, which has just been read, is where failover does not arm. */
+  public static boolean isInZone(OperationContext context) {
+    return RoleStorage.of(context).report().format() == 1;
+  }
+
+  /** Why nobody would take over from the published primary although that is configured. */
+  static Optional<HealthFinding> problem(OperationContext context, Optional<RoleRecord> record) {
+    Optional<RoleRecord> published = record.filter(RolePhase::isPublished);
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC || published.isEmpty()) {
+      return Optional.empty();
+    }
+    return isInZone(context)
+        ? Optional.of(HealthCheck.ROLE_IN_ZONE.saying(IN_ZONE))
+        : obstacle(context, published.get()).map(HealthCheck.FAILOVER_UNAVAILABLE::saying);
+  }
+
+  private static Optional<String> obstacle(OperationContext context, RoleRecord published) {
+    TableHeartbeatStore stored = TableHeartbeatStore.of(context);
+    Optional<Heartbeat> heartbeat = stored.read();
+    if (heartbeat.isEmpty()) {
+      return Optional.of(
+          "whether a replica would take over automatically is not known: "
+              + stored.problem().orElse("no answer"));
+    }
+    return failure(heartbeat.get(), published)
+        .or(
+            () ->
+                reason(context, heartbeat.get(), published)
+                    .map(why -> "no replica would take over automatically: " + why));
+  }
+
+  /** If the primary's agent has stopped its failed server, and has called for a takeover. */
+  static Optional<String> failure(Heartbeat heartbeat, RoleRecord record) {
+    return heartbeat
+        .givenBackFor()
+        .filter(
+            any -> heartbeat.holder().isEmpty() && RolePhase.isArmedBy(record, heartbeat.token()))
+        .map(
+            cause ->
+                "the primary %s has failed (%s), and no replica has taken over yet: if that lasts, the logs of the replicas' agents say why"
+                    .formatted(record.owner().instanceId(), cause.description()));
+  }
+
+  static String unwatched(RoleRecord record, String mode) {
+    return "the primary %s sends no heartbeats: its agent has to run, with 'failover: %s'. If it has just started, wait a few seconds"
+        .formatted(record.owner().instanceId(), mode);
+  }
+
+  static String paused(Heartbeat heartbeat) {
+    return "failover is paused %s: run 'ec2cluster failover resume'"
+        .formatted(FailoverQuery.until(heartbeat.paused().orElseThrow()));
+  }
+
+  private static Optional<String> reason(
+      OperationContext context, Heartbeat heartbeat, RoleRecord record) {
+    if (!heartbeat.isHeldBy(record.owner().instanceId())) {
+      return Optional.of(unwatched(record, "automatic"));
+    }
+    if (heartbeat.isPaused(context.time().now())) {
+      return Optional.of(paused(heartbeat));
+    }
+    if (!RolePhase.isArmed(record)) {
+      return Optional.of(UNARMED);
+    }
+    return heartbeat.candidates().isEmpty()
+        ? Optional.of("'ec2cluster failover' says why")
+        : Optional.empty();
+  }
+}

@@ -1,5 +1,0 @@
-/** The JSON form of records, as in answers and stored files. */
-@NullMarked
-package io.ec2cluster.internal.json;
-
-import org.jspecify.annotations.NullMarked;

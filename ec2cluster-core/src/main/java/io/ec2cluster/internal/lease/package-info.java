@@ -1,5 +1,0 @@
-/** The protocol and stored form of a lease, which timed locks and elections share. */
-@NullMarked
-package io.ec2cluster.internal.lease;
-
-import org.jspecify.annotations.NullMarked;

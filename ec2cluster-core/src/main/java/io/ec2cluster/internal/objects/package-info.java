@@ -1,5 +1,0 @@
-/** Small texts by name that are written conditionally, and a folder of them. */
-@NullMarked
-package io.ec2cluster.internal.objects;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,137 @@
+package io.ec2cluster.internal.os.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Stopwatch;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Questions to a program that is started when needed and then kept running. It ends with this
+ * process at the latest, because its input does. Thread-safe: questions take turns.
+ */
+final class InteractiveProcess {
+  /** The line that follows each answer. */
+  private static final String END = "ec2cluster-end-of-answer";
+
+  private static final int KILLED = 128 + 9;
+
+  private final ProcessCommands commands;
+  private final Command command;
+  private final Lock turn = new ReentrantLock();
+  private Optional<Running> running = Optional.empty();
+  private long used;
+
+  /**
+   * The program.
+   *
+   * @param answers ends with an empty one when the program's output does
+   */
+  private record Running(Process process, BlockingQueue<Optional<String>> answers) {}
+
+  InteractiveProcess(ProcessCommands commands, Command command) {
+    this.commands = commands;
+    this.command = command;
+  }
+
+  /**
+   * Asks within the command's time limit. The question must fit into a pipe.
+   *
+   * @return empty if the program has ended without an answer, or could not be started
+   */
+  Optional<CommandResult> ask(String question, String echo) throws InterruptedException {
+    Stopwatch watch = Stopwatch.createStarted();
+    if (!turn.tryLock(left(watch), TimeUnit.NANOSECONDS)) {
+      return Optional.of(timedOut(watch));
+    }
+    Optional<CommandResult> result = Optional.empty();
+    try {
+      result = exchange("%s\n%s %s\n".formatted(question, echo, END), watch);
+      return result;
+    } catch (IOException ended) {
+      return Optional.empty();
+    } finally {
+      used = System.nanoTime();
+      if (result.isEmpty() || !result.get().succeeded()) {
+        // Its late answer would be taken for that of the next question.
+        end();
+      }
+      turn.unlock();
+    }
+  }
+
+  private Optional<CommandResult> exchange(String input, Stopwatch watch)
+      throws IOException, InterruptedException {
+    Running program = running.isPresent() ? running.get() : start();
+    running = Optional.of(program);
+    OutputStream pipe = program.process().getOutputStream();
+    pipe.write(input.getBytes(UTF_8));
+    pipe.flush();
+    return Optional.ofNullable(program.answers().poll(left(watch), TimeUnit.NANOSECONDS))
+        .map(answer -> answer.map(text -> new CommandResult(0, false, text, "", watch.elapsed())))
+        .orElseGet(() -> Optional.of(timedOut(watch)));
+  }
+
+  private long left(Stopwatch watch) {
+    return TimeUnit.NANOSECONDS.convert(command.timeout().minus(watch.elapsed()));
+  }
+
+  private static CommandResult timedOut(Stopwatch watch) {
+    return new CommandResult(KILLED, true, "", "", watch.elapsed());
+  }
+
+  private Running start() throws IOException, InterruptedException {
+    Process process =
+        commands.prepare(command).builder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    Running program = new Running(process, new LinkedBlockingQueue<>());
+    DaemonThreads.start("output-" + process.pid(), () -> read(program));
+    return program;
+  }
+
+  private static void read(Running program) {
+    StringBuilder answer = new StringBuilder();
+    try (BufferedReader output = program.process().inputReader(UTF_8)) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        if (line.equals(END)) {
+          program.answers().add(Optional.of(answer.toString()));
+          answer.setLength(0);
+        } else {
+          answer.append(line).append('\n');
+        }
+      }
+    } catch (IOException killed) {
+      // The same as the end of the output.
+    } finally {
+      program.answers().add(Optional.empty());
+    }
+  }
+
+  /** Ends the program if nobody has asked it for so long. */
+  void endIfIdle(Duration idle) {
+    if (turn.tryLock()) {
+      try {
+        if (System.nanoTime() - used >= idle.toNanos()) {
+          end();
+        }
+      } finally {
+        turn.unlock();
+      }
+    }
+  }
+
+  private void end() {
+    running.ifPresent(program -> program.process().destroyForcibly());
+    running = Optional.empty();
+  }
+}

@@ -1,0 +1,50 @@
+package io.ec2cluster.internal.os.process;
+
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.Commands;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps the programs running that are {@linkplain Commands#ask asked}, one for each command. Where
+ * commands are not run as processes of this machine, it only passes them on. Thread-safe.
+ */
+public final class InteractiveProcesses implements Commands, AutoCloseable {
+  /** Its server may be waiting for the last client to leave. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
+
+  private final Commands commands;
+  private final Map<Command, InteractiveProcess> dialogues = new ConcurrentHashMap<>();
+
+  public InteractiveProcesses(Commands commands) {
+    this.commands = commands;
+  }
+
+  @Override
+  public CommandResult run(Command command) throws InterruptedException {
+    dialogues.values().forEach(process -> process.endIfIdle(IDLE_TIMEOUT));
+    return commands.run(command);
+  }
+
+  @Override
+  public CommandResult ask(Command command, String echo) throws InterruptedException {
+    if (!(commands instanceof ProcessCommands processes)) {
+      return commands.ask(command, echo);
+    }
+    Optional<CommandResult> answer =
+        dialogues
+            .computeIfAbsent(
+                command.withInput(""), program -> new InteractiveProcess(processes, program))
+            .ask(command.input().orElse(""), echo);
+    // A run of its own finds out why the program has ended, and whether that lasts.
+    return answer.isPresent() ? answer.get() : run(command);
+  }
+
+  @Override
+  public void close() {
+    dialogues.values().forEach(process -> process.endIfIdle(Duration.ZERO));
+  }
+}

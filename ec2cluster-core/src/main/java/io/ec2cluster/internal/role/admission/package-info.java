@@ -1,5 +1,0 @@
-/** Decides whether this node may become the primary. Begin with {@code PrimaryAdmission}. */
-@NullMarked
-package io.ec2cluster.internal.role.admission;
-
-import org.jspecify.annotations.NullMarked;

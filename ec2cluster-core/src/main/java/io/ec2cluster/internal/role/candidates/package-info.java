@@ -1,5 +1,0 @@
-/** Decides which node may take the role. */
-@NullMarked
-package io.ec2cluster.internal.role.candidates;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that read and change the cluster's configuration. */
-@NullMarked
-package io.ec2cluster.internal.role.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The steps and checks that several plans share. */
-@NullMarked
-package io.ec2cluster.internal.role.steps;
-
-import org.jspecify.annotations.NullMarked;

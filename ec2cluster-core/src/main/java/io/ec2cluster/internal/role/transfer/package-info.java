@@ -1,5 +1,0 @@
-/** Moves the role from one node to another: promotion and handover. */
-@NullMarked
-package io.ec2cluster.internal.role.transfer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Installs jobs that run only on the primary, as cron files or systemd timers. */
-@NullMarked
-package io.ec2cluster.internal.schedule;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The files that ec2cluster keeps about a node. */
-@NullMarked
-package io.ec2cluster.internal.shared.state;
-
-import org.jspecify.annotations.NullMarked;

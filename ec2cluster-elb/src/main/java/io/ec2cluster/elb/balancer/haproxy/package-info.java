@@ -1,5 +1,0 @@
-/** A backend of HAProxy, controlled by its runtime socket. */
-@NullMarked
-package io.ec2cluster.elb.balancer.haproxy;
-
-import org.jspecify.annotations.NullMarked;

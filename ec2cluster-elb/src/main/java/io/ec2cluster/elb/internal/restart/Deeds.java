@@ -1,0 +1,16 @@
+package io.ec2cluster.elb.internal.restart;
+
+import io.ec2cluster.spi.StepContext;
+
+/** The callbacks of a restart: what is done while the instance is out of its load balancers. */
+public interface Deeds {
+  /** Called right before the instance is taken out. Throws if it must not leave any more. */
+  void beforeLeaving(StepContext step) throws InterruptedException;
+
+  /**
+   * Restarts the service.
+   *
+   * @return whether to put the instance back; if not, it is kept out
+   */
+  boolean restart(StepContext step) throws InterruptedException;
+}

@@ -1,0 +1,225 @@
+package io.ec2cluster.elb.internal.roll;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Time;
+import io.ec2cluster.elb.internal.balancer.LoadBalancer;
+import io.ec2cluster.elb.internal.balancer.Target;
+import io.ec2cluster.elb.internal.ledger.Entry;
+import io.ec2cluster.elb.internal.ledger.Ledger;
+import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the restarted instances that do not stay healthy. One that somebody has taken out, or about
+ * which nothing can be learned, counts neither as healthy nor as failed. For use by one thread.
+ */
+public final class ReleaseHealthWatch {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** Each probe starts a process on an instance, so a large fleet is asked in turns. */
+  private static final int PROBES_PER_POLL = 3;
+
+  private final List<Post> posts;
+  private final Probe probe;
+  private final Duration poll;
+  private final Duration timeout;
+  private final Time time;
+  private final Map<String, Long> backSince = new HashMap<>();
+  private final Map<String, Long> probed = new HashMap<>();
+  private final Map<String, String> unreachable = new TreeMap<>();
+  private long nextProbes;
+
+  /** Runs the health command of an instance. */
+  @FunctionalInterface
+  public interface Probe {
+    /** Why it is not healthy; empty if it is. Throws if it cannot be asked. */
+    Optional<String> findFault(String instance) throws InterruptedException;
+  }
+
+  /**
+   * Asks nothing yet.
+   *
+   * @param poll the pause between rounds of probes
+   * @param timeout for how long health may be unknown
+   */
+  public ReleaseHealthWatch(
+      List<Post> posts, Probe probe, Duration poll, Duration timeout, Time time) {
+    this.posts = List.copyOf(posts);
+    this.probe = probe;
+    this.poll = poll;
+    this.timeout = timeout;
+    this.time = time;
+    this.nextProbes = time.nanos();
+  }
+
+  /**
+   * Watches until an instance fails, or some have served for the whole duration. With a duration of
+   * zero it looks once.
+   *
+   * @return the instances that have failed, with the reasons
+   * @throws DeadlineException if their health stays unknown
+   */
+  public Map<String, String> watch(Set<String> instances, Duration duration, StepContext step)
+      throws InterruptedException {
+    if (instances.isEmpty()) {
+      return Map.of();
+    }
+    TimeLimit healthy = TimeLimit.of(time, duration, "--watch");
+    TimeLimit unknown = unknownFromNow();
+    while (true) {
+      boolean last = healthy.isOver();
+      Sample sample = sample(instances, last && !duration.isZero());
+      if (!sample.failed.isEmpty()) {
+        return sample.failed;
+      }
+      if (sample.serving.isEmpty() && !duration.isZero()) {
+        sample.doubts.add("no restarted instance is in service");
+      }
+      if (sample.doubts.isEmpty()) {
+        if (last) {
+          return Map.of();
+        }
+        unknown = unknownFromNow();
+        step.progress(healthy.words("healthy so far"));
+      } else if (unknown.isOver()) {
+        throw new DeadlineException(
+            "whether the release is healthy has been unknown for %s (elb: register-timeout): %s"
+                .formatted(TimeLimit.rounded(timeout), sample.doubts.get(0)));
+      } else {
+        if (sample.serving.isEmpty()) {
+          healthy = TimeLimit.of(time, duration, "--watch");
+        }
+        step.progress(unknown.words(sample.doubts.get(0)));
+      }
+      time.sleep(Comparators.min(poll, INTERVAL));
+    }
+  }
+
+  /** Those of the instances that get no requests, fail a check, or are listed as out. */
+  public Set<String> outOfService(Set<String> instances) throws InterruptedException {
+    return Sets.difference(instances, askBalancers(instances).serving).immutableCopy();
+  }
+
+  private TimeLimit unknownFromNow() {
+    return TimeLimit.of(time, timeout, "elb.register-timeout");
+  }
+
+  private Sample sample(Set<String> instances, boolean probesAll) throws InterruptedException {
+    Sample sample = new Sample();
+    try {
+      sample = askBalancers(instances);
+      if (sample.failed.isEmpty() && (probesAll || time.nanos() - nextProbes >= 0)) {
+        askInstances(sample, probesAll ? instances.size() : PROBES_PER_POLL);
+      }
+      unreachable.keySet().retainAll(sample.serving);
+      sample.doubts.addAll(unreachable.values());
+    } catch (EnvironmentException | DeadlineException unanswered) {
+      sample.doubts.add(String.valueOf(unanswered.getMessage()));
+    }
+    return sample;
+  }
+
+  private Sample askBalancers(Set<String> instances) throws InterruptedException {
+    Sample sample = new Sample();
+    Set<String> out = new HashSet<>();
+    for (Post post : posts) {
+      // Another restart may begin or end while the load balancer answers.
+      Ledger before = post.book().read().ledger();
+      List<Target> targets = post.balancer().targets();
+      Set<String> listed =
+          post.book().read().ledger().outInEither(before).out().stream()
+              .map(Entry::id)
+              .collect(Collectors.toSet());
+      out.addAll(listed);
+      backSince.keySet().removeAll(listed);
+      for (Target target : targets) {
+        if (instances.contains(target.instance()) && !listed.contains(target.instance())) {
+          judge(post.balancer(), target, sample, out);
+        }
+      }
+    }
+    sample.serving.removeAll(out);
+    return sample;
+  }
+
+  private void judge(LoadBalancer balancer, Target target, Sample sample, Set<String> out) {
+    String instance = target.instance();
+    long since = backSince.computeIfAbsent(instance, id -> time.nanos());
+    if (balancer.isFailing(target)) {
+      out.add(instance);
+      String why = balancer.id() + " reports " + target.words();
+      // So soon after a restart, the answer may still describe it.
+      if (time.nanos() - since < balancer.propagation().toNanos()) {
+        sample.doubts.add(instance + ": " + why);
+      } else {
+        sample.failed.put(instance, why);
+      }
+    } else if (target.state() == Target.State.IN_SERVICE) {
+      sample.serving.add(instance);
+    }
+  }
+
+  private void askInstances(Sample sample, int most) throws InterruptedException {
+    Set<String> due = new LinkedHashSet<>();
+    sample.serving.stream()
+        .sorted(Comparator.comparing(id -> probed.getOrDefault(id, Long.MIN_VALUE)))
+        .limit(most)
+        .forEach(due::add);
+    due.addAll(Sets.intersection(unreachable.keySet(), sample.serving));
+    for (String instance : due) {
+      Optional<String> fault = findFault(instance);
+      // Somebody may have begun to restart it meanwhile.
+      if (fault.isPresent()
+          && posts.stream()
+              .noneMatch(
+                  post ->
+                      post.book()
+                          .read()
+                          .ledger()
+                          .find(instance)
+                          .filter(Entry::isOut)
+                          .isPresent())) {
+        sample.failed.put(instance, fault.get());
+        return;
+      }
+    }
+    nextProbes = time.nanos() + poll.toNanos();
+  }
+
+  /**
+   * An instance that cannot be asked stays in doubt, and does not keep the others from their turn.
+   */
+  private Optional<String> findFault(String instance) throws InterruptedException {
+    probed.put(instance, time.nanos());
+    unreachable.remove(instance);
+    try {
+      return probe.findFault(instance);
+    } catch (EnvironmentException | DeadlineException unanswered) {
+      unreachable.put(instance, String.valueOf(unanswered.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  private static final class Sample {
+    final Set<String> serving = new TreeSet<>();
+    final Map<String, String> failed = new TreeMap<>();
+    final List<String> doubts = new ArrayList<>();
+  }
+}

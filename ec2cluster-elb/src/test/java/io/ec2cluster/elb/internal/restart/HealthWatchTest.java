@@ -1,0 +1,129 @@
+package io.ec2cluster.elb.internal.restart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.coordination.RecordStore;
+import io.ec2cluster.elb.internal.balancer.Membership;
+import io.ec2cluster.elb.internal.balancer.Target;
+import io.ec2cluster.elb.internal.ledger.Ledger;
+import io.ec2cluster.elb.internal.ledger.LedgerBook;
+import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
+import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
+import io.ec2cluster.internal.os.fake.FakeTime;
+import io.ec2cluster.testing.FakeOperationContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HealthWatchTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Membership CANARY = Membership.of("i-1", 80);
+  private final FakeTime time = new FakeTime();
+  private final FakeBalancer balancer = new FakeBalancer("web");
+  private final LedgerBook book =
+      new LedgerBook(
+          new RecordStore(new FakeRecordTable(), time, new Random(1)),
+          balancer.id().ledger(),
+          1000);
+  private ReleaseHealthWatch.Probe probe = instance -> Optional.empty();
+
+  @Test
+  void failureInTheLastSecondsCounts() throws InterruptedException {
+    failsBetween(58, 60);
+
+    assertThat(watch()).containsOnlyKeys("i-1");
+  }
+
+  @Test
+  void answerFromBeforeTheRestartEndedDoesNotCountAndShortensNothing() throws InterruptedException {
+    failsBetween(0, 11);
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed()).isGreaterThanOrEqualTo(MINUTE.plusSeconds(10));
+  }
+
+  @Test
+  void canaryThatSomebodyElseRestartsNeitherFailsNorPasses() throws InterruptedException {
+    failsBetween(0, 1000);
+    book.write(book.read(), Ledger.empty().takeTurn("i-1", 1, 1));
+
+    assertThatThrownBy(this::watch).isInstanceOf(DeadlineException.class);
+  }
+
+  @Test
+  void canaryThatCannotBeAskedNeitherFailsNorPasses() {
+    balancer.add("i-1", 80);
+    probe =
+        instance -> {
+          throw new EnvironmentException("no route");
+        };
+
+    assertThatThrownBy(this::watch)
+        .isInstanceOf(DeadlineException.class)
+        .hasMessageContaining("no route");
+  }
+
+  @Test
+  void instanceThatCannotBeAskedHidesNoFailureOfAnother() throws InterruptedException {
+    Set<String> fleet = Set.of("i-1", "i-2", "i-3", "i-4", "i-5");
+    fleet.forEach(id -> balancer.add(id, 80));
+    probe =
+        instance -> {
+          if (!instance.equals("i-5")) {
+            throw new EnvironmentException("no route");
+          }
+          return Optional.of("sick");
+        };
+
+    assertThat(watch(fleet)).containsOnlyKeys("i-5");
+  }
+
+  @Test
+  void instanceThatAnswersAgainPasses() throws InterruptedException {
+    balancer.add("i-1", 80);
+    probe =
+        instance -> {
+          if (time.elapsed().toSeconds() < 100) {
+            throw new EnvironmentException("no route");
+          }
+          return Optional.empty();
+        };
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed().toSeconds()).isBetween(100L, 110L);
+  }
+
+  private void failsBetween(int from, int to) {
+    balancer.alsoListed =
+        () -> {
+          long now = time.elapsed().toSeconds();
+          return List.of(
+              new Target(
+                  "i-1",
+                  CANARY,
+                  from <= now && now < to ? Target.State.OUT_OF_SERVICE : Target.State.IN_SERVICE,
+                  ""));
+        };
+  }
+
+  private Map<String, String> watch() throws InterruptedException {
+    return watch(Set.of("i-1"));
+  }
+
+  private Map<String, String> watch(Set<String> instances) throws InterruptedException {
+    return new ReleaseHealthWatch(
+            List.of(new Post(balancer, book)),
+            probe,
+            Duration.ofSeconds(5),
+            MINUTE.multipliedBy(5),
+            time)
+        .watch(instances, MINUTE, FakeOperationContext.builder().build().progress());
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.ec2cluster.elb.ledger;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Service managers, with a real supervisord. */
-@NullMarked
-package io.ec2cluster.elb.service;
-
-import org.jspecify.annotations.NullMarked;

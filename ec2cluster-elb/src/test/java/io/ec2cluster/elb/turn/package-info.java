@@ -1,4 +1,0 @@
-@NullMarked
-package io.ec2cluster.elb.turn;
-
-import org.jspecify.annotations.NullMarked;

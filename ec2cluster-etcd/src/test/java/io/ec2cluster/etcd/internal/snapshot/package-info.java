@@ -1,0 +1,2 @@
+@org.jspecify.annotations.NullMarked
+package io.ec2cluster.etcd.internal.snapshot;
