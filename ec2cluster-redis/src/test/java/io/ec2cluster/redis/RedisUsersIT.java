@@ -120,7 +120,8 @@ class RedisUsersIT {
 
     assertThat(cluster.run(node, "restart", restart).orThrow().notes().toString())
         .doesNotContain("is not known");
-    assertThat(cluster.run(node, "restart", restart).notes().toString())
+    assertThat(
+            cluster.run(node, "restart", new RestartOptions(false, false, true)).notes().toString())
         .contains("is not replicated is not known", "can log in on this node is not known");
   }
 
