@@ -103,7 +103,7 @@
 
     <!-- JaCoCo prepends its agent here; surefire and failsafe read it late. -->
     <argLine/>
-    <!-- Every cell and every step of the long tests instead of a sample: -Pfull. -->
+    <!-- Larger samples of the long tests' cases: -Pfull. -->
     <ec2cluster.test.full>false</ec2cluster.test.full>
     <!-- Tests tagged "ci" run under -Pci, and those tagged "full" under -Pci,full. -->
     <test.left-out>ci,full</test.left-out>
@@ -645,7 +645,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Beside -Pci: all tests, each with all of its cases. -->
+      <!-- Beside -Pci: all tests, with larger samples of their cases. -->
       <id>full</id>
       <properties>
         <test.left-out/>

@@ -1,5 +1,8 @@
 package io.ec2cluster.hosts;
 
+import io.ec2cluster.testing.standin.Sample;
+import java.util.List;
+
 /** What differs between the engines that have a primary, for an operator and an application. */
 enum Engine {
   POSTGRES(
@@ -48,6 +51,11 @@ enum Engine {
     this.client = client;
     this.preparation = preparation;
     this.reading = reading;
+  }
+
+  /** One of them, for a long test of what both do alike. */
+  static List<Engine> sample() {
+    return Sample.oneOf(List.of(values()));
   }
 
   /** The command by which the application's user sends a request to a server. */

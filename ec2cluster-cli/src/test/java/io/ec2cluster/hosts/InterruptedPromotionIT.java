@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A machine loses power during its promotion, and boots with the shipped units. */
 @OnHosts
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class InterruptedPromotionIT {
   /** That means starting a primary through the unit with the boot guard. */
   @ParameterizedTest
-  @EnumSource(Engine.class)
+  @MethodSource("io.ec2cluster.hosts.Engine#sample")
   void theAgentOrTheCommandFinishesIt(Engine engine) throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("interrupted-promotion-" + engine.id)) {
       Cluster cluster = launch(vpc, engine, "before-publish");

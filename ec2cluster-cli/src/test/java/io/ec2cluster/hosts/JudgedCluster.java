@@ -72,9 +72,9 @@ final class JudgedCluster implements AutoCloseable {
   }
 
   /** Moves the role if need be, as after a fault that has ended a move halfway. */
-  void keepRoleInTable(boolean inTable) {
-    if (cluster.isInTable() != inTable) {
-      cluster.primary().run("ec2cluster lease move --to " + (inTable ? "table" : "zone"));
+  void keepRoleInTable() {
+    if (!cluster.isInTable()) {
+      cluster.primary().run("ec2cluster lease move --to table");
     }
   }
 

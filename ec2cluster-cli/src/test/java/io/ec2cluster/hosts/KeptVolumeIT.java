@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A template's group loses all its instances. The new ones found no cluster, and the manual brings
@@ -22,9 +22,10 @@ class KeptVolumeIT {
   private static final String VOLUME = "s3://programs/volume.tar";
 
   @ParameterizedTest
-  @CsvSource({"POSTGRES, CREATE TABLE written AS SELECT 7 AS number", "REDIS, SADD written 7"})
-  void newNodesWaitUntilTheDataIsBack(Engine engine, String write)
-      throws IOException, InterruptedException {
+  @MethodSource("io.ec2cluster.hosts.Engine#sample")
+  void newNodesWaitUntilTheDataIsBack(Engine engine) throws IOException, InterruptedException {
+    String write =
+        engine == Engine.POSTGRES ? "CREATE TABLE written AS SELECT 7 AS number" : "SADD written 7";
     try (Vpc vpc = new Vpc(engine.id + "-kept-volume")) {
       Map<String, String> two =
           engine == Engine.REDIS

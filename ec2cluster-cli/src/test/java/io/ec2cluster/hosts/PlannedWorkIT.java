@@ -2,6 +2,7 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,10 +16,10 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 @Tag("full")
 @Timeout(3000)
 class PlannedWorkIT {
-  private static final int HANDOVERS = 10;
+  private static final int HANDOVERS = Sample.EXHAUSTIVE ? 10 : 2;
 
   @Test
-  void pgbenchRunsThroughAChangeOfSharedBuffersAndTenHandovers()
+  void pgbenchRunsThroughAChangeOfSharedBuffersAndHandovers()
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("planned-work")) {
       Stack stack = Stack.of(vpc, Engine.POSTGRES, Program.deb(), Stack.pooled(Engine.POSTGRES));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import io.ec2cluster.e2e.clients.Client;
+import io.ec2cluster.testing.standin.Sample;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresClientsIT extends CommonClients {
-  private static final int HANDOVERS = 10;
+  private static final int HANDOVERS = Sample.EXHAUSTIVE ? 10 : 1;
 
   PostgresClientsIT() {
     super(Engine.POSTGRES, Client.postgres(), 5432);

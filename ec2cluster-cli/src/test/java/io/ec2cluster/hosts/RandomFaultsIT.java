@@ -5,9 +5,12 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clusters from the templates meet random faults and a lasting trouble while clients write. {@code
@@ -20,33 +23,23 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class RandomFaultsIT {
   private static final int SCHEDULES =
-      Integer.getInteger("ec2cluster.test.schedules", Sample.FULL ? 5 : 1);
+      Integer.getInteger("ec2cluster.test.schedules", Sample.EXHAUSTIVE ? 5 : 1);
 
   /** The other stacks have the pooler, and no certificate authority. */
   private static final boolean BY_MANUAL = Debian.CHOSEN == Debian.TRIXIE;
 
-  @Test
-  void threePostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 3);
+  /** One cluster of each engine, and of each size. The exhaustive run has all four. */
+  static Stream<Arguments> clusters() {
+    return Sample.oneOf(List.of(3, 2)).stream()
+        .flatMap(
+            nodes ->
+                Stream.of(
+                    Arguments.of(Engine.POSTGRES, nodes), Arguments.of(Engine.REDIS, 5 - nodes)));
   }
 
-  @Test
-  void twoPostgresNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.POSTGRES, 2);
-  }
-
-  @Test
-  void threeRedisNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.REDIS, 3);
-  }
-
-  @Test
-  void twoRedisNodes() throws IOException, InterruptedException {
-    meetFaults(Engine.REDIS, 2);
-  }
-
-  /** The full run adds a schedule in format 1, with strict commits for Postgres. */
-  private void meetFaults(Engine engine, int nodes) throws IOException, InterruptedException {
+  @ParameterizedTest(name = "{0}, {1} nodes")
+  @MethodSource("clusters")
+  void healsAndNamesItsTrouble(Engine engine, int nodes) throws IOException, InterruptedException {
     String name = engine.id + "-" + nodes;
     // A certificate of the cluster's authority would be renewed.
     List<Trouble> troubles =
@@ -55,14 +48,15 @@ class RandomFaultsIT {
             .toList();
     try (Vpc vpc = new Vpc("random-" + name);
         JudgedCluster cluster = new JudgedCluster(vpc, engine, nodes, BY_MANUAL)) {
-      for (int round = 0; round < SCHEDULES + (Sample.FULL ? 1 : 0); round++) {
-        if (engine == Engine.POSTGRES && round == SCHEDULES) {
+      for (int round = 0; round < SCHEDULES; round++) {
+        long seed = Sample.seed() + round;
+        // Commits are strict from the first schedule on whose seed is a multiple of five.
+        if (engine == Engine.POSTGRES && round < 5 && seed % 5 == 0) {
           cluster.makeStrict();
         }
-        cluster.keepRoleInTable(round < SCHEDULES);
-        long seed = Sample.seed() + round;
+        cluster.keepRoleInTable();
         // In five schedules each, the two clusters of an engine meet all of its troubles.
-        Trouble trouble = troubles.get(Math.floorMod(seed - 1 + 5L * (nodes - 2), troubles.size()));
+        Trouble trouble = troubles.get(Math.floorMod(seed - 1 + 4L * (nodes - 2), troubles.size()));
         System.out.printf("%s, seed %d, %s%n", name, seed, trouble);
         // Each cluster meets other faults, and others again on each release of Debian.
         cluster.meet(

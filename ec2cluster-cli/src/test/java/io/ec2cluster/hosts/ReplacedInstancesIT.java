@@ -3,6 +3,7 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.hosts.Application.Row;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A cluster from the template is changed under writes, and then loses every instance in turn. */
+/**
+ * A cluster from the template is changed under writes, and then loses its primary's instance. In
+ * the exhaustive run it loses every instance in turn.
+ */
 @OnHosts
 @Tag("full")
 @Timeout(2400)
@@ -31,7 +35,7 @@ class ReplacedInstancesIT {
         List<Row> written = application.rows();
         assertThat(configurationSeenFrom(home, stack)).contains("work_mem: 7MB", "pg_trgm");
 
-        for (Host old : cluster.nodes()) {
+        for (Host old : Sample.EXHAUSTIVE ? cluster.nodes() : List.of(cluster.primary())) {
           cluster = replace(stack, cluster, old);
           application.awaitWriteTo(cluster.awaitAll());
         }

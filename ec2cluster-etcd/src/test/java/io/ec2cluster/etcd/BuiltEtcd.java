@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -25,9 +26,11 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
     return Stream.of(V3_5, V3_6).map(version -> version(version).etcd());
   }
 
-  /** The packaged server, and in the full run the built ones too. */
+  /** The packaged server, and in the full run a sample of the built ones too. */
   public static Stream<Path> packagedAndBuilt() {
-    return Stream.concat(Stream.of(RealEtcd.packaged()), Sample.FULL ? built() : Stream.empty());
+    List<String> versions = Sample.FULL ? Sample.oneOf(List.of(V3_6, V3_5)) : List.of();
+    return Stream.concat(
+        Stream.of(RealEtcd.packaged()), versions.stream().map(version -> version(version).etcd()));
   }
 
   public static BuiltEtcd version(String version) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("ci")
 @Timeout(300)
 class FoundingIT {
-  /** Five rounds; a hundred under {@code -Pfull}. */
+  /** Five rounds; a hundred in the exhaustive run. */
   static IntStream rounds() {
-    return IntStream.rangeClosed(1, Sample.FULL ? 100 : 5);
+    return IntStream.rangeClosed(1, Sample.EXHAUSTIVE ? 100 : 5);
   }
 
   private static Map<String, String> nodes(int count) {

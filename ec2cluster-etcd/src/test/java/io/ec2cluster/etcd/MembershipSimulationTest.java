@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MembershipSimulationTest {
   private static final long FIRST = Long.getLong("ec2cluster.sim.seed", 1);
   private static final long COUNT = Long.getLong("ec2cluster.sim.seeds", 300);
-  private static final long OTHERS = 19_700;
+  private static final long OTHERS = Sample.number(800, 3_000, 19_700);
   private static final int STEPS = 200;
   private static final int CALM_ROUNDS = 500;
   private static final int LOST_ROUNDS = 20;
@@ -60,7 +60,7 @@ class MembershipSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule() {
-    runAll(FIRST + COUNT, Sample.count(OTHERS, 24));
+    runAll(FIRST + COUNT, OTHERS);
   }
 
   private static void runAll(long first, long count) {

@@ -80,6 +80,23 @@ record MatrixCell(Operation operation, boolean synchronous, Fault fault, Way way
     return cells.stream();
   }
 
+  /**
+   * Each fault for a promotion and for a handover, each way and each mode. The cells of {@link
+   * #ofRelease} have the handover without a fault, and the promotion after a kill.
+   */
+  static List<MatrixCell> covering() {
+    return List.of(
+        new MatrixCell(Operation.PROMOTE_AND_RECLONE, true, Fault.CUT, Way.FENCE),
+        new MatrixCell(Operation.PROMOTE_AND_REWIND, true, Fault.FROZEN, Way.FORCE),
+        new MatrixCell(Operation.PROMOTE_AND_REWIND, false, Fault.STOPPED, Way.PLAIN),
+        new MatrixCell(Operation.HANDOVER, true, Fault.STOPPED, Way.PLAIN),
+        new MatrixCell(Operation.HANDOVER, false, Fault.KILLED, Way.PLAIN),
+        new MatrixCell(Operation.HANDOVER, true, Fault.FROZEN, Way.PLAIN),
+        new MatrixCell(Operation.HANDOVER, false, Fault.CUT, Way.PLAIN),
+        new MatrixCell(Operation.LEAVE, true, Fault.KILLED, Way.PLAIN),
+        new MatrixCell(Operation.LEAVE, false, Fault.STOPPED, Way.PLAIN));
+  }
+
   /** Cells that say whether a release of Postgres does its part. */
   static List<MatrixCell> ofRelease(Operation back) {
     return List.of(

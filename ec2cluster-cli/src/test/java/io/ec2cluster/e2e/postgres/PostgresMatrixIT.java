@@ -26,10 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged. Without {@code --force} no two servers ever accept writes, in no cell; a handover,
  * a primary that stopped in order, and the synchronous mode lose nothing.
  *
- * <p>{@code mvn -Pci verify} runs one cell; {@code mvn -Pci,full verify} runs every cell, and a
- * part of them on other releases. {@code -Dec2cluster.test.cells=REGEX} runs some of these, {@code
- * -Dec2cluster.test.postgres-bin=FOLDER} takes the servers from a folder. What was measured is
- * printed, and written to {@code target/postgres-matrix.md}.
+ * <p>{@code mvn -Pci verify} runs one cell; {@code mvn -Pci,full verify} runs a covering set, and a
+ * few on other releases. The exhaustive run has every cell, and {@code
+ * -Dec2cluster.test.cells=REGEX} chooses among all. {@code -Dec2cluster.test.postgres-bin=FOLDER}
+ * takes the servers from a folder. What was measured is printed, and written to {@code
+ * target/postgres-matrix.md}.
  */
 @Tag("ci")
 @Timeout(300)
@@ -52,15 +53,19 @@ class PostgresMatrixIT {
   }
 
   static Stream<Arguments> cells() {
-    boolean full = Sample.FULL;
-    Pattern wanted = Pattern.compile(System.getProperty("ec2cluster.test.cells", ""));
+    String chosen = System.getProperty("ec2cluster.test.cells", "");
+    boolean all = Sample.EXHAUSTIVE || !chosen.isEmpty();
+    if (!all && !Sample.FULL) {
+      return arguments(PackagedPostgres.INSTALLED, List.of(SAMPLE));
+    }
+    Pattern wanted = Pattern.compile(chosen);
     Stream<Arguments> releases =
         Stream.concat(
             arguments(PackagedPostgres.OLDEST, MatrixCell.ofRelease(Operation.PROMOTE_AND_RECLONE)),
             arguments(PackagedPostgres.NEWEST, MatrixCell.ofRelease(Operation.PROMOTE_AND_REWIND)));
     return Stream.concat(
-            arguments(PackagedPostgres.INSTALLED, full ? MatrixCell.all() : List.of(SAMPLE)),
-            full ? releases : Stream.empty())
+            arguments(PackagedPostgres.INSTALLED, all ? MatrixCell.all() : MatrixCell.covering()),
+            releases)
         .filter(cell -> wanted.matcher(cell.get()[0] + ", " + cell.get()[1]).find());
   }
 

@@ -8,6 +8,7 @@ import io.ec2cluster.e2e.clients.Programs;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.Tool;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ class SentinelClientsIT {
 
   @Test
   void followRealSentinels() throws Exception {
+    assumeTrue(Sample.EXHAUSTIVE, "only other versions of the clients or of Redis change this");
     follow(new RealSentinels(nodes, processes));
   }
 

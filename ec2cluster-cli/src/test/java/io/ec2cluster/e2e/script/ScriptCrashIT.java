@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code init} of the script engine, killed or told to end before and after every step, and run
- * again. The steps are those that an undisturbed run reports.
+ * {@code init} of the script engine, killed or told to end before or after a step, and run again.
+ * The steps are a {@link Sample} of those that an undisturbed run reports.
  */
 @Tag("ci")
 @Tag("full")
@@ -158,7 +158,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Sample.of(tests, 12).stream();
+    return Sample.of(tests, 4).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

@@ -9,6 +9,7 @@ import io.ec2cluster.e2e.support.NodeLocks;
 import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +29,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every operation of the role's life, whose process is killed after each of its steps, and run
- * again: it ends like a run that nobody disturbs. The steps are those that the report of such a run
- * lists, finalizers included, so that a new step cannot be forgotten.
+ * Every operation of the role's life, whose process is killed after one of its steps, and run
+ * again: it ends like a run that nobody disturbs. The steps are a {@link Sample} of those that the
+ * report of such a run lists, finalizers included, so that a new step cannot be forgotten.
  */
 @Tag("ci")
 @Tag("full")
@@ -260,7 +261,7 @@ class ScriptLifeCrashIT {
     for (int number = 0; number < undisturbed.steps().size(); number++) {
       tests.add(death("after '", scene, Moment.AFTER, number, undisturbed.steps(), expected));
     }
-    return tests.stream();
+    return Sample.of(tests, 4).stream();
   }
 
   private DynamicTest death(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DynamicTest;
  * RoleStepDeathsTest} and {@code ScriptLifeCrashIT}.
  *
  * <p>By default an operation dies once, at a step that {@code ec2cluster.test.seed} chooses. In the
- * full run it dies after each of them.
+ * exhaustive run it dies after each of them.
  */
 final class StepKiller {
   private static final int KILLED = 137;
@@ -55,7 +55,7 @@ final class StepKiller {
 
   StepKiller(String test, Place place) {
     this.place = place;
-    System.out.println(test + ": -Dec2cluster.test.seed=" + seed + " full: " + Sample.FULL);
+    System.out.println(test + ": -Dec2cluster.test.seed=" + seed);
   }
 
   /** The operation again and again, each time with another death. */
@@ -67,7 +67,7 @@ final class StepKiller {
           round = 0;
           boolean healthy = false;
           try {
-            while (operation.dies() && Sample.FULL) {
+            while (operation.dies() && Sample.EXHAUSTIVE) {
               round++;
             }
             healthy = true;
@@ -97,7 +97,7 @@ final class StepKiller {
       onceUnlocked(() -> commands.run(command)).expect(0);
       return false;
     }
-    int step = steps.get(Sample.FULL ? round : random.nextInt(steps.size()));
+    int step = steps.get(Sample.EXHAUSTIVE ? round : random.nextInt(steps.size()));
     deaths.add("%s %s after '%s'".formatted(node, String.join(" ", command), plan.get(step)));
 
     ToolResult killed = commands.killed(Moment.AFTER, step, command);

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(InSimulation.class)
 class AgentSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 0);
-  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", Sample.count(10_000, 400));
+  private static final long SEEDS =
+      Long.getLong("ec2cluster.sim.seeds", Sample.number(25, 400, 10_000));
 
   /** A prime, so that the sample has each kind of death. */
-  private static final int DEATHS_STEP = 151;
+  private static final int DEATHS_STEP = Sample.number(151, 23, 1);
 
   @Test
   void neverTwoWritersNoLossBeyondTheLimitsAndAPrimaryAgain() {

@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 /**
  * Texts that are almost what a parser expects, made by seeds from texts that are: each is read, or
  * refused with a message, soon. Nothing else may happen. {@code -Dec2cluster.fuzz.seed=S} replays
- * from one; 100,000 of them under {@code -Pfull}.
+ * from one; 100,000 of them in the exhaustive run.
  */
 public final class Fuzz {
-  private static final int INPUTS = Sample.FULL ? 100_000 : 5_000;
+  private static final int INPUTS = Sample.EXHAUSTIVE ? 100_000 : 5_000;
   private static final long FIRST = Long.getLong("ec2cluster.fuzz.seed", 1);
   private static final Duration LONGEST = Duration.ofSeconds(10);
   private static final int MOST_CHANGES = 6;

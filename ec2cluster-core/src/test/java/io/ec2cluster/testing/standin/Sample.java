@@ -4,29 +4,38 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The cases that a long test runs: all of them with Maven's profile {@code full}, and otherwise a
- * sample that is the same for every commit.
+ * The cases that a long test runs: a few for every commit, more with Maven's profile {@code full},
+ * and all in the exhaustive run before a release. The seed chooses among them, so that runs with
+ * consecutive seeds get to every case.
  */
 public final class Sample {
-  /** Whether every case is run. */
-  public static final boolean FULL = Boolean.getBoolean("ec2cluster.test.full");
+  /** Whether every case is run: {@code -Dec2cluster.test.exhaustive}. */
+  public static final boolean EXHAUSTIVE = Boolean.getBoolean("ec2cluster.test.exhaustive");
+
+  /** Whether this is the full or the exhaustive run. */
+  public static final boolean FULL = EXHAUSTIVE || Boolean.getBoolean("ec2cluster.test.full");
 
   private Sample() {}
 
-  /** Every {@code step}th of these cases, beginning with the first. */
+  /** The number that is meant for this run. */
+  public static int number(int everyCommit, int full, int exhaustive) {
+    return EXHAUSTIVE ? exhaustive : FULL ? full : everyCommit;
+  }
+
+  /** Every {@code step}th of these cases, and at least one. The exhaustive run gets all. */
   public static <T> List<T> of(List<T> cases, int step) {
     return IntStream.range(0, cases.size())
-        .filter(number -> FULL || number % step == 0)
+        .filter(index -> EXHAUSTIVE || (index + 1 - seed()) % Math.min(step, cases.size()) == 0)
         .mapToObj(cases::get)
         .toList();
   }
 
-  /** How many of {@code all} seeds are run: one in {@code step}. */
-  public static long count(long all, int step) {
-    return FULL ? all : all / step;
+  /** One of these cases. The exhaustive run gets all. */
+  public static <T> List<T> oneOf(List<T> cases) {
+    return of(cases, cases.size());
   }
 
-  /** The seed of a test that draws its faults: {@code ec2cluster.test.seed}, by default 1. */
+  /** The seed that chooses cases and draws faults: {@code ec2cluster.test.seed}, by default 1. */
   public static long seed() {
     return Long.getLong("ec2cluster.test.seed", 1);
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestReporter;
 class TurnSimulationTest {
   private static final long FIRST = Long.getLong("ec2cluster.sim.seed", 1);
   private static final long COUNT = Long.getLong("ec2cluster.sim.seeds", 400);
-  private static final long OTHERS = 19_600;
+  private static final long OTHERS = Sample.number(800, 3_000, 19_600);
   private static final long DISTURBED = 30 * 60_000L;
   private static final long CALM = 24 * 3_600_000L;
   private static final int SETTLED_CHECK = 60_000;
@@ -64,7 +64,7 @@ class TurnSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter report) {
-    runAll(FIRST + COUNT, Sample.count(OTHERS, 24), report);
+    runAll(FIRST + COUNT, OTHERS, report);
   }
 
   private static void runAll(long first, long count, TestReporter report) {
