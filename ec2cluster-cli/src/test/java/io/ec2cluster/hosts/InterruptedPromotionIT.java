@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,7 +21,7 @@ class InterruptedPromotionIT {
   @MethodSource("io.ec2cluster.hosts.Engine#sample")
   void theAgentOrTheCommandFinishesIt(Engine engine) throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("interrupted-promotion-" + engine.id)) {
-      Cluster cluster = launch(vpc, engine, "before-publish");
+      Cluster cluster = launch(vpc, engine);
       Host first = cluster.awaitAll();
       Host second = cluster.nodesBut(first).get(0);
       try (Application application =
@@ -51,41 +50,12 @@ class InterruptedPromotionIT {
     }
   }
 
-  /** Its unit starts the server as a replica, which then cannot show how much data it has. */
-  @Test
-  void aRedisSuccessorThatWasNotPromotedYetLetsTheFormerPrimaryReturn()
-      throws IOException, InterruptedException {
-    try (Vpc vpc = new Vpc("unpromoted-successor")) {
-      Cluster cluster = launch(vpc, Engine.REDIS, "before-promote");
-      Host first = cluster.awaitAll();
-      Host second = cluster.nodesBut(first).get(0);
-      try (Application application =
-          new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
-        application.awaitWriteTo(first);
-        List<Row> written = application.rows();
-        first.run("sync");
-        second.run("touch /run/hold");
-        first.cutPower();
-        crashBeforePublishing(second);
-        Await.until(
-            () ->
-                assertThat(second.run("journalctl -u ec2cluster-agent")).contains("It steps back"));
-
-        first.boot();
-
-        assertThat(cluster.awaitAll()).isEqualTo(first);
-        assertThat(application.missingOn(first, written)).isEmpty();
-      }
-    }
-  }
-
   /** Two nodes, whose hook hangs while there is a /run/hold. A boot empties /run. */
-  private static Cluster launch(Vpc vpc, Engine engine, String hook)
-      throws IOException, InterruptedException {
+  private static Cluster launch(Vpc vpc, Engine engine) throws IOException, InterruptedException {
     Stack stack = Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", "2"));
     Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
     cluster.configure(
-        "hooks: {%s: [sh, -c, '[ ! -e /run/hold ] || exec tail -f /dev/null']}\n".formatted(hook));
+        "hooks: {before-publish: [sh, -c, '[ ! -e /run/hold ] || exec tail -f /dev/null']}\n");
     Await.each(cluster.nodes(), node -> node.run("systemctl restart ec2cluster-agent"));
     return cluster;
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 /** What an operator does around {@code ec2cluster migrate}, and how its outcome is checked. */
 final class Migrations {
   static final String PASSWORD = "of-the-source";
-  static final String PASSWORD_FILE = "/root/old.password";
+  private static final String PASSWORD_FILE = "/root/old.password";
 
   /** pgbench leaves this table without a key. Its inserts now also depend on a sequence. */
   static final String HISTORY_KEY = "ALTER TABLE pgbench_history ADD id bigserial PRIMARY KEY";

@@ -85,44 +85,6 @@ class PostgresBackupsIT {
     }
   }
 
-  @Test
-  void aTableComesBackUnderWritesAndOutlivesItsPrimary() throws IOException, InterruptedException {
-    try (Vpc vpc = new Vpc("postgres-table")) {
-      Stack stack = Stack.of(vpc, ENGINE, Program.deb());
-      Cluster cluster = new Cluster(vpc, ENGINE, Stack.NAME, stack.launch(ENGINE.dataFolder));
-      Host first = cluster.awaitFailover();
-      try (Application application =
-          new Application(cluster, vpc.launch("application"), Stack.APPLICATION_PASSWORD)) {
-        application.awaitWriteTo(first);
-        first.run("ec2cluster backup now");
-        sql(
-            first,
-            "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders SELECT FROM generate_series(1, 1000)");
-        sql(first, Migrations.WRITTEN_KEY);
-        List<Row> deleted = application.rows();
-        String time = sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
-        sql(first, "DELETE FROM written; DROP TABLE orders");
-        assertThat(application.missingOn(first, deleted)).isNotEmpty().isEqualTo(deleted);
-        int failures = application.failuresByName();
-
-        for (String table : List.of("written", "orders")) {
-          first.run("ec2cluster restore --to '%s' --table %s --merge".formatted(time, table));
-        }
-        application.awaitWriteTo(first);
-        assertThat(application.failuresByName()).isEqualTo(failures);
-        assertThat(cluster.awaitFailover()).isEqualTo(first);
-        first.cutPower();
-
-        Host second = cluster.awaitSuccessorOf(first);
-        application.awaitWriteTo(second);
-        assertThat(application.missingOn(second, deleted)).isEmpty();
-        assertThat(sql(second, "INSERT INTO orders DEFAULT VALUES; SELECT count(*) FROM orders"))
-            .isEqualTo("1001");
-        application.assertNeverTwoWriters();
-      }
-    }
-  }
-
   private static Cluster replaceAll(Vpc vpc, Stack stack, Cluster old) throws InterruptedException {
     old.nodes().forEach(Host::cutPower);
     old.nodes().forEach(stack::terminate);

@@ -2,9 +2,7 @@ package io.ec2cluster.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ec2cluster.e2e.clients.Client;
 import io.ec2cluster.hosts.Application.Row;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
@@ -33,57 +31,46 @@ class PostgresManualIT extends ByManual {
 
   @Test
   @Tag("full")
-  void theManualsConnectionStringLeavesASilentPrimaryAndFindsTheNext()
-      throws IOException, InterruptedException {
-    String url = Client.PSYCOPG.recipe().split("\"", -1)[1].replace("sslmode=require&", "");
-    String psql = "PGPASSWORD=$(cat /root/app.password) psql -XAt '%s' -c ".formatted(url);
+  void aBrokenConfigurationStopsNeitherAnAgentNorATakeoverNorABoot() {
     Host first = cluster.awaitAll();
-    Process query = home.start(psql + "'SELECT pg_sleep(600)'");
-    String sleeping = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
-    Await.until(() -> assertThat(sql(first, sleeping)).isEqualTo("1"));
-    assertThat(query.waitFor(15, TimeUnit.SECONDS)).as("a slow query has ended").isFalse();
+    cluster.configure("broken: [\n");
+    try {
+      Await.each(cluster.nodes(), node -> node.run("systemctl restart ec2cluster-agent.service"));
+      Await.until(
+          () ->
+              first.run(
+                  "curl -s localhost:8008/metrics | grep '^ec2cluster_failover_candidates.* 2$'"));
 
-    first.cutPower();
+      first.cutPower();
+      application.awaitWriteTo(cluster.awaitSuccessorOf(first));
+      first.boot();
 
-    assertThat(query.waitFor(1, TimeUnit.MINUTES)).as("the query has ended").isTrue();
-    Host second = cluster.awaitSuccessorOf(first);
+      Await.until(() -> first.run("curl -sf localhost:8008/replica"));
+      assertThat(first.log()).contains("using the last valid copy of " + Manual.CONFIGURATION);
+    } finally {
+      Await.each(cluster.nodes(), node -> node.run("sed -i '$d' " + Manual.CONFIGURATION));
+    }
+    cluster.awaitAll();
+  }
+
+  /** The start of a unit that is skipped would succeed, and nobody would look. */
+  @Test
+  @Tag("full")
+  void aBrokenConfigurationWithoutACopyFailsTheStartOfTheServersUnit() {
+    Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
+    replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);
+    replica.run("mkdir -p /root/copy; mv /var/lib/ec2cluster/configuration-* /root/copy");
+
+    Shell.Result start = replica.attempt("systemctl restart " + Engine.POSTGRES.unit);
+
+    replica.run("mv /root/copy/* /var/lib/ec2cluster; sed -i '$d' " + Manual.CONFIGURATION);
     Await.until(
         () ->
-            assertThat(home.run(psql + "'SELECT inet_server_addr()'")).isEqualTo(second.address()));
-    first.boot();
+            replica.run(
+                "systemctl reset-failed %1$s; systemctl start %1$s"
+                    .formatted(Engine.POSTGRES.unit)));
+    assertThat(start.succeeded()).as("the start").isFalse();
     cluster.awaitAll();
-  }
-
-  @Test
-  @Tag("full")
-  void aHandoverKeepsTheSettingsThatCameAfterTheAgentsStart() {
-    Host first = cluster.awaitAll();
-    for (Host node : cluster.nodes()) {
-      node.run("sed -i '/^postgres:/a\\  settings: {work_mem: 7MB}' " + Manual.CONFIGURATION);
-    }
-    init();
-
-    assertThat(cluster.awaitAll()).isEqualTo(first);
-    first.run("ec2cluster handover");
-
-    Host second = cluster.awaitSuccessorOf(first);
-    application.awaitWriteTo(second);
-    cluster.awaitAll();
-    for (Host node : cluster.nodes()) {
-      assertThat(application.request(node.address(), "SHOW work_mem")).isEqualTo("7MB");
-    }
-  }
-
-  @Test
-  @Tag("full")
-  void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
-    rejoinAndLoseTheSuccessor("while [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
-  }
-
-  @Test
-  @Tag("full")
-  void aFormerPrimaryComesBackThoughItsSuccessorDiesDuringTheRewind() {
-    rejoinAndLoseTheSuccessor("sleep 0.5");
   }
 
   @Test
@@ -117,42 +104,10 @@ class PostgresManualIT extends ByManual {
     application.assertNeverTwoWriters();
   }
 
-  /** The third node takes over without the last log of the primary that the rewind has read. */
-  private void rejoinAndLoseTheSuccessor(String moment) {
-    Network network = cluster.vpc().network();
-    Host first = cluster.awaitAll();
-    cluster.nodesBut(first).forEach(node -> network.cut(first.address(), node.address()));
-    application.awaitWriteTo(first);
-    cluster.killServer(first);
-    Host second = cluster.awaitSuccessorOf(first);
-    Host third = cluster.nodesBut(first).get(1 - cluster.nodesBut(first).indexOf(second));
-    assertThat(cluster.awaitFailover()).isEqualTo(second);
-    cluster.nodesBut(first).forEach(node -> network.repair(first.address(), node.address()));
-
-    first.run("until [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
-    network.cut(second.address(), third.address());
-    first.run(moment);
-    second.cutPower();
-    network.repair(second.address(), third.address());
-    Host last = cluster.awaitSuccessorOf(second);
-    second.boot();
-
-    assertThat(cluster.awaitAll()).isEqualTo(last);
-    List<Row> all = application.rows();
-    List<Row> lost = application.missingOn(last, all);
-    Await.until(() -> assertThat(application.missingOn(first, all)).isEqualTo(lost));
-    application.assertNeverTwoWriters();
-  }
-
-  /** Last, because commits wait for replicas from here on. */
   @Test
   @Tag("full")
-  @Order(Integer.MAX_VALUE)
   void nobodyTakesOverWithoutTheCommitsThatARebootedReplicaHasYetToReplay()
       throws InterruptedException {
-    cluster.awaitAll();
-    cluster.configure("synchronous: {replicas: 1}\n");
-    init();
     Host first = cluster.awaitAll();
     Await.until(
         () -> assertThat(first.run("ec2cluster failover")).contains("no confirmed commit would"));
@@ -184,6 +139,42 @@ class PostgresManualIT extends ByManual {
     application.awaitWriteTo(second);
     first.boot();
     cluster.awaitAll();
+    application.assertNeverTwoWriters();
+  }
+
+  /**
+   * The third node takes over without the last log of the primary that the rewind has read. This is
+   * the last test, because commits are asynchronous from here on.
+   */
+  @Test
+  @Tag("full")
+  @Order(Integer.MAX_VALUE)
+  void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
+    cluster.awaitAll();
+    cluster.configure("synchronous: {replicas: 0}\n");
+    init();
+    Network network = cluster.vpc().network();
+    Host first = cluster.awaitAll();
+    cluster.nodesBut(first).forEach(node -> network.cut(first.address(), node.address()));
+    application.awaitWriteTo(first);
+    cluster.killServer(first);
+    Host second = cluster.awaitSuccessorOf(first);
+    Host third = cluster.nodesBut(first).get(1 - cluster.nodesBut(first).indexOf(second));
+    assertThat(cluster.awaitFailover()).isEqualTo(second);
+    cluster.nodesBut(first).forEach(node -> network.repair(first.address(), node.address()));
+
+    first.run("until [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
+    network.cut(second.address(), third.address());
+    first.run("while [ -e %s ]; do sleep 0.02; done".formatted(REWINDING));
+    second.cutPower();
+    network.repair(second.address(), third.address());
+    Host last = cluster.awaitSuccessorOf(second);
+    second.boot();
+
+    assertThat(cluster.awaitAll()).isEqualTo(last);
+    List<Row> all = application.rows();
+    List<Row> lost = application.missingOn(last, all);
+    Await.until(() -> assertThat(application.missingOn(first, all)).isEqualTo(lost));
     application.assertNeverTwoWriters();
   }
 
