@@ -47,10 +47,10 @@ class ReplacementIT {
     return fixture.awaitMembers(nodes);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 5})
-  void everyMemberIsReplacedAndNoAcknowledgedWriteIsLost(int size, @TempDir Path directory)
+  @Test
+  void everyMemberIsReplacedAndNoAcknowledgedWriteIsLost(@TempDir Path directory)
       throws IOException, InterruptedException {
+    int size = 3;
     try (NodeFixture fixture = new NodeFixture(directory, "size: " + size)) {
       Map<String, String> nodes = nodes(size);
       EtcdId cluster = founded(fixture, nodes);

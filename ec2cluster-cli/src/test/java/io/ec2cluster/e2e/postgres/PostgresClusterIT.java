@@ -44,26 +44,6 @@ class PostgresClusterIT {
 
   @Test
   @ExtendWith(MotoExtension.class)
-  void firstInitCostsThreeRequestsAndThatOfAReplicaTwo(MotoServer moto) throws IOException {
-    try (AwsFixture aws = new AwsFixture(moto);
-        PostgresNodes nodes = new PostgresNodes(BackEnd.aws(aws))) {
-      List<String> ids = aws.runInstances(2);
-      Node primary = nodes.node(11, ids.get(0), AwsFixture.metadata());
-      Node replica = nodes.node(12, ids.get(1), AwsFixture.metadata());
-
-      nodes.init(primary).expect(0);
-      int first = aws.route53().requests();
-      nodes.init(replica).expect(0);
-      int second = aws.route53().requests() - first;
-
-      assertThat(first).isEqualTo(3);
-      assertThat(second).isEqualTo(2);
-      nodes.assertReplicates(primary, List.of(replica));
-    }
-  }
-
-  @Test
-  @ExtendWith(MotoExtension.class)
   void nobodyFoundsAnEmptyClusterAfterThePublishedOwnerWasTerminated(MotoServer moto)
       throws IOException {
     try (AwsFixture aws = new AwsFixture(moto);

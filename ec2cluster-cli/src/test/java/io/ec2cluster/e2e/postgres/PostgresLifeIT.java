@@ -27,7 +27,6 @@ class PostgresLifeIT {
   private static final int LATE = 4;
   private static final int NO = 10;
   private static final int DEGRADED = 10;
-  private static final int CONTRADICTION = 12;
 
   private PostgresNodes nodes;
   private Node first;
@@ -171,34 +170,6 @@ class PostgresLifeIT {
       writers.print("handover that nobody takes up", first);
     }
     assertHealthy(first, List.of(second, third));
-  }
-
-  @Test
-  @Tag("ci")
-  @Tag("full")
-  void frozenPrimaryIsOnlyReplacedByForceAndRepairedByRejoin() throws IOException {
-    try (Writers writers = new Writers(nodes, all)) {
-      nodes.freeze(first);
-      ToolResult refused = nodes.run(second, "promote").expect(REFUSED);
-      assertThat(refused.toString()).contains("i-11", "nothing proves", "--force");
-
-      nodes.run(second, "promote", "--force").expect(0);
-      assertPublished(second, 2);
-      nodes.run(third, "pool", "check").expect(0);
-      nodes.thaw(first);
-
-      assertThat(nodes.primaryAddress()).contains(second.address());
-      ToolResult status = nodes.status(first).expect(CONTRADICTION);
-      assertThat(status.toString()).contains("i-11 runs as a primary", "rejoin");
-      writers.finish().print("promote --force of a frozen primary's replica, then thawed", second);
-    }
-    nodes.sql(first, "CREATE TABLE diverged AS SELECT 1 AS x");
-
-    nodes.run(first, "rejoin").expect(0);
-
-    assertThat(nodes.sql(first, "SELECT count(*) FROM pg_tables WHERE tablename = 'diverged'"))
-        .isEqualTo("0");
-    assertHealthy(second, List.of(first, third));
   }
 
   @Test

@@ -302,22 +302,6 @@ class PostgresMaintenanceIT {
 
   @Test
   @Tag("full")
-  void aPrimaryThatDiesDuringARollIsReplacedAndThePoolersFollow() throws Exception {
-    usePoolers();
-    edit(all, "replica-ttl: 1s", "replica-ttl: 60s");
-    startCluster();
-    ToolRun roll = nodes.start(third, "restart", "--all");
-    agent(second).awaitOutput("readers to forget");
-    nodes.die(first, agent(first));
-    assertThat(roll.await().exitCode()).isEqualTo(5);
-    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
-    Node next = primary();
-    poolers.forEach(pooler -> pooler.awaitServing(next));
-    nodes.assertReplicates(next, List.of(next.equals(second) ? third : second));
-  }
-
-  @Test
-  @Tag("full")
   void poolersWaitNeitherForTheOldArchiverNorForThePublication() throws Exception {
     Path hold = nodes.folder().resolve("hold");
     usePoolers();

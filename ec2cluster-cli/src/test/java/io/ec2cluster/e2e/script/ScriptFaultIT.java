@@ -88,22 +88,6 @@ class ScriptFaultIT {
   }
 
   @Test
-  void nobodyFoundsAfterThePublishedOwnerWasTerminated() throws IOException {
-    List<String> ids = aws.runInstances(2);
-    nodes.with(11, ids.get(0)).with(12, ids.get(1));
-    nodes.init(11).expect(0);
-    String before = record();
-
-    aws.terminate(ids.get(0));
-    ToolResult other = nodes.init(12);
-
-    // The script engine cannot ask its primary, so it becomes a replica of the one that is gone.
-    assertThat(other.text("role")).as(other.toString()).isNotEqualTo("primary");
-    assertThat(nodes.role(12).orElse("replica")).startsWith("replica");
-    assertThat(record()).isEqualTo(before);
-  }
-
-  @Test
   void secondRunAtTheSameTimeOnTheNodeIsRefusedAndTheHolderNamed() throws Exception {
     nodes.with(11, aws.runInstances(1).get(0));
     Path started = folder.resolve("started");

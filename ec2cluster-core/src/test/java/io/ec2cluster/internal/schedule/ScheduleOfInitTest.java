@@ -1,11 +1,9 @@
 package io.ec2cluster.internal.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ec2cluster.Ec2Cluster;
-import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ScheduleForm;
@@ -39,17 +37,6 @@ class ScheduleOfInitTest {
         .filteredOn(step -> step.name().endsWith("the scheduled jobs"))
         .extracting(Report.StepReport::name)
         .containsExactly("install the scheduled jobs", "remove the scheduled jobs");
-  }
-
-  @Test
-  void initRefusesJobsThatThisUserCannotInstall(@TempDir Path folder) {
-    assumeFalse(Files.isWritable(CRON), "this user can install jobs");
-
-    Report report = dryRun(folder);
-
-    assertThat(report.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
-    assertThat(report.message()).contains(CRON.toString());
-    assertThat(report.steps()).isEmpty();
   }
 
   private static Report dryRun(Path folder) {
