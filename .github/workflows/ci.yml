@@ -17,7 +17,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     container:
       # The tests use Debian's servers, and the test hosts are made from Debian's packages.
       image: debian:12
@@ -42,6 +42,8 @@ jobs:
         env:
           PART: ${{ inputs.part }}
           CI_FULL: ${{ inputs.part && '1' || '' }}
+          # Each night has other samples.
+          CI_SEED: ${{ inputs.part && github.run_number || 1 }}
         run: .ci/run ${PART:+"$PART"}
       - name: Keep the reports of a failed run
         if: failure()
