@@ -92,6 +92,7 @@ class PostgresManualIT extends ByManual {
     fresh.run("systemctl start --no-block ec2cluster-init.service ec2cluster-agent.service");
     String copying = "SELECT backup_streamed > 0 FROM pg_stat_progress_basebackup";
     Await.until(() -> assertThat(sql(first, copying)).isEqualTo("t"));
+    awaitCommitsWithout(first, fresh);
 
     first.cutPower();
 
@@ -176,6 +177,17 @@ class PostgresManualIT extends ByManual {
     List<Row> lost = application.missingOn(last, all);
     Await.until(() -> assertThat(application.missingOn(first, all)).isEqualTo(lost));
     application.assertNeverTwoWriters();
+  }
+
+  /** Until a heartbeat says so, that replica may have the last commit, and nobody takes over. */
+  private void awaitCommitsWithout(Host primary, Host replica) {
+    Await.until(
+        () ->
+            assertThat(sql(primary, "SHOW synchronous_standby_names"))
+                .doesNotContain(replica.instanceId()));
+    AwsGateway gateway = cluster.vpc().gateway();
+    int sent = gateway.heartbeats().size();
+    Await.until(() -> assertThat(gateway.heartbeats()).hasSizeGreaterThan(sent + 3));
   }
 
   /** An agent may hold the node's lock for a moment. */

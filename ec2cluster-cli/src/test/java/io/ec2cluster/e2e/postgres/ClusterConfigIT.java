@@ -424,9 +424,10 @@ class ClusterConfigIT {
             "+ postgres.settings.max_connections: 120")
         .doesNotContain("version 1");
 
-    onLaptop("config", "apply", file(SMALL, "synchronous: {replicas: 1}")).expect(0);
-    nodes.awaitSql(
-        primary, "SELECT count(*) > 0 FROM pg_stat_replication WHERE sync_state <> 'async'", "t");
+    String waits = "SELECT count(*) > 0 FROM pg_stat_replication WHERE sync_state <> 'async'";
+    nodes.awaitSql(primary, waits, "t");
+    onLaptop("config", "apply", file(SMALL, "synchronous: {replicas: 0}")).expect(0);
+    nodes.awaitSql(primary, waits, "f");
     assertThat(primary()).isEqualTo(primary);
   }
 
