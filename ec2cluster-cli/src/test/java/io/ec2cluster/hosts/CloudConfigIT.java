@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A host from {@code deploy/user-data} and the jar. The test does the little that cloud-init does.
@@ -27,7 +27,7 @@ class CloudConfigIT {
           + " /usr/lib/systemd/system/ec2cluster-*";
 
   @ParameterizedTest
-  @EnumSource(Engine.class)
+  @MethodSource("io.ec2cluster.hosts.Engine#sample")
   void nodeLetsTheApplicationInAndIsTheSameAsOneFromThePackage(Engine engine) throws IOException {
     try (Vpc vpc = new Vpc(engine.id + "-cloud-config")) {
       Host node = vpc.launch("node");

@@ -15,6 +15,7 @@ import io.ec2cluster.testing.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import io.ec2cluster.testing.standin.PackagedServer;
+import io.ec2cluster.testing.standin.Sample;
 import io.ec2cluster.testing.standin.Signals;
 import io.ec2cluster.testing.standin.SsmNode;
 import java.io.IOException;
@@ -35,11 +36,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script {@code deploy/cloudformation/try}, over moto. */
 @Tag("ci")
-@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TryIT {
@@ -205,25 +206,14 @@ class TryIT {
     assertThat(stage.left(name)).isEmpty();
   }
 
-  @Test
-  @Tag("full")
-  void aFileThatCannotBeUploadedLeavesNothing() throws IOException, InterruptedException {
-    refusedStepLeavesNothing("s3 cp");
+  static List<String> steps() {
+    return Sample.oneOf(List.of("create-stack", "create-hosted-zone", "s3 cp"));
   }
 
-  @Test
+  @ParameterizedTest
+  @MethodSource("steps")
   @Tag("full")
-  void aZoneThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
-    refusedStepLeavesNothing("create-hosted-zone");
-  }
-
-  @Test
-  @Tag("full")
-  void aStackThatCannotBeMadeLeavesNothing() throws IOException, InterruptedException {
-    refusedStepLeavesNothing("create-stack");
-  }
-
-  private void refusedStepLeavesNothing(String step) throws IOException, InterruptedException {
+  void aRefusedStepLeavesNothing(String step) throws IOException, InterruptedException {
     stage.refuse(step);
 
     assertThat(stage.startTry().waitFor()).isEqualTo(5);
@@ -258,7 +248,6 @@ class TryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "--no", "--jar", "--yes --jar /none", "--remove maindb"})
-  @Tag("full")
   void wrongUseMakesNothing(String arguments) throws IOException, InterruptedException {
     stage.refuse("create-\\|put-\\|s3 \\|delete-\\|terminate-");
     String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ");

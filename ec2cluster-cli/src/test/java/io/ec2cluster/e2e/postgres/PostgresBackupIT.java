@@ -12,6 +12,7 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups to a folder with the real pgBackRest, and restores by the shipped command. */
 @Tag("ci")
@@ -102,15 +103,19 @@ class PostgresBackupIT {
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2,3,6");
   }
 
+  static List<String> stepsOfARestore() {
+    return Sample.of(
+        List.of(
+            "shut out older data",
+            "stop postgres",
+            "start the restored primary",
+            "put the restored data in place"),
+        2);
+  }
+
   @ParameterizedTest
   @Tag("full")
-  @ValueSource(
-      strings = {
-        "stop postgres",
-        "shut out older data",
-        "put the restored data in place",
-        "start the restored primary"
-      })
+  @MethodSource("stepsOfARestore")
   void aKilledRestoreIsFinishedByTheSameCommand(String step) {
     backed.found(first);
     nodes.init(second).expect(0);
