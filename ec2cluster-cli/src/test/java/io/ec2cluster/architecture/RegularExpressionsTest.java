@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
  * Java's matcher recurses for each repetition of a group, unless the quantifier is possessive.
  */
 @Tag("ci")
-@Tag("full")
 class RegularExpressionsTest {
   private static final String SOURCES = "/src/main/java/";
   private static final Pattern CONSTANT = Pattern.compile("static final Pattern (\\w+) =");

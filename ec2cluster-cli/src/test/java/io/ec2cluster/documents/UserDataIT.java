@@ -45,7 +45,6 @@ class UserDataIT {
 
   @ParameterizedTest
   @MethodSource("snippets")
-  @Tag("full")
   void cloudInitTakesIt(Path snippet) throws IOException, InterruptedException {
     assertThat(Files.readString(snippet)).startsWith("#cloud-config\n").hasSizeLessThan(16 << 10);
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The verdicts of the program {@code ec2cluster-arrival} that take minutes on a real machine. */
 @Tag("ci")
 @Timeout(60)
-@Tag("full")
 class ArrivalIT {
   private static final Path PROGRAM =
       Path.of("src/packaging/lib/ec2cluster-arrival").toAbsolutePath();

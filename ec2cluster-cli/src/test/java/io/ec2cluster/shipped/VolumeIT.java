@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * format. The first two are empty too: an instance store, and another volume.
  */
 @Tag("ci")
-@Tag("full")
 class VolumeIT {
   private static final Path PROGRAM = Path.of("deploy/systemd/ec2cluster-volume").toAbsolutePath();
 

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code coordination create}, as an engine that coordinates has it, over DynamoDB Local. */
 @Tag("ci")
-@Tag("full")
 class CoordinationCreateIT {
   private static final DynamoDbLocal DYNAMO_DB = DynamoDbLocal.start();
   private static final RecordKey KEY = RecordKey.of("some", "record");

@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code remote: ssm} by the real SDK client, over a stand-in that really runs the commands. */
 @Timeout(60)
 @Tag("ci")
-@Tag("full")
 class SsmShellIT {
   private static final Member OTHER = new Member("i-0aaaaaaaaaaaaaaaa", "10.0.0.2", 5432);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The translation, read by systemd itself. */
 @Tag("ci")
-@Tag("full")
 class SystemdCalendarIT {
   private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
   private static final int ELAPSES = 40;

@@ -34,7 +34,6 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
 /** Over the real SDK and moto's Auto Scaling and EC2. */
 @Tag("ci")
-@Tag("full")
 @ExtendWith(MotoExtension.class)
 class ScalingGroupIT {
   private static final String REGION = "eu-west-1";

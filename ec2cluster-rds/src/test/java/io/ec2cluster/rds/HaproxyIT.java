@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The HAProxy file over the stand-in; HAProxy itself checks it. Each reload keeps a copy. */
 @Tag("ci")
-@Tag("full")
 class HaproxyIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

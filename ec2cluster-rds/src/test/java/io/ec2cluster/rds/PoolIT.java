@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** The reader pool over the strict stand-ins of RDS and Route 53. */
 @Tag("ci")
-@Tag("full")
 class PoolIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
 class RdsPolicyIT {
   private static final String ADD_TAGS = "rds:AddTagsToResource";
 

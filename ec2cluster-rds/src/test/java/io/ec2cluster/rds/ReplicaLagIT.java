@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same rules for lag hold in the reader pool and in HAProxy's file. */
 @Tag("ci")
-@Tag("full")
 class ReplicaLagIT {
   private static final String SMALL = "db.t3.micro";
   private static final int HOURS = 10_800;

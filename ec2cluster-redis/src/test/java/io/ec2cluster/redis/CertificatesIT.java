@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code doctor} finds of certificates that openssl has made. */
 @Tag("ci")
-@Tag("full")
 class CertificatesIT {
   private static final String USER = System.getProperty("user.name");
 

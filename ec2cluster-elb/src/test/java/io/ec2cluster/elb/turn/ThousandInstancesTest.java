@@ -13,7 +13,6 @@ import org.junit.jupiter.api.TestReporter;
  * DynamoDB item bears (1,000 write units of a kilobyte a second, refused writes included).
  */
 @Tag("ci")
-@Tag("full")
 class ThousandInstancesTest {
   private static final int FLEET = 1000;
   private static final int ALONE = 50;

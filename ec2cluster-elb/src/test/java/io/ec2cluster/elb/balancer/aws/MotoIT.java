@@ -38,7 +38,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescri
  */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
-@Tag("full")
 class MotoIT {
   private static final String REGION = "eu-central-1";
 

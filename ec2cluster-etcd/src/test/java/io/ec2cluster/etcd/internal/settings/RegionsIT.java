@@ -46,7 +46,6 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 /** Stacks and several regions over the real SDK and moto's Auto Scaling and EC2. */
 @org.junit.jupiter.api.Tag("ci")
 @ExtendWith(MotoExtension.class)
-@org.junit.jupiter.api.Tag("full")
 class RegionsIT {
   private static final String HOME = "eu-west-1";
   private static final String AWAY = "eu-central-1";

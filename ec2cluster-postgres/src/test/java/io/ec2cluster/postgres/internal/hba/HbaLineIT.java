@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** What {@link HbaLine} accepts, a real server loads. */
 @Tag("ci")
-@Tag("full")
 class HbaLineIT {
   private static final String SIGNS = " \t,\"#=/:.@+\\?%-019ax";
   private static final String PATTERN_SIGNS = "ab19^$.*+?|()[]{},-\\d:";

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Draining over the strict stand-ins of RDS, CloudWatch and Route 53. */
 @Tag("ci")
-@Tag("full")
 class ConnectionDrainIT {
   private static final String SMALL = "db.t3.micro";
   private static final String NAME = "replica.c.example.com";
