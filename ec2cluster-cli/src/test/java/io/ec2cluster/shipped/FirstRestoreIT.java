@@ -103,6 +103,16 @@ class FirstRestoreIT {
     assertThat(folder.resolve("changes")).hasContent(changes);
   }
 
+  @Test
+  void aMoveToTheTableThatKeepsFailingIsLeftForTheNextRun(@TempDir Path folder) throws Exception {
+    StandInPrograms machine = machine(folder, "i-2", "true", 0);
+    machine.add("ec2cluster", "exit 5");
+
+    machine.succeed("echo restored >first-restore; " + PROGRAM + " run latest 0; [ $? = 5 ]");
+
+    assertThat(folder.resolve("first-restore")).hasContent("restored");
+  }
+
   private static StandInPrograms machine(Path folder, String self, String record, int restore)
       throws IOException {
     StandInPrograms machine =

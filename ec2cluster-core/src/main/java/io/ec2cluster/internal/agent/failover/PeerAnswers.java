@@ -46,7 +46,7 @@ public final class PeerAnswers {
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
     }
     if (!seen.holdsRole()) {
-      return Health.no("cannot take over: the role record is not in the DynamoDB table");
+      return Health.no("cannot take over until 'ec2cluster lease move --to table' has moved the role record");
     }
     if (missesRestore()) {
       return Health.no("cannot take over: its data is from before the restore");

@@ -384,6 +384,7 @@ public final class RollingRestart {
                       .filter(
                           last ->
                               last.isPaused(step.time().now())
+                                  || !heartbeats.holdsRole()
                                   || last.candidates().stream()
                                       .anyMatch(id -> !id.equals(next.instanceId())))
                       .isPresent());

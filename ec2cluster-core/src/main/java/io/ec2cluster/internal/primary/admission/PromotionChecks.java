@@ -126,12 +126,18 @@ public final class PromotionChecks {
     if (!commits.fallsBack() || commits.isKeptByOperations()) {
       return Optional.empty();
     }
-    Optional<Heartbeat> last = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT).read();
-    return last.filter(heartbeat -> heartbeat.names(facts.self())).isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            "the old primary may have confirmed commits that this replica lacks: its last heartbeat %s. Bring it back, or give --accept-data-loss and lose them"
-                .formatted(last.isPresent() ? "does not name " + facts.self() : "cannot be read"));
+    TableHeartbeatStore heartbeats = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT);
+    Optional<Heartbeat> last = heartbeats.read();
+    if (last.filter(heartbeat -> heartbeat.names(facts.self())).isPresent()) {
+      return Optional.empty();
+    }
+    String why =
+        heartbeats.holdsRole()
+            ? "does not name " + facts.self()
+            : "cannot tell, because the role record is in Route 53";
+    return Optional.of(
+        "the old primary may have confirmed commits that this replica lacks: its last heartbeat %s. Bring it back, or give --accept-data-loss and lose them"
+            .formatted(last.isPresent() ? why : "cannot be read"));
   }
 
   static Optional<String> belowChosenPosition(AdmissionFacts facts) {
