@@ -126,6 +126,11 @@ class ForwardingIT {
 
   @Test
   void successorCompletesASwitchWhosePrimaryDiedWhileRecordingIt() throws Exception {
+    // With the members' password, the successor can read the source's.
+    String members = "  password-file: " + secret("members", "of-the-members");
+    for (Node node : List.of(newFirst, newSecond)) {
+      configure(node, "  settings: {", members + "\n  settings: {");
+    }
     found();
     oldNodes.sql(oldFirst, "ALTER ROLE migrator SUPERUSER");
     startAgent(oldSecond);
