@@ -55,7 +55,7 @@ abstract class ByManual {
     manual.prepareNodes();
     manual.follow(blocks.subList(0, 1));
     Await.each(nodes, this::afterInstallation);
-    // Failover comes later, as its page describes, so these hosts keep the role record in Route 53.
+    // Failover comes later, as its page describes, so the role record has to be moved.
     // The templates' hosts and ShownCommandsIT have failover and backups from the start.
     String plain = blocks.get(1).text().replaceAll("(?m)^(failover|agent|backup): .*\n", "");
     manual.follow(List.of(new Block("yaml", plain)));
@@ -66,6 +66,7 @@ abstract class ByManual {
 
     nodes.get(0).run("ec2cluster coordination create");
     cluster.configure(Manual.section("failover.md", "Automatic failover").get(0).text() + HOOK);
+    Await.until(() -> nodes.get(0).run("ec2cluster lease move --to table"));
   }
 
   @AfterAll

@@ -71,6 +71,7 @@ class TableOutageIT {
         Await.until(() -> primary.run("curl -fs localhost:8008/replica"));
         vpc.network().repair(survivor.address(), Network.GATEWAY);
         lost.boot();
+        Await.until(() -> survivor.run("ec2cluster lease move --to table"));
         assertThat(cluster.awaitAll()).isEqualTo(survivor);
         application.assertNeverTwoWriters();
       }
