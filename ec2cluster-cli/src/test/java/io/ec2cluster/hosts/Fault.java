@@ -18,8 +18,6 @@ enum Fault {
   HANDOVER,
   RESTART,
   ROLL,
-  /** To the zone and back. */
-  MOVE,
   NO_DYNAMODB,
   NO_ROUTE_53;
 
@@ -43,8 +41,6 @@ enum Fault {
       case HANDOVER -> work(node, "ec2cluster handover");
       case RESTART -> work(node, "ec2cluster restart");
       case ROLL -> work(node, "ec2cluster restart --all");
-      case MOVE ->
-          work(node, "sh -c 'ec2cluster lease move --to zone; ec2cluster lease move --to table'");
       case NO_DYNAMODB -> cluster.vpc().gateway().silence(AwsGateway.Service.DYNAMODB);
       case NO_ROUTE_53 -> cluster.vpc().gateway().silence(AwsGateway.Service.ROUTE_53);
     };

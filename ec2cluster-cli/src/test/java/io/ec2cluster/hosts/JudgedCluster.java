@@ -71,13 +71,6 @@ final class JudgedCluster implements AutoCloseable {
     report("strict");
   }
 
-  /** Moves the role if need be, as after a fault that has ended a move halfway. */
-  void keepRoleInTable() {
-    if (!cluster.isInTable()) {
-      cluster.primary().run("ec2cluster lease move --to table");
-    }
-  }
-
   /**
    * A trouble that is only a warning leaves the cluster "healthy", so it lasts through the trials.
    */

@@ -54,7 +54,6 @@ class RandomFaultsIT {
         if (engine == Engine.POSTGRES && round < 5 && seed % 5 == 0) {
           cluster.makeStrict();
         }
-        cluster.keepRoleInTable();
         // In five schedules each, the two clusters of an engine meet all of its troubles.
         Trouble trouble = troubles.get(Math.floorMod(seed - 1 + 4L * (nodes - 2), troubles.size()));
         System.out.printf("%s, seed %d, %s%n", name, seed, trouble);
