@@ -108,8 +108,10 @@ class FirstRestoreIT {
     StandInPrograms machine = machine(folder, "i-2", "true", 0);
     machine.add("ec2cluster", "exit 5");
 
-    machine.succeed("echo restored >first-restore; " + PROGRAM + " run latest 0; [ $? = 5 ]");
+    int exitCode =
+        machine.run("echo restored >first-restore; " + PROGRAM + " run latest 0").exitCode();
 
+    assertThat(exitCode).isEqualTo(5);
     assertThat(folder.resolve("first-restore")).hasContent("restored");
   }
 

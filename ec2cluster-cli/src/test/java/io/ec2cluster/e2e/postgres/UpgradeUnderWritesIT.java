@@ -74,11 +74,9 @@ class UpgradeUnderWritesIT {
             arm(node);
             restartAgent(nodes, node);
           }
-        }
-        nodes.awaitSuccess(second, "failover");
-        if (!armed) {
           moveToTheTable(nodes, first);
         }
+        nodes.awaitSuccess(second, "failover");
         assertThat(nodes.server(first.data())).as("never restarted").isPresent().isEqualTo(server);
         nodes.awaitSql(first, "SHOW synchronous_standby_names", "ANY 1 (\"i-12\")");
         assertThat(nodes.awaitSuccess(second, "failover").toString())
@@ -99,8 +97,8 @@ class UpgradeUnderWritesIT {
   }
 
   private static void moveToTheTable(PostgresNodes nodes, Node primary) {
-    assertThat(nodes.awaitSuccess(primary, "status").toString()).contains("lease move --to table");
-    nodes.run(primary, "lease", "move", "--to", "table").expect(0);
+    assertThat(nodes.run(primary, "status").expect(10).output()).contains("lease move --to table");
+    nodes.awaitSuccess(primary, "lease", "move", "--to", "table");
   }
 
   @Test

@@ -74,6 +74,7 @@ class RedisClusterConfigIT {
 
       Files.writeString(next, settings + "failover: automatic\n");
       nodes.run(second, "config", "apply", next.toString()).expect(0);
+      nodes.awaitSuccess(first, "lease", "move", "--to", "table");
       nodes.awaitSuccess(first, "failover");
       nodes.assertReplicates(first, List.of(second));
     }
