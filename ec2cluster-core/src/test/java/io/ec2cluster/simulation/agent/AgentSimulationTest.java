@@ -241,6 +241,11 @@ class AgentSimulationTest {
   }
 
   @Test
+  void aWaiverDuringAShutdownKeepsNobodyFromTakingOver() {
+    heals(5303);
+  }
+
+  @Test
   void aCandidateThatHasGivenAWaiverGetsAnOffer() {
     heals(7055);
   }

@@ -337,6 +337,10 @@ final class PrimaryProtocol {
 
   /** Gives the heartbeat lease back, if there is a candidate that could take it. */
   void resign() {
+    // After waivers, one confirmed heartbeat ends them, and the next names the candidates again.
+    if (waiving && state.heartbeat().isPresent() && beat().isPresent()) {
+      Optional<Heartbeat> unused = beat();
+    }
     if (state.heartbeat().isPresent() && !state.named().isEmpty()) {
       giveBack(TakeoverCause.SHUTDOWN);
     }

@@ -363,6 +363,21 @@ class PrimaryProtocolTest {
   }
 
   @Test
+  void aPrimaryThatResignsAfterWaiversNamesItsCandidatesAgain() {
+    node.waiving = node.fit;
+    node.caughtUp = false;
+    node.leaseFault = Fault.UNREACHABLE;
+    node.runFor(1);
+    assertThat(node.hasEndlessLease()).isTrue();
+    node.leaseFault = Fault.NONE;
+
+    node.protocol().resign();
+
+    assertThat(node.heartbeat.holder()).isEmpty();
+    assertThat(node.heartbeat.candidates()).isEqualTo(node.fit);
+  }
+
+  @Test
   void anAgentThatEndsWithdrawsItsCandidates() {
     assertThat(node.protocol().onAgentExit()).isTrue();
 
