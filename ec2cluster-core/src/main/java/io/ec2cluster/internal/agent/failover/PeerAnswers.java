@@ -46,7 +46,8 @@ public final class PeerAnswers {
           "cannot read the heartbeat lease: " + seen.problem().orElse("no answer yet"));
     }
     if (!seen.holdsRole()) {
-      return Health.no("cannot take over until 'ec2cluster lease move --to table' has moved the role record");
+      return Health.no(
+          "cannot take over until 'ec2cluster lease move --to table' has moved the role record");
     }
     if (missesRestore()) {
       return Health.no("cannot take over: its data is from before the restore");
