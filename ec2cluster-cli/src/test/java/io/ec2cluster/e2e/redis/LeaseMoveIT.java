@@ -58,6 +58,7 @@ class LeaseMoveIT {
       moveUnderWrites(nodes, first, "table");
       assertThat(aws.zone().contents().toString()).contains("\"v=2\"");
       nodes.assertReplicates(first, List.of(second));
+      nodes.awaitSuccess(second, "failover");
 
       aws.route53().faults().random(new Random(1), 100, Route53Fault.UNAVAILABLE);
       nodes.die(first, agent);
