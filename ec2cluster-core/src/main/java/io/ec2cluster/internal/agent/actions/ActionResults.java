@@ -66,6 +66,6 @@ final class ActionResults {
         view.record().orElseThrow().rewritten(Nonces.fresh(context.random()), OptionalLong.empty());
     RoleView now = RoleSteps.roleStore(context).swap(view, next);
     samples.recordReading(now.record(), context.time().nanos());
-    return RoleSteps.shows(now, next);
+    return now.shows(next);
   }
 }

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.agent.failover;
 
-import static io.ec2cluster.internal.primary.steps.RoleSteps.shows;
-
 import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
@@ -144,11 +142,11 @@ final class RoleRecordClient implements RoleRecordStore {
         answer(
             () -> {
               RoleLease roleStore = roleStore();
-              RoleView now = shows(known, seen) ? known : roleStore.view();
-              return shows(now, seen) ? roleStore.swap(now, next) : now;
+              RoleView now = known.shows(seen) ? known : roleStore.view();
+              return now.shows(seen) ? roleStore.swap(now, next) : now;
             },
             any -> true);
-    if (shows(last, next)) {
+    if (last.shows(next)) {
       rewritten.run();
     }
     return stored;

@@ -13,7 +13,6 @@ import io.ec2cluster.internal.primary.transfer.PrimaryCall;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.HandoverOptions;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
@@ -66,7 +65,7 @@ final class RequestedPrimary implements PrimaryCall {
         .description(
             "Ask the agent of %s to hand over to %s"
                 .formatted(record.owner(), options.to().orElse("the most advanced replica")))
-        .check(step -> isDone(options) ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> isDone(options))
         .action(
             step ->
                 WorkRequests.require(

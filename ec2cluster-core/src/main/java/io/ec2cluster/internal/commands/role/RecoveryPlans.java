@@ -94,7 +94,7 @@ public final class RecoveryPlans {
             (RolePhase.PROMOTING.matches(seen)
                     ? hasCrashedAs(Role.PRIMARY, engine.node(context))
                     : isDown(engine.node(context)))
-                && RoleSteps.shows(RoleSteps.roleStore(context).view(), seen),
+                && RoleSteps.roleStore(context).view().shows(seen),
         context -> {
           EngineNode node = engine.node(context);
           Plan.Builder plan = Plan.builder();

@@ -33,7 +33,7 @@ final class UnpublishedOffer {
   static void write(OperationContext context, RoleView view, Handover offer) {
     RoleRecord next =
         view.record().orElseThrow().offeringUnpublished(offer, Nonces.fresh(context.random()));
-    if (!RoleSteps.shows(RoleSteps.roleStore(context).swap(view, next), next)) {
+    if (!RoleSteps.roleStore(context).swap(view, next).shows(next)) {
       throw new RefusedException("the role record has changed: another node may have taken over");
     }
   }

@@ -353,8 +353,8 @@ final class PrimaryProtocol {
   private void giveBack(TakeoverCause cause) {
     Heartbeat held = heartbeat();
     if (stopEngine(cause)) {
-      Optional<Heartbeat> unused =
-          context.heartbeats().replace(held, held.givenBack(cause, context.nonces().get()));
+      boolean unused =
+          context.heartbeats().write(held, held.givenBack(cause, context.nonces().get()));
     }
     writes.end();
   }

@@ -135,11 +135,6 @@ public final class RoleSteps {
         store, context.names(), context.cloud().liveness(), context.time(), context.random());
   }
 
-  /** Whether a reading shows this very write of the role record. */
-  public static boolean shows(RoleView view, RoleRecord write) {
-    return view.record().map(RoleRecord::nonce).equals(Optional.of(write.nonce()));
-  }
-
   /** Moves the role record to or from this node. */
   public static RoleTransfer transfer(OperationContext context, Candidate candidate) {
     return new RoleTransfer(

@@ -5,7 +5,6 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.primary.election.RoleTransfer;
-import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.record.Invitation;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
@@ -93,7 +92,7 @@ final class HandoverInvitation {
             step -> {
               RoleView now = transfer.observe();
               requireNoTakeover(accepted(), now);
-              if (!RoleSteps.shows(now, accepted().record().orElseThrow())) {
+              if (!now.shows(accepted().record().orElseThrow())) {
                 throw new RefusedException(
                     "the role record has changed meanwhile, so nothing was stopped: run this again");
               }

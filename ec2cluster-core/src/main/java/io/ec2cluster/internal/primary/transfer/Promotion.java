@@ -425,7 +425,7 @@ public abstract sealed class Promotion permits PromotionByHeartbeats, PromotionW
     Action release =
         step -> {
           RoleView view = transfer.observe();
-          if (!RoleSteps.shows(view, claim) || !transfer.resume(view).release()) {
+          if (!view.shows(claim) || !transfer.resume(view).release()) {
             throw new RefusedException(
                 "the role record has changed: another node may have taken over");
           }

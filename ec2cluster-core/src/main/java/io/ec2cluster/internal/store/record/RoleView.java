@@ -31,6 +31,6 @@ public record RoleView(
 
   /** Whether the stored record is the result of this very write. */
   public boolean shows(RoleRecord written) {
-    return record.isPresent() && record.get().nonce().equals(written.nonce());
+    return written.isStoredAs(record);
   }
 }
