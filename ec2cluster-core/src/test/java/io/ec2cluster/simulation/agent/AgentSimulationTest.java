@@ -100,6 +100,11 @@ class AgentSimulationTest {
   }
 
   @Test
+  void waiversThatDidNotSaveThePrimaryKeepNobodyFromTakingOver() {
+    heals(9706);
+  }
+
+  @Test
   void aResumedPromotionHasTimeToStartItsServer() {
     heals(25_596);
   }

@@ -216,7 +216,9 @@ public final class FailoverLoop {
     if (node.role().isEmpty() && !serverRuns() && !resumes && !standsBy()) {
       // Without a running server a node can neither be the primary nor become it, but may come
       // back.
-      seen.read().ifPresent(readings::checkForNewPrimary);
+      Optional<Heartbeat> stored = seen.read();
+      stored.ifPresent(readings::checkForNewPrimary);
+      stored.ifPresent(node::onEngineDown);
       shareState();
       time.sleep(IDLE);
       return;

@@ -91,6 +91,11 @@ public final class FailoverNode {
     role().ifPresent(any -> primary.resign());
   }
 
+  /** In place of a round while this node's engine is down, with the heartbeat lease as just read. */
+  public void onEngineDown(Heartbeat stored) {
+    primary.releaseWaivers(stored);
+  }
+
   /** The nodes that may take over from this one; empty unless it has the role. */
   public Set<String> candidates() {
     return role().isPresent() ? state.named() : Set.of();

@@ -74,7 +74,7 @@ final class PrimaryProtocol {
   boolean round() {
     Optional<TakeoverCause> illness = context.engine().illness();
     if (illness.isPresent() && state.heartbeat().isPresent() && !state.named().isEmpty()) {
-      giveBack(illness.get());
+      giveBack(heartbeat(), illness.get());
       return false;
     }
     if (epoch != state.record().epoch()) {
@@ -342,7 +342,23 @@ final class PrimaryProtocol {
       Optional<Heartbeat> unused = beat();
     }
     if (state.heartbeat().isPresent() && !state.named().isEmpty()) {
-      giveBack(TakeoverCause.SHUTDOWN);
+      giveBack(heartbeat(), TakeoverCause.SHUTDOWN);
+    }
+  }
+
+  /**
+   * Gives the heartbeat lease back if the write lease has run out because too few candidates have
+   * waived. Those that did could otherwise never take over.
+   *
+   * @param stored the heartbeat lease, read while this node's engine is down
+   */
+  void releaseWaivers(Heartbeat stored) {
+    if (waiving
+        && !state.named().isEmpty()
+        && !stored.candidates().isEmpty()
+        && state.heartbeat().filter(stored::isSameGrant).isPresent()
+        && !writes.lasts(context.clock().nanos())) {
+      giveBack(stored, TakeoverCause.SILENT);
     }
   }
 
@@ -350,8 +366,7 @@ final class PrimaryProtocol {
    * Gives the heartbeat lease back, because the engine has failed while the agent still works. The
    * candidates then need not wait.
    */
-  private void giveBack(TakeoverCause cause) {
-    Heartbeat held = heartbeat();
+  private void giveBack(Heartbeat held, TakeoverCause cause) {
     if (stopEngine(cause)) {
       boolean unused =
           context.heartbeats().write(held, held.givenBack(cause, context.nonces().get()));

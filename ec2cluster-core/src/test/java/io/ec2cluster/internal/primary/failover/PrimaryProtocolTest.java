@@ -378,6 +378,39 @@ class PrimaryProtocolTest {
   }
 
   @Test
+  void aPrimaryThatTooFewWaiversCouldNotSaveFreesThoseWhoGaveOne() {
+    node.waiving = Set.of("i-2");
+    node.caughtUp = false;
+    node.cutOff();
+    node.runFor(9);
+    node.leaseFault = Fault.NONE;
+    Waiver given = Waiver.after(node.heartbeat);
+
+    node.stops = () -> false;
+    node.protocol().onEngineDown(node.heartbeat);
+    assertThat(given.covers(node.heartbeat)).isTrue();
+
+    node.stops = () -> true;
+    node.protocol().onEngineDown(node.heartbeat);
+    assertThat(given.covers(node.heartbeat)).isFalse();
+    assertThat(node.heartbeat.candidates()).isEqualTo(node.fit);
+  }
+
+  @Test
+  void waiversStandIfThePrimaryHasGoneOnBecauseOfThem() {
+    node.waiving = node.fit;
+    node.caughtUp = false;
+    node.cutOff();
+    node.runFor(20);
+    node.protocol().onRoleGivenUp();
+    node.leaseFault = Fault.NONE;
+
+    node.protocol().onEngineDown(node.heartbeat);
+
+    assertThat(node.heartbeat.holder()).contains("i-1");
+  }
+
+  @Test
   void anAgentThatEndsWithdrawsItsCandidates() {
     assertThat(node.protocol().onAgentExit()).isTrue();
 
