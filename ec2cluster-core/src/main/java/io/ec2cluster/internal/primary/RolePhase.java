@@ -51,7 +51,7 @@ public enum RolePhase {
    * The owner's server is down, and the record holds the chosen replica and the position that it
    * has to reach: the final one after a clean stop, or the least that is acceptable after a crash.
    * Next: {@link #PROMOTING}, which no longer needs the owner. If the chosen replica dies, another
-   * candidate takes over, or the owner takes the offer back: {@link #RETURNING}.
+   * candidate takes over, or the owner takes the offer back: {@link #SERVING} if its agent can keep the record armed, else {@link #RETURNING}.
    */
   OFFERED,
 
@@ -110,6 +110,16 @@ public enum RolePhase {
     return record.state() == RoleState.CLAIMED;
   }
 
+  /**
+   * Whether a node has offered its role with failover armed, and no other server has been promoted
+   * since: the offer stands, or a candidate has given it back.
+   */
+  public static boolean isOpenOffer(RoleRecord record, String node) {
+    return record.isOwnedBy(node)
+        && isArmed(record)
+        && (OFFERED.matches(record) || RELEASED.matches(record));
+  }
+
   /** Whether the previous owner of an unfinished promotion has offered its role. */
   public static boolean followsOffer(RoleRecord record) {
     return record.previous().filter(old -> old.state() == RoleState.HANDOVER).isPresent();
@@ -128,8 +138,8 @@ public enum RolePhase {
 
   /**
    * Whether a candidate may take over when the heartbeats stop. The agent of a published primary
-   * arms the record by writing the token of its heartbeat lease into the record. Invitations,
-   * takeovers, publications, a claim that an agent resumes or gives back, and most offers keep the
+   * arms the record by writing the token of its heartbeat lease into the record. Invitations and their end,
+   * takeovers, publications, a claim that an agent resumes or gives back, most offers, and an offer that the agent takes back keep the
    * record armed. Every other write, such as that of {@code init} or {@code promote}, disarms the
    * record. Until the agent arms it again, only a person can replace the owner.
    */

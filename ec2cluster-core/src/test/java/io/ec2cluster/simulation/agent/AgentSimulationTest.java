@@ -22,6 +22,8 @@ class AgentSimulationTest {
   /** A prime, so that the sample has each kind of death. */
   private static final int DEATHS_STEP = Sample.number(151, 23, 1);
 
+  private static final int CALL_OFF_STEP = Sample.number(17, 5, 1);
+
   @Test
   void neverTwoWritersNoLossBeyondTheLimitsAndAPrimaryAgain() {
     holdsFor(Scenario::of, SEEDS);
@@ -85,6 +87,14 @@ class AgentSimulationTest {
 
     assertThat(all).hasSizeGreaterThan(2000);
     Sample.of(all, DEATHS_STEP).forEach(scenario -> ScenarioRun.play(scenario).requireSuccess());
+  }
+
+  @Test
+  void thePrimaryMayDieAtAnyStepOfAHandoverThatIsCalledOff() {
+    List<Scenario> all = Deaths.afterCallingOff();
+
+    assertThat(all).hasSizeGreaterThan(200);
+    Sample.of(all, CALL_OFF_STEP).forEach(AgentSimulationTest::heals);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.ec2cluster.simulation.agent;
 
+import java.util.OptionalInt;
+import java.util.ArrayList;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,7 @@ final class Deaths {
           new Setup(Setup.Storage.APPEND_ONLY, 3, true));
 
   private static final Duration DOWNTIME = Duration.ofSeconds(5);
+  private static final int MOMENTS_OF_ROLLBACK = 16;
 
   private Deaths() {}
 
@@ -42,6 +45,36 @@ final class Deaths {
         .flatMap(moment -> at(moment, opening, setup))
         .map(fault -> new Scenario(1, setup, opening, List.of(fault), 0))
         .toList();
+  }
+
+  /**
+   * Ctrl-C ends a handover before the stop, after it, or after an offer that the candidate has not
+   * taken. The primary's machine then dies for good, at each of the following moments.
+   */
+  static List<Scenario> afterCallingOff() {
+    List<List<Fault>> ways =
+        List.of(
+            List.of(interrupt("has ended 'see that the candidate is there'")),
+            List.of(interrupt("has managed to stop the server")),
+            List.of(
+                Fault.of(Harm.FREEZE_AGENT, 2, 4).at("has managed to stop the server"),
+                interrupt("has ended 'offer the role'")));
+    List<Scenario> all = new ArrayList<>();
+    for (Setup setup : SETUPS) {
+      for (List<Fault> way : ways) {
+        for (int moment = 0; moment < MOMENTS_OF_ROLLBACK; moment++) {
+          Fault death =
+              new Fault("", moment, Harm.TERMINATE, 0, DOWNTIME, Duration.ZERO, OptionalInt.of(1));
+          List<Fault> faults = Stream.concat(way.stream(), Stream.of(death)).toList();
+          all.add(new Scenario(1, setup, Opening.HANDOVER, faults, 0));
+        }
+      }
+    }
+    return all;
+  }
+
+  private static Fault interrupt(String moment) {
+    return new Fault(moment, 0, Harm.INTERRUPT_PROCESS, 0, Duration.ZERO);
   }
 
   private static Stream<Fault> at(int moment, Opening opening, Setup setup) {

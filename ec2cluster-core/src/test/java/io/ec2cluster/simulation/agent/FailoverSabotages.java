@@ -1,5 +1,8 @@
 package io.ec2cluster.simulation.agent;
 
+import static io.ec2cluster.simulation.agent.Sabotage.NO_PRIMARY;
+import io.ec2cluster.internal.store.record.RoleState;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
 import static io.ec2cluster.simulation.agent.Sabotage.LOSS;
 import static io.ec2cluster.simulation.agent.Sabotage.NOT_HEALED;
 import static io.ec2cluster.simulation.agent.Sabotage.PRIMARY_STOPS;
@@ -64,6 +67,22 @@ final class FailoverSabotages {
                 PAIR,
                 Opening.PRIMARY_LOSES_POWER,
                 Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2")),
+        breaking("a handover that is called off leaves failover armed")
+            .by("ArmedTakeBack.attempt", call -> Optional.empty())
+            .shows(
+                NO_PRIMARY,
+                THREE,
+                Opening.HANDOVER,
+                Fault.of(Harm.INTERRUPT_PROCESS, 1).at("has managed to stop the server"),
+                Fault.of(Harm.TERMINATE, 1).at("begins to start the server")),
+        breaking("an offer is taken back only under a new grant")
+            .by("Takeover.takeBack", FailoverSabotages::takeBackUnderOldGrant)
+            .shows(
+                TWO_WRITERS,
+                PAIR,
+                Opening.HANDOVER,
+                Fault.of(Harm.FREEZE_AGENT, 2, 3).at("lease: i-2"),
+                Fault.of(Harm.INTERRUPT_PROCESS, 1).at("record: handover")),
         breaking("every other write of the record leaves the token out")
             .by("RoleRecordBuilder.build", FailoverSabotages::buildWithToken)
             .shows(
@@ -331,6 +350,16 @@ final class FailoverSabotages {
     Object state = call.field("state");
     invoke(state, "markDisarmed", Objects.requireNonNull(invoke(state, "record")));
     return true;
+  }
+
+  private static Object takeBackUnderOldGrant(Call call) {
+    Heartbeat stored = call.argument(1, Heartbeat.class);
+    RoleRecord offer = call.argument(3, RoleRecord.class);
+    RoleRecord next =
+        offer.change().state(RoleState.PUBLISHED).nonce("back").token(offer.token()).build();
+    Heartbeat same = stored.renewed(stored.candidates(), "back");
+    return Objects.requireNonNull(
+        invoke(call.argument(0, Object.class), "replace", stored, same, offer, next));
   }
 
   private static Object buildWithToken(Call call) throws Throwable {

@@ -60,10 +60,9 @@ final class ActionResults {
     return lock.isPresent();
   }
 
-  /** Writes the role record without token and invitation. Returns whether that is stored. */
-  static boolean rewrite(OperationContext context, RoleView view, Samples samples) {
-    RoleRecord next =
-        view.record().orElseThrow().rewritten(Nonces.fresh(context.random()), OptionalLong.empty());
+  /** Writes the role record with this token and no invitation. Returns whether that is stored. */
+  static boolean rewrite(OperationContext context, RoleView view, OptionalLong token, Samples samples) {
+    RoleRecord next = view.record().orElseThrow().rewritten(Nonces.fresh(context.random()), token);
     RoleView now = RoleSteps.roleStore(context).swap(view, next);
     samples.recordReading(now.record(), context.time().nanos());
     return now.shows(next);

@@ -155,15 +155,14 @@ public final class NodeActions {
     try (lock) {
       OperationContext context = engine.context();
       RoleView view = samples.readRecord(context);
-      // The write would disarm failover, and a crashed server is to be replaced.
-      if (view.record().filter(samples::isPublished).filter(RolePhase.INVITING::matches).isEmpty()
-          || ServerStatus.hasCrashed(engine.node())) {
+      if (view.record().filter(samples::isPublished).filter(RolePhase.INVITING::matches).isEmpty()) {
         return Result.DONE;
       }
       log.warn(
           "handover: the command that began it has died, so the agent calls it off, and "
               + "this node stays the primary");
-      return ActionResults.rewrite(context, view, samples) ? Result.DONE : Result.FAILED;
+      OptionalLong token = view.record().orElseThrow().token();
+      return ActionResults.rewrite(context, view, token, samples) ? Result.DONE : Result.FAILED;
     }
   }
 
@@ -176,7 +175,7 @@ public final class NodeActions {
     if (armed.isEmpty()) {
       return Result.DONE;
     }
-    if (!ActionResults.rewrite(context, view, samples)) {
+    if (!ActionResults.rewrite(context, view, OptionalLong.empty(), samples)) {
       return Result.FAILED;
     }
     WriteFence.lift(WriteLeaseFile.of(context), WriteFence.Reason.DISARMED);

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.agent.failover;
 
+import io.ec2cluster.internal.os.state.StateFile;
+import io.ec2cluster.internal.os.state.NodeFile;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
@@ -86,6 +88,7 @@ public final class FailoverLoop {
   private final FailoverNode node;
   private final RecordFeed readings;
   private final StopNote plannedStop;
+  private final StateFile takeBack;
   private final PrimaryStateFile saved;
 
   /** What to run once a handover to this node is published. */
@@ -152,6 +155,7 @@ public final class FailoverLoop {
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = new StopNote(context);
+    this.takeBack = NodeFile.TAKE_BACK.of(context);
     this.others = new PeerAgents(engine, samples, members, promotion, awaited, guard, seen, log);
     this.saved = new PrimaryStateFile(writeLease.stateFile());
     Optional<PrimaryStateFile.Content> inherited =
@@ -206,6 +210,7 @@ public final class FailoverLoop {
     if (node.role().isEmpty()) {
       // Sharing cancels a promotion that has lost the role, so no request may delay it.
       shareState();
+      takeOfferBack();
     }
     if (samples.seen().isEmpty() && writes.left(clock.nanos()).isPresent()) {
       // The last agent has left a write lease that is running out. Send no request before the first
@@ -220,7 +225,7 @@ public final class FailoverLoop {
       stored.ifPresent(readings::checkForNewPrimary);
       stored.ifPresent(node::onEngineDown);
       shareState();
-      time.sleep(IDLE);
+      next = IDLE;
       return;
     }
     if (resumes) {
@@ -238,6 +243,19 @@ public final class FailoverLoop {
       seen.last().ifPresent(readings::checkForNewPrimary);
     }
     next = isAwaitingReplicas() ? Comparators.min(pause, WHILE_COMMITS_WAIT) : pause;
+  }
+
+  /** Makes one attempt if a handover asks for it. Deleting the request tells it to go on. */
+  private void takeOfferBack() {
+    if (!takeBack.exists()) {
+      return;
+    }
+    if (takeBack.find().filter(node::takeBack).isPresent()) {
+      shareState();
+      samples.recordReading(node.role(), time.nanos());
+      seen.last().ifPresent(others::inherit);
+    }
+    takeBack.delete();
   }
 
   /** Whether commits wait for candidates that are not connected, and are soon to go on alone. */

@@ -224,7 +224,6 @@ public final class NodeRules {
   private static Optional<String> invitationStands(RuleContext now) {
     return when(
         now.policy().automatic()
-            && now.state() != ServerState.CRASHED
             && now.ownRecord().filter(RolePhase.INVITING::matches).isPresent(),
         "a handover has invited a replica");
   }

@@ -69,6 +69,9 @@ public enum NodeFile {
   /** The epoch of an unfinished handover, so that a repeated command continues it. */
   HANDOVER,
 
+  /** The nonce of an offer, while {@code handover} waits for the agent to take it back. */
+  TAKE_BACK,
+
   /** Exists while a command holds clients in the pooler, so that the agent can release them. */
   CLIENTS_PAUSED,
 

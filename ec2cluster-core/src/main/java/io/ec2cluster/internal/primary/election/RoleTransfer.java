@@ -75,6 +75,11 @@ public final class RoleTransfer {
     return new Tenure(names, candidate, writer, claim, PrimaryName.of(view));
   }
 
+  /** The tenure of a record that names this node as the published primary. Writes nothing. */
+  public Tenure held(RoleView view) {
+    return new Tenure(names, candidate, writer, own(view), PrimaryName.of(view));
+  }
+
   /**
    * Invites a candidate to take over the role of this node, the published primary, which keeps
    * running. A candidate answers with {@link #accept}. Automatic failover stays armed.
@@ -110,7 +115,7 @@ public final class RoleTransfer {
         record.change().inviting(accepted).token(record.token()).build());
   }
 
-  /** Withdraws this node's invitation, if there is one. */
+  /** Withdraws this node's invitation, if there is one. Automatic failover stays armed. */
   public void disinvite() throws InterruptedException {
     try {
       endInvitation();
@@ -126,7 +131,7 @@ public final class RoleTransfer {
     Optional<RoleRecord> inviting =
         view.record().filter(now -> now.isOwnedBy(self) && now.invitation().isPresent());
     if (inviting.isPresent()) {
-      RoleRecord next = inviting.get().change().nonce(writer.nonce()).build();
+      RoleRecord next = inviting.get().rewritten(writer.nonce(), inviting.get().token());
       write(view, next, "end of the invitation by " + self);
     }
   }

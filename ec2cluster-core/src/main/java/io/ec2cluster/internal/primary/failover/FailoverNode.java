@@ -76,6 +76,15 @@ public final class FailoverNode {
     return replica.takeOffer(offered);
   }
 
+  /**
+   * In place of a round: takes back the offer with this nonce, so that failover stays armed.
+   *
+   * @return whether this node has the role again
+   */
+  public boolean takeBack(String nonce) {
+    return replica.takeBack(nonce);
+  }
+
   /** Called when this node has offered its role, or has given an offered one back. */
   public void onRoleGivenUp() {
     state.onRoleLost();

@@ -50,6 +50,14 @@ final class PrimaryProtocol {
     onConfirmed();
   }
 
+  /**
+   * This node's last confirmed heartbeat; empty after waivers, because its candidates may then lack
+   * confirmed commits.
+   */
+  Optional<Heartbeat> lastNaming() {
+    return state.heartbeat().filter(any -> !waiving);
+  }
+
   boolean canResume() {
     return context.heartbeats().holdsRole() && state.canResume(context.clock().nanos());
   }

@@ -328,6 +328,24 @@ final class ReplicaProtocol {
         && take(() -> takeover.takeOffer(heartbeat.get(), offered));
   }
 
+  /**
+   * Takes back this node's offer, unless a candidate has begun to take it.
+   *
+   * @param nonce of the role record that the command has judged
+   */
+  boolean takeBack(String nonce) {
+    Optional<Heartbeat> naming = primary.lastNaming();
+    Optional<RoleRecord> offer =
+        naming
+            .flatMap(any -> context.records().read())
+            .filter(now -> now.nonce().equals(nonce) && RolePhase.isOpenOffer(now, context.self()));
+    Optional<Heartbeat> stored = offer.flatMap(any -> context.heartbeats().read());
+    return stored.isPresent()
+        && context.heartbeats().holdsRole()
+        && isEndedBy(stored.get(), offer.get())
+        && take(() -> takeover.takeBack(stored.get(), naming.get(), offer.get()));
+  }
+
   private static boolean isEndedBy(Heartbeat heartbeat, RoleRecord offered) {
     return RolePhase.isArmedBy(offered, heartbeat.token());
   }

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.primary.failover;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
@@ -96,13 +98,38 @@ final class Takeover {
             context.self(), context.ttl(), naming, context.wall().get(), context.nonces().get());
     RoleRecord next =
         admitted.get().rewritten(context.nonces().get(), OptionalLong.of(mine.token()));
+    return replace(stored, mine, claim, next);
+  }
+
+  /**
+   * Takes back this node's own offer. That needs a new grant, because a candidate takes the offer's
+   * token as proof that this node has stopped.
+   *
+   * @param naming this node's last heartbeat as the primary, whose candidates stay
+   */
+  boolean takeBack(Heartbeat stored, Heartbeat naming, RoleRecord offer) {
+    Instant now = context.wall().get();
+    Heartbeat mine =
+        stored.resumed(context.self(), context.ttl(), naming, now, context.nonces().get());
+    RoleRecord next =
+        offer
+            .change()
+            .published(now.truncatedTo(ChronoUnit.SECONDS))
+            .nonce(context.nonces().get())
+            .token(OptionalLong.of(mine.token()))
+            .build();
+    return replace(stored, mine, offer, next);
+  }
+
+  /** Writes a new grant, and then its token into exactly this record. */
+  private boolean replace(Heartbeat stored, Heartbeat mine, RoleRecord own, RoleRecord next) {
     long sent = context.clock().nanos();
     if (!Set.of(context.self()).containsAll(mine.candidates())) {
       // No waiver that the last agent has collected covers the new grant.
       state.writes().limit(sent, mine.writeLease());
     }
     return context.heartbeats().write(stored, mine)
-        && next.isStoredAs(context.records().replace(claim, next))
+        && next.isStoredAs(context.records().replace(own, next))
         && begin(next, mine, sent);
   }
 

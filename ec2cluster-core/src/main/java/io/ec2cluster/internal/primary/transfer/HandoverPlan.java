@@ -101,7 +101,7 @@ public final class HandoverPlan {
     this.unfinished = unfinished;
     this.steps = new RoleSteps(local, "handover", candidate, this::assigned);
     this.wayBack =
-        new HandoverRollback(context, node, candidate, election, steps, options.deadline());
+        new HandoverRollback(local, candidate, election, steps, options.deadline());
     this.clients = new PoolerPause(local);
     this.stop = new PlannedStop(context, node, steps);
   }
@@ -216,7 +216,7 @@ public final class HandoverPlan {
         new HandoverInvitation(context, transfer, other, options, preferred, call);
     if (RolePhase.isPublished(record)) {
       other.connecting(preferred).ifPresent(plan::step);
-      plan.step(invitation.step(view).withUndo(step -> withdrawInvitation(record)));
+      plan.step(invitation.step(view).withUndo(step -> transfer.disinvite()));
       if (invitation.isOpen()) {
         plan.step(checkingWhoAccepted(invitation, preferred));
       }
@@ -234,13 +234,6 @@ public final class HandoverPlan {
       plan.step(offer(invitation, last));
     }
     awaitTaken(plan, invitation::chosen, call);
-  }
-
-  /** Withdraws the invitation, unless the write would disarm failover for a crashed server. */
-  private void withdrawInvitation(RoleRecord before) throws InterruptedException {
-    if (!RolePhase.isArmed(before) || !ServerStatus.hasCrashed(node)) {
-      transfer.disinvite();
-    }
   }
 
   private void checkLosses(Member successor) {

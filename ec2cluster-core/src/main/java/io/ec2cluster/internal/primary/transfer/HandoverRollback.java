@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.primary.transfer;
 
+import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.plan.NestedStepContext;
@@ -38,20 +39,21 @@ final class HandoverRollback {
   private final EngineNode node;
   private final Candidate candidate;
   private final RoleElection election;
+  private final ArmedTakeBack armed;
   private final RoleSteps steps;
   private final Duration deadline;
   private Optional<Tenure> tenure = Optional.empty();
   private boolean stopping;
 
   HandoverRollback(
-      OperationContext context,
-      EngineNode node,
+      LocalEngine local,
       Candidate candidate,
       RoleElection election,
       RoleSteps steps,
       Duration deadline) {
-    this.context = context;
-    this.node = node;
+    this.context = local.context();
+    this.node = local.node();
+    this.armed = new ArmedTakeBack(local, candidate);
     this.candidate = candidate;
     this.election = election;
     this.steps = steps;
@@ -112,6 +114,13 @@ final class HandoverRollback {
           Cause.ROLLBACK,
           Moment.BEFORE_CLAIM,
           new AdmissionFacts(context, node).withRecord(own.get()));
+    }
+    if (own.filter(RolePhase::isArmed).isPresent()) {
+      tenure = armed.attempt();
+      if (tenure.isPresent()) {
+        return true;
+      }
+      view = election.observe();
     }
     ElectionResult decision = election.decide(Optional.of(view), deadline, step::progress);
     if (decision instanceof ElectionResult.Won won) {

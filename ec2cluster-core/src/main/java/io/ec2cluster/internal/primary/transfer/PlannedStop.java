@@ -180,15 +180,13 @@ public final class PlannedStop {
     return view.record()
         .filter(this::invites)
         .map(
-            own ->
-                roleStore.swap(
-                    view, own.rewritten(Nonces.fresh(context.random()), OptionalLong.empty())))
+            own -> roleStore.swap(view, own.rewritten(Nonces.fresh(context.random()), own.token())))
         .orElse(view)
         .record();
   }
 
   private boolean invites(RoleRecord record) {
-    return isOwn(record) && record.invitation().isPresent() && !node.hasCrashed();
+    return isOwn(record) && record.invitation().isPresent();
   }
 
   /** This node's assignment by a published record. */
