@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param lagBytes how many bytes it is behind in what it has applied, if known
  * @param slot the name of what the primary keeps for it, if anything, and how much data that
  *     retains
+ * @param missingBytes how many bytes it has not received, which a takeover would lose; if known
  */
 public record Follower(
     String instanceId,
@@ -22,4 +23,16 @@ public record Follower(
     String state,
     boolean synchronous,
     OptionalLong lagBytes,
-    Optional<String> slot) {}
+    Optional<String> slot,
+    OptionalLong missingBytes) {
+  /** A replica that applies changes as it receives them. */
+  public Follower(
+      String instanceId,
+      boolean connected,
+      String state,
+      boolean synchronous,
+      OptionalLong lagBytes,
+      Optional<String> slot) {
+    this(instanceId, connected, state, synchronous, lagBytes, slot, lagBytes);
+  }
+}

@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param description for messages and {@code status}
  * @param problem what stops a running server from working, and how to fix it, as {@code status}
  *     shows it; empty if there is no problem
+ * @param backlog how many bytes before its position a replica has yet to apply. A promotion waits
+ *     for that
  */
 public record Standing(
     Answer answer,
@@ -26,7 +28,21 @@ public record Standing(
     Optional<Duration> delay,
     Optional<String> unfit,
     String description,
-    Optional<String> problem) {
+    Optional<String> problem,
+    long backlog) {
+  /** A standing of a server that has applied all that it has. */
+  public Standing(
+      Answer answer,
+      Optional<Role> role,
+      Optional<String> dataIdentity,
+      Optional<Position> position,
+      Optional<Duration> delay,
+      Optional<String> unfit,
+      String description,
+      Optional<String> problem) {
+    this(answer, role, dataIdentity, position, delay, unfit, description, problem, 0);
+  }
+
   /** A standing without a problem. */
   public Standing(
       Answer answer,
@@ -91,6 +107,11 @@ public record Standing(
         Optional.empty(),
         Optional.empty(),
         why);
+  }
+
+  /** How far it has applied its data, if it says so. */
+  public Optional<Position> applied() {
+    return position.map(at -> new Position(at.timeline(), at.offset() - backlog, at.text()));
   }
 
   /** Whether it answered and runs as the primary. */

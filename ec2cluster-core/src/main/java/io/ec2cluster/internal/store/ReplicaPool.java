@@ -161,7 +161,7 @@ public final class ReplicaPool {
     if (!seen.isEmpty()) {
       store.apply(
           ClusterChange.ofPool(
-              "the primary serves the readers",
+              "another member serves the readers",
               seen,
               seen.stream().map(set -> set.weighted(set.key().setIdentifier(), 0)).toList()));
     }

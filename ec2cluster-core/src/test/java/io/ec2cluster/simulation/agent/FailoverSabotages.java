@@ -67,6 +67,14 @@ final class FailoverSabotages {
                 PAIR,
                 Opening.PRIMARY_LOSES_POWER,
                 Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2")),
+        breaking("waivers end if they have not saved the primary")
+            .by("PrimaryProtocol.releaseWaivers", call -> null)
+            .shows(
+                NO_PRIMARY,
+                new Setup(Storage.SNAPSHOT, 3, true),
+                Opening.HANDOVER,
+                Fault.of(Harm.LOSE_POWER, 3, 2).at("record: claimed"),
+                Fault.of(Harm.TABLE_OUTAGE, 1, 10).at("has ended 'promote the server'")),
         breaking("a handover that is called off leaves failover armed")
             .by("ArmedTakeBack.attempt", call -> Optional.empty())
             .shows(

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.agent.failover;
 
+import io.ec2cluster.internal.primary.admission.TakeoverChecks;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.Ec2ClusterException;
@@ -46,6 +48,8 @@ import java.util.concurrent.TimeoutException;
  */
 final class CandidateComparison {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration LAST_CHANGES = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofMillis(10);
   private static final String STAYS_OUT = "this node cannot take over";
 
   private final TimeLimiter calls = new TimeLimiter();
@@ -125,7 +129,7 @@ final class CandidateComparison {
    */
   boolean mayTakeOffer(RoleRecord offered, Optional<PoolMembers> members) {
     EngineNode node = engine.node();
-    Standing own = node.standing();
+    Standing own = Interruptible.ask(() -> awaitFinalPosition(node, offered));
     pool = members;
     position = own.position();
     return own.answer() == Standing.Answer.UNTOLD
@@ -135,6 +139,18 @@ final class CandidateComparison {
                 Moment.BEFORE_CLAIM,
                 new AdmissionFacts(self, own).withRecord(offered))
             .isEmpty();
+  }
+
+  /** The old primary may still be sending its last changes. */
+  private Standing awaitFinalPosition(EngineNode node, RoleRecord offered) throws InterruptedException {
+    Optional<Position> last = TakeoverPriority.finalPosition(offered);
+    TimeLimit limit = TimeLimit.of(engine.context().time(), LAST_CHANGES, "");
+    Standing own = node.standing();
+    while (last.isPresent() && !TakeoverChecks.hasReceived(own, last.get()) && !limit.isOver()) {
+      limit.time().sleep(PAUSE);
+      own = node.standing();
+    }
+    return own;
   }
 
   /** When this node may take over. */

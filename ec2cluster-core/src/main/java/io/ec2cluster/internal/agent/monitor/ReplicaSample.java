@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /**
  * The replicas as the primary last saw them.
  *
- * @param caughtUp those that are connected, and either within {@code failover-lag} or waited for by
- *     commits: such a one has the commits, however far its replay is behind
+ * @param caughtUp those that are connected, and either lack at most {@code failover-lag} or are
+ *     waited for by commits. How much of it they have applied does not count
  * @param slipping those that are beyond {@code failover-lag} only since the sample before. A backup
  *     makes Postgres skip whole log files, which a replica makes up for at once. They remain
  *     candidates, because the minimum position excludes one that does not
@@ -30,7 +30,7 @@ public record ReplicaSample(
    * @param primary its position, read before its followers
    */
   ReplicaSample next(Optional<Position> primary, List<Follower> followers, long mostLag) {
-    Predicate<Follower> within = follower -> follower.synchronous() || lag(follower) <= mostLag;
+    Predicate<Follower> within = follower -> follower.synchronous() || follower.missingBytes().orElse(Long.MAX_VALUE) <= mostLag;
     Predicate<Follower> was =
         follower -> primary.isPresent() && caughtUp.contains(follower.instanceId());
     List<Follower> candidates =

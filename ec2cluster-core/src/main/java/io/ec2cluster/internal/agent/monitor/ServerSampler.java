@@ -247,10 +247,10 @@ public final class ServerSampler {
     }
   }
 
-  /** A replica that has applied everything has confirmed it too, which spares the question. */
+  /** The question is spared while no replica lacks anything. */
   private Set<String> silent(EngineNode node, PrimaryTerm term, List<Follower> followers) {
     boolean lagging =
-        followers.stream().anyMatch(one -> one.connected() && one.lagBytes().orElse(1) > 0);
+        followers.stream().anyMatch(one -> one.connected() && one.missingBytes().orElse(1) > 0);
     return term.silent().update(lagging ? node.unconfirmedFollowers() : Map.of(), time.nanos());
   }
 

@@ -1,5 +1,8 @@
 package io.ec2cluster.internal.commands.role;
 
+import java.util.Set;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.primary.RolePhase;
@@ -224,7 +227,10 @@ final class PoolOperations {
             .description("Take " + self + " out of " + pool.name() + ": " + why)
             .action(
                 step -> {
-                  if (pool.leave(view, allowEmpty) != PoolDeparture.Kind.LAST) {
+                  boolean stays = onlyAppliesLate(record);
+                  if (stays && pool.passReadersToOthers(view)) {
+                    step.note("gets no readers, and can still take over: " + why);
+                  } else if (!stays && pool.leave(view, allowEmpty) != PoolDeparture.Kind.LAST) {
                     step.note("out of the replica pool: " + why);
                   } else if (!context.settings().staleReads() && isServedByAnother(record)) {
                     passesReaders.set(true);
@@ -242,6 +248,21 @@ final class PoolOperations {
             step.note("the primary serves the readers: " + why);
           }
         });
+  }
+
+  /**
+   * Whether this replica receives the primary's changes, and is only slow to apply them. It would
+   * lose nothing in a takeover, and only members of the pool are candidates.
+   */
+  private boolean onlyAppliesLate(RoleRecord record) {
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC || context.settings().dns().weight() == 0) {
+      return false;
+    }
+    Standing own = node.standing();
+    return own.backlog() > 0
+        && own.unfit().isEmpty()
+        && own.problem().isEmpty()
+        && node.followersOf(Members.of(record.owner())).orElse(Set.of()).contains(self);
   }
 
   private boolean isServedByAnother(RoleRecord record) {

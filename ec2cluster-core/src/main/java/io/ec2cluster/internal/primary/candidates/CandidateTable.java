@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.primary.candidates;
 
+import io.ec2cluster.internal.primary.failover.TakeoverPriority;
 import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.internal.primary.candidates.CandidateRow.Rank;
 import io.ec2cluster.internal.primary.steps.MemberProbe;
@@ -73,7 +74,7 @@ public final class CandidateTable {
 
   /** The row of a node. A node that was not asked counts as silent. */
   public CandidateRow row(String id) {
-    Standing standing = standings.getOrDefault(id, Standing.silent("not a member of the pool"));
+    Standing standing = standing(id);
     Rank rank = rank(id, standing);
     OptionalLong lag = lag(standing);
     return new CandidateRow(
@@ -116,20 +117,23 @@ public final class CandidateTable {
     return Optional.ofNullable(standings.get(id)).flatMap(Standing::position);
   }
 
-  /**
-   * The candidate that can be promoted without data loss; if there are several, the first by id.
-   */
+  /** How far a node has applied its data. */
+  public Optional<Position> applied(String id) {
+    return standing(id).applied();
+  }
+
+  /** The candidate that can be promoted without data loss; of several, the one that is ready first. */
   public Optional<String> mostAdvanced() {
     return table().stream()
         .filter(CandidateRow::isEligible)
         .map(CandidateRow::node)
         .sorted()
-        .findFirst();
+        .min(Comparator.comparingLong(id -> TakeoverPriority.backlogClass(standing(id))));
   }
 
   /**
-   * The most advanced replica, of those without a problem if there are any. It may be behind,
-   * because a primary that hands over waits for it.
+   * The replica that has applied most, of those without a problem if there are any. It may be
+   * behind, because a primary that hands over waits for it.
    */
   public Optional<String> bestForHandover() {
     return table().stream()
@@ -137,8 +141,12 @@ public final class CandidateTable {
         .map(CandidateRow::node)
         .filter(id -> position(id).isPresent() && problem(id).isEmpty())
         .sorted()
-        .max(Comparator.comparing(id -> position(id).orElseThrow()))
+        .max(Comparator.comparing(id -> applied(id).orElseThrow()))
         .or(this::mostAdvanced);
+  }
+
+  private Standing standing(String id) {
+    return standings.getOrDefault(id, Standing.silent("not a member of the pool"));
   }
 
   /** The nodes that did not answer. They may have more data than those that did. */

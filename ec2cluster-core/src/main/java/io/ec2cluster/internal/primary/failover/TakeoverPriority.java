@@ -26,6 +26,8 @@ public enum TakeoverPriority {
   /** The final position in the offer of an engine that reports no positions. */
   public static final String UNTOLD = "0:0";
 
+  private static final long NEGLIGIBLE_BACKLOG = 4L << 20;
+
   /** The position at which a primary has offered its role; empty once a successor is published. */
   public static Optional<Position> finalPosition(RoleRecord record) {
     return record
@@ -45,7 +47,8 @@ public enum TakeoverPriority {
 
   /**
    * Ranks an admitted node among the other candidates. Of those with equal data, one that is not
-   * outdated goes first, and then the one with the smallest instance id.
+   * outdated goes first, then one with much less to apply, and then the one with the smallest
+   * instance id.
    *
    * @param answers what the other nodes' servers have said, by instance id
    * @param outdated the candidates that lack the cluster's configuration
@@ -57,7 +60,7 @@ public enum TakeoverPriority {
       Map<String, Standing> answers,
       Set<String> outdated) {
     Comparator<String> ties =
-        Comparator.<String, Boolean>comparing(outdated::contains).thenComparing(id -> id);
+        Comparator.<String, Boolean>comparing(outdated::contains).thenComparingLong(id -> backlogClass(id.equals(self) ? own : answers.getOrDefault(id, own))).thenComparing(id -> id);
     for (Map.Entry<String, Position> other : positions(heartbeat, answers).entrySet()) {
       int order = own.position().map(other.getValue()::compareTo).orElse(1);
       // A running replica is promoted sooner than a stopped primary starts.
@@ -66,6 +69,14 @@ public enum TakeoverPriority {
       }
     }
     return FIRST;
+  }
+
+  /**
+   * A replica's backlog, rounded down to a power of two. Candidates ask each other at different
+   * moments, and should still agree on their order.
+   */
+  public static long backlogClass(Standing replica) {
+    return Long.highestOneBit(replica.backlog() / NEGLIGIBLE_BACKLOG);
   }
 
   /** The positions in the candidates' answers, by instance id. */

@@ -194,6 +194,19 @@ public final class ReaderPool {
             .formatted(name, self));
   }
 
+  /** Gives this member a weight of 0 if another replica serves readers. Returns whether one does. */
+  public boolean passReadersToOthers(View view) {
+    FitMemberFinder fit = others(view);
+    boolean served =
+        fit.members().stream()
+            .filter(set -> set.weighted().filter(other -> other.weight() > 0 && !other.setIdentifier().equals(self)).isPresent())
+            .anyMatch(fit);
+    if (served) {
+      records.idle(view.of(self).stream().toList());
+    }
+    return served;
+  }
+
   /** Lets the primary serve the readers of this node, which stays a member. */
   public void passReadersTo(Member primary, View view) throws InterruptedException {
     new PrimaryInPool(context)

@@ -1,6 +1,6 @@
 package io.ec2cluster.internal.primary.transfer;
 
-import io.ec2cluster.config.FailoverPolicy;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.os.threads.TimeLimit;

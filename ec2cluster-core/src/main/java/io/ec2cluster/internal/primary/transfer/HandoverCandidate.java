@@ -1,5 +1,8 @@
 package io.ec2cluster.internal.primary.transfer;
 
+import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
+import java.util.stream.Stream;
+import com.google.common.collect.Comparators;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.host.OtherNode;
@@ -44,6 +47,9 @@ final class HandoverCandidate {
   private final Supplier<PoolMembers> pool;
   private final Map<String, AgentClient.Status> agents = new HashMap<>();
 
+  /** The members that could take over, the most advanced first; known once one is chosen. */
+  private List<Member> able = List.of();
+
   HandoverCandidate(
       LocalEngine local, Candidate self, HandoverOptions options, Supplier<PoolMembers> pool) {
     this.context = local.context();
@@ -77,6 +83,12 @@ final class HandoverCandidate {
               : "the replica pool has no member that could take over: add a replica, or run 'ec2cluster pool join' on one");
     }
     CandidateTable table = patientTable(roster, record.dataIdentity());
+    able =
+        roster.others().stream()
+            .filter(member -> mayTakeOver(table.row(member.instanceId())))
+            .filter(member -> table.problem(member.instanceId()).isEmpty())
+            .sorted(Comparator.comparing(member -> table.applied(member.instanceId()), Comparators.emptiesLast(Comparator.<Position>reverseOrder())))
+            .toList();
     String named =
         options
             .to()
@@ -86,7 +98,7 @@ final class HandoverCandidate {
                         .bestForHandover()
                         .map(
                             best ->
-                                withAgent(withSlots(best, roster, table), roster, record, table)))
+                                withAgent(withSlots(best, roster), roster, record, table)))
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -109,12 +121,7 @@ final class HandoverCandidate {
   }
 
   /** Returns the best member, unless it lacks a replication slot that another one has. */
-  private String withSlots(String best, PoolMembers roster, CandidateTable table) {
-    List<Member> able =
-        roster.others().stream()
-            .filter(member -> mayTakeOver(table.row(member.instanceId())))
-            .filter(member -> table.problem(member.instanceId()).isEmpty())
-            .toList();
+  private String withSlots(String best, PoolMembers roster) {
     Set<Member> lacking =
         node.maintenance()
             .map(server -> new SlotCopies(server).lackedAmong(able).keySet())
@@ -126,6 +133,15 @@ final class HandoverCandidate {
             .findFirst()
             .orElseThrow()
             .instanceId();
+  }
+
+  /** The successor, and the replicas that its first commits will wait for. */
+  List<Member> withSynchronousReplicas(Member successor) {
+    Stream<Member> others =
+        able.stream()
+            .filter(member -> !member.instanceId().equals(successor.instanceId()))
+            .limit(new SynchronousCommitPolicy(context, node).replicas());
+    return Stream.concat(others, Stream.of(successor)).toList();
   }
 
   /** A candidate may be slightly behind, because the primary waits until it has all data. */

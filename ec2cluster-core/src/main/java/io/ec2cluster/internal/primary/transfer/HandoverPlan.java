@@ -211,11 +211,13 @@ public final class HandoverPlan {
       checkLosses(preferred);
     }
     CandidateCall call = other.call(preferred);
+    HandoverCatchUp catchUp = new HandoverCatchUp(node, options.deadline(), !leaves);
     call.addTo(plan, !RolePhase.isPublished(record));
     HandoverInvitation invitation =
         new HandoverInvitation(context, transfer, other, options, preferred, call);
     if (RolePhase.isPublished(record)) {
       other.connecting(preferred).ifPresent(plan::step);
+      plan.step(catchUp.step("wait until the replicas have caught up", () -> other.withSynchronousReplicas(preferred)));
       plan.step(invitation.step(view).withUndo(step -> transfer.disinvite()));
       if (invitation.isOpen()) {
         plan.step(checkingWhoAccepted(invitation, preferred));
@@ -225,6 +227,8 @@ public final class HandoverPlan {
     if (RolePhase.isPublished(record)) {
       if (node.probe().running() != Probe.Running.NO) {
         plan.steps(node.prepareHandover());
+        // The preparation may have taken minutes.
+        plan.step(catchUp.step("check that the replicas keep up", () -> other.withSynchronousReplicas(invitation.chosen())));
         addPreparation(plan, record, invitation);
       }
       plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));

@@ -27,6 +27,7 @@ import java.util.Optional;
  *     reports
  * @param delayed whether a standby applies changes late on purpose
  * @param readOnly whether a standby would refuse writes after its promotion
+ * @param backlog how many bytes a standby has received and not replayed
  */
 record CandidateStatus(
     boolean inRecovery,
@@ -38,7 +39,8 @@ record CandidateStatus(
     List<String> targets,
     boolean replaysOwnLog,
     boolean delayed,
-    boolean readOnly) {
+    boolean readOnly,
+    long backlog) {
   /** CASE avoids calling functions of a primary in recovery, where they fail. */
   static final String QUESTION =
       """
@@ -65,7 +67,9 @@ record CandidateStatus(
                              'recovery_target_name', 'recovery_target_lsn') AND setting <> '') END,
              recovers AND pg_last_wal_receive_lsn() IS NULL,
              recovers AND coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0',
-             recovers AND %s
+             recovers AND %s,
+        CASE WHEN recovers THEN
+          greatest(0, pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())) ELSE 0 END
       FROM (SELECT pg_is_in_recovery() AS recovers) AS now
       """
           .formatted(WriteCheck.READ_ONLY);
@@ -88,7 +92,8 @@ record CandidateStatus(
         Splitter.on(' ').omitEmptyStrings().splitToList(row.get(6)),
         row.get(7).equals("t"),
         row.get(8).equals("t"),
-        row.get(9).equals("t"));
+        row.get(9).equals("t"),
+        Long.parseLong(row.get(10)));
   }
 
   /** Why this server must not be promoted; empty if it may be. */

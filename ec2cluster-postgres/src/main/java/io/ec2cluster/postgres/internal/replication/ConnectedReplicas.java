@@ -41,7 +41,8 @@ public final class ConnectedReplicas {
              coalesce(replica.state, ''),
              replica.sync_state IN ('sync', 'quorum'),
              greatest(0, pg_wal_lsn_diff(now.lsn, replica.replay_lsn)),
-             greatest(0, pg_wal_lsn_diff(now.lsn, slot.restart_lsn))
+             greatest(0, pg_wal_lsn_diff(now.lsn, slot.restart_lsn)),
+        greatest(0, pg_wal_lsn_diff(now.lsn, replica.flush_lsn))
       FROM (SELECT pg_current_wal_lsn() AS lsn WHERE NOT pg_is_in_recovery()) AS now
       CROSS JOIN (
         (SELECT * FROM pg_stat_replication WHERE state <> 'backup' AND %s) AS replica
@@ -191,7 +192,8 @@ public final class ConnectedReplicas {
                     found
                         + ", keeps "
                         + new DataSize(number(row.get(5)).orElse(0)).rounded()
-                        + " of WAL"));
+                        + " of WAL"),
+        number(row.get(6)));
   }
 
   private static OptionalLong number(String text) {

@@ -115,7 +115,7 @@ public final class ReplicationStatusReader {
               doubt.isEmpty()
                   ? Optional.of(identity.position().on(identity.timeline()))
                   : Optional.empty(),
-              candidateStatus.flatMap(CandidateStatus::delay),
+              candidateStatus,
               candidateStatus.flatMap(CandidateStatus::whyNotPromotable),
               candidateStatus.flatMap(CandidateStatus::problem),
               member + doubt.map(why -> ", which " + why + ",").orElse("")));
@@ -162,7 +162,7 @@ public final class ReplicationStatusReader {
         Optional.of(candidateStatus.inRecovery() ? Role.REPLICA : Role.PRIMARY),
         candidateStatus.systemIdentifier(),
         position,
-        candidateStatus.delay(),
+        Optional.of(candidateStatus),
         unfit,
         lacking
             .map(why -> "its replay is paused: " + why)
@@ -257,7 +257,7 @@ public final class ReplicationStatusReader {
       Optional<Role> role,
       String identity,
       Optional<Position> position,
-      Optional<Duration> delay,
+      Optional<CandidateStatus> status,
       Optional<String> unfit,
       Optional<String> problem,
       String who) {
@@ -266,12 +266,13 @@ public final class ReplicationStatusReader {
         role,
         Optional.of(identity),
         position,
-        delay,
+        status.flatMap(CandidateStatus::delay),
         unfit,
         who
             + role.map(known -> " is a " + known.label()).orElse(" does not report its role")
             + position.map(at -> " at " + at.text()).orElse(", its position not known")
             + problem.map(why -> "; " + why).orElse(""),
-        problem);
+        problem,
+        status.map(CandidateStatus::backlog).orElse(0L));
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.server;
 
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
@@ -40,6 +41,9 @@ public final class ServerControl {
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** How long a handover waits for the walsenders of a stopping primary. */
+  private static final Duration WALSENDERS = Duration.ofMillis(200);
 
   private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -246,12 +250,16 @@ public final class ServerControl {
         .filter(ControlFile::cleanlyStopped);
   }
 
-  /** A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). */
-  private boolean hasStopped(boolean writesOnly) throws InterruptedException {
-    return !processes.any()
-        || (writesOnly
-            && processes.activities().values().stream().noneMatch(act -> act.contains("walsender"))
-            && shutDown().isPresent());
+  /**
+   * A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). That is
+   * cheaper to see than the shutdown checkpoint, but clients must not wait for a slow replica.
+   */
+  private boolean hasStopped(boolean writesOnly, Map<Long, String> acts, Duration waited)
+      throws InterruptedException {
+    if ((!writesOnly || waited.compareTo(WALSENDERS) < 0) && stillSends(acts)) {
+      return false;
+    }
+    return !processes.any() || (writesOnly && shutDown().isPresent());
   }
 
   private boolean stop(boolean writesOnly, StepContext step) throws InterruptedException {
@@ -281,12 +289,12 @@ public final class ServerControl {
   private boolean awaitStop(boolean writesOnly, Duration timeout, StepContext step)
       throws InterruptedException {
     Time time = step.time();
-    long end = time.nanos() + timeout.toNanos();
+    TimeLimit limit = TimeLimit.of(time, timeout, "");
     long lastMove = time.nanos();
     long nextCheck = lastMove;
     Map<Long, String> acts = Map.of();
-    while (stillSends(acts) || !hasStopped(writesOnly)) {
-      if (time.nanos() - end >= 0) {
+    while (!hasStopped(writesOnly, acts, limit.waited())) {
+      if (limit.isOver()) {
         return false;
       }
       if (time.nanos() - nextCheck >= 0) {
