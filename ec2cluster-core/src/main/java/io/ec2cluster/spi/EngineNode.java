@@ -359,6 +359,15 @@ public interface EngineNode {
   }
 
   /**
+   * How the running primary refuses every new client, if that is because its files are damaged.
+   * Limits, access rules and passwords are no damage. Asked every 10 s; if the answer lasts, a
+   * replica takes over. Empty by default.
+   */
+  default Optional<String> damage() {
+    return Optional.empty();
+  }
+
+  /**
    * Why this running replica can never catch up with a primary, for example because that has
    * removed the log which it needs. Empty unless this is proven, which is the default. With {@code
    * failover: automatic} the agent then gives it a fresh copy, by {@link #rejoin}.

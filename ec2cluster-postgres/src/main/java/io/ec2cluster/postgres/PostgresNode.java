@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres;
 
+import io.ec2cluster.postgres.internal.replication.DamageCheck;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.PasswordReference;
@@ -328,6 +329,11 @@ final class PostgresNode implements EngineNode {
   @Override
   public boolean awaitsDisk() {
     return Interruptible.ask(() -> probes.get().awaitsDisk());
+  }
+
+  @Override
+  public Optional<String> damage() {
+    return Interruptible.ask(() -> new DamageCheck(server.get()).find());
   }
 
   @Override

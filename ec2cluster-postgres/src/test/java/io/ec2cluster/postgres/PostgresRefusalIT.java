@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -185,25 +186,32 @@ class PostgresRefusalIT {
 
   /** The process id that the file holds was given to another program of the server's user. */
   @Test
-  void staleLockIsNamed() throws IOException {
+  void staleLockFilesDoNotKeepTheServerFromStarting() throws IOException {
     Node primary = cluster.node(11);
     assertDone(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)));
+    Path lock = primary.data().resolve("postmaster.pid");
+    List<String> lines = new ArrayList<>(Files.readAllLines(lock));
+    Path socketLock = Path.of(lines.get(4), ".s.PGSQL." + lines.get(3) + ".lock");
     cluster.stop(primary, "fast");
     String other =
         cluster
             .program(List.of("/bin/sh", "-c", "sleep 60 >/dev/null 2>&1 & echo $!"))
             .output()
             .strip();
-    Path lock = primary.data().resolve("postmaster.pid");
-    Files.writeString(lock, other + "\n" + primary.data() + "\n1700000000\n5432\n\n\n");
+    lines.set(0, other);
+    Files.write(lock, lines);
+    Files.write(socketLock, lines.subList(0, 5));
 
-    RunResult failed = cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary));
+    RunResult started = cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary));
+    boolean lives = ProcessHandle.of(Long.parseLong(other)).isPresent();
     cluster.signal(Long.parseLong(other), "TERM");
 
-    assertThat(failed.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
-    assertThat(failed.message())
-        .contains(lock + " is left from an earlier run", "remove that file");
-    Files.delete(lock);
+    assertDone(started);
+    assertThat(lives).as("the other program lives").isTrue();
+
+    cluster.stop(primary, "fast");
+    Files.writeString(lock, "");
+    assertDone(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)));
   }
 
   @Test

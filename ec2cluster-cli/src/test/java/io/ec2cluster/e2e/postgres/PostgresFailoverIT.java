@@ -121,6 +121,40 @@ class PostgresFailoverIT {
     }
   }
 
+  @Test
+  void aPrimaryWhoseDamagedFilesLetNobodyInIsReplaced() throws IOException {
+    startCluster();
+    awaitSynchronous(first, List.of(second));
+
+    Files.write(first.data().resolve("global/pg_filenode.map"), new byte[512]);
+
+    talk(second).await("/primary", OK);
+    assertThat(nodes.awaitSuccess(second, "failover").toString()).contains("damaged files");
+    assertCameBack();
+  }
+
+  @Test
+  void aReplicaThatHasAllDataTakesOverAndAHandoverWaitsForItsReplay() throws Exception {
+    use(BackEnd.local().failingOver(agentPort).with("", "synchronous: {replicas: 0}\nfailover-lag: 1MB"));
+    startCluster();
+    String replay = nodes.sql(second, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
+    signal("-STOP", replay);
+    try {
+      nodes.sql(first, "CREATE TABLE loaded AS SELECT generate_series(1, 400000)");
+      String started = nodes.sql(first, "SELECT pg_postmaster_start_time()");
+
+      assertThat(nodes.run(first, "handover", "--deadline", "6s").expect(4).toString())
+          .contains("has not caught up within 6 s: nothing was stopped");
+      assertThat(nodes.sql(first, "SELECT pg_postmaster_start_time()")).isEqualTo(started);
+      die(first);
+    } finally {
+      signal("-CONT", replay);
+    }
+
+    talk(second).await("/primary", OK);
+    assertThat(nodes.sql(second, "SELECT count(*) FROM loaded")).isEqualTo("400000");
+  }
+
   /** The stream stays open, and the replica's agent and server go on answering. */
   @Test
   void commitsGoOnWithoutASilentReplicaWhichThenMayNotTakeOver() throws Exception {

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent;
 
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.Time;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
@@ -224,6 +225,10 @@ final class RoleAgent {
     config.ifPresent(one -> loops.add(loop("configuration", one::round, one::awaitNextRound)));
     if (settings.failover() != FailoverPolicy.OFF) {
       loops.add(loop("candidates", members::round, members::awaitNextRound));
+    }
+    if (failover.isPresent()) {
+      DamageSampler damage = new DamageSampler(engine, samples, log);
+      loops.add(loop("logins", damage::round, damage::awaitNextRound));
     }
     if (settings.dns().replicaName().isPresent()) {
       PoolWatch pool = new PoolWatch(engine, samples, MaxAges.of(settings.agent()), time, log);

@@ -59,7 +59,7 @@ final class FailoverSabotages {
                 THREE,
                 Opening.HANDOVER,
                 Fault.of(Harm.KILL_AGENT, 2).at("record: published i-2"),
-                Fault.of(Harm.ISOLATE, 2, 40).afterMillis(1300)),
+                Fault.of(Harm.ISOLATE, 2, 40).at("written the record")),
         breaking("the record is taken only if it bears a lower token")
             .by("Takeover.mayTake", call -> true)
             .shows(
@@ -89,8 +89,8 @@ final class FailoverSabotages {
                 TWO_WRITERS,
                 PAIR,
                 Opening.HANDOVER,
-                Fault.of(Harm.FREEZE_AGENT, 2, 3).at("lease: i-2"),
-                Fault.of(Harm.INTERRUPT_PROCESS, 1).at("record: handover")),
+                Fault.of(Harm.FREEZE_AGENT, 2, 3).at("record: handover").afterMillis(35),
+                Fault.of(Harm.INTERRUPT_PROCESS, 1)),
         breaking("every other write of the record leaves the token out")
             .by("RoleRecordBuilder.build", FailoverSabotages::buildWithToken)
             .shows(
@@ -357,6 +357,7 @@ final class FailoverSabotages {
   private static Object beginWithoutWrite(Call call) throws Throwable {
     Object state = call.field("state");
     invoke(state, "markDisarmed", Objects.requireNonNull(invoke(state, "record")));
+    HostProcess.calling().host.cluster.moment("acts as if it had written the record");
     return true;
   }
 

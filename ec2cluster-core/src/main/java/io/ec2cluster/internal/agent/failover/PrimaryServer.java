@@ -96,6 +96,9 @@ final class PrimaryServer implements PrimaryEngine {
     if (crashed && now - term.begun() >= RESTART.toNanos()) {
       return Optional.of(TakeoverCause.CRASHED);
     }
+    if (term.isDamaged()) {
+      return Optional.of(TakeoverCause.DAMAGED);
+    }
     if (term.disk().hasStalled()) {
       return Optional.of(TakeoverCause.DISK_STALLED);
     }

@@ -25,6 +25,7 @@ public final class PrimaryTerm {
   private volatile Optional<Long> unanswered = Optional.empty();
   private final DiskStallDetector disk = new DiskStallDetector();
   private final SilentReplicas silent = new SilentReplicas();
+  private volatile boolean damaged;
   private volatile boolean leaving;
   private boolean alone;
   private Optional<List<String>> noted = Optional.empty();
@@ -104,6 +105,15 @@ public final class PrimaryTerm {
 
   void updateFollowers(Optional<List<Follower>> now) {
     followers = now;
+  }
+
+  /** Whether the {@link DamageSampler} has found the server damaged several times in a row. */
+  public boolean isDamaged() {
+    return damaged;
+  }
+
+  void markDamaged(boolean now) {
+    damaged = now;
   }
 
   public DiskStallDetector disk() {

@@ -11,6 +11,7 @@ public enum TakeoverCause {
   HUNG("the server did not answer"),
   DISK_STALLED("the server's disk stalled"),
   DISK_ERROR("the server could not write to its disk"),
+  DAMAGED("the server's damaged files let nobody log in"),
   SHUTDOWN("the machine was shut down"),
   PROMOTION_FAILED("the promotion failed");
 

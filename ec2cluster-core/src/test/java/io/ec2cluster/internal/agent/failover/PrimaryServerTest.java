@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.agent.failover;
 
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
+import java.util.List;
 import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +89,21 @@ class PrimaryServerTest {
 
     assertThat(illnessAfter(9)).isEmpty();
     assertThat(illnessAfter(1)).contains(TakeoverCause.DISK_ERROR);
+  }
+
+  @Test
+  void damageHasToBeFoundThreeTimesInARow() {
+    DamageSampler logins = new DamageSampler(node.engine, node.samples, node.log);
+    node.sample();
+
+    for (String found : List.of("bad", "bad", "", "bad", "bad")) {
+      node.server.damage = Optional.of(found).filter(why -> !why.isEmpty());
+      logins.round();
+      assertThat(primary.illness()).isEmpty();
+    }
+    logins.round();
+
+    assertThat(primary.illness()).contains(TakeoverCause.DAMAGED);
   }
 
   @Test

@@ -34,6 +34,7 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   boolean hangs;
   boolean reportsPositions = true;
   boolean awaitsDisk;
+  Optional<String> damage = Optional.empty();
   boolean diskError;
   boolean canSynchronise = true;
   List<String> kill = List.of("true");
@@ -162,6 +163,11 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   @Override
   public boolean hasCrashed() {
     return crashed;
+  }
+
+  @Override
+  public Optional<String> damage() {
+    return damage;
   }
 
   @Override

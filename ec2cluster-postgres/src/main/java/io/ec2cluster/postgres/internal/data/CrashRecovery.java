@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.data;
 
+import io.ec2cluster.postgres.internal.server.StaleLockFiles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -36,6 +37,7 @@ final class CrashRecovery {
    */
   static Optional<String> run(Server server, StepContext step) throws InterruptedException {
     step.progress("recovering " + server.data().path() + ", whose server did not stop in order");
+    StaleLockFiles.remove(server);
     String settings = server.layout().configDirectory().toString();
     Command command =
         server

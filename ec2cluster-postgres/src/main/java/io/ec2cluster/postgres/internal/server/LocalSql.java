@@ -148,6 +148,16 @@ public final class LocalSql {
         || processes.postmaster().isEmpty();
   }
 
+  /** Whether a server that is up refuses a new session in this database. */
+  public boolean refusesLogin(String database) throws InterruptedException {
+    Optional<PostmasterPidFile> server = up();
+    if (server.isEmpty()) {
+      return false;
+    }
+    CommandResult result = programs.run(client(server.get(), "psql", database, PLAIN_ROWS).withInput(""));
+    return result.exitCode() == NO_CONNECTION && !isSilence(result);
+  }
+
   /**
    * Fails if a server that is up refuses us, with its reason and what it needs. It would go on
    * refusing, unlike one that starts.

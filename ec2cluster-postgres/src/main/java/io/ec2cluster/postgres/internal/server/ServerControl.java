@@ -87,6 +87,7 @@ public final class ServerControl {
   public void start(StepContext step) throws InterruptedException {
     Command command = startCommand();
     new SkippedTimelines(new DataDirectory(layout, programs), files).removeUnused();
+    StaleLockFiles.remove(server);
     log.begin();
     if (layout.rpmUnit().isPresent() && usesUnit()) {
       restoreLabels(step);
@@ -174,34 +175,6 @@ public final class ServerControl {
     }
   }
 
-  /**
-   * Explains a stale lock file that keeps the server from starting. Its process id now belongs to
-   * another program, or a power failure left it empty (source, {@code CreateLockFile}).
-   */
-  private String staleLock() {
-    Path file = layout.dataDirectory().resolve("postmaster.pid");
-    if (!Files.exists(file) || !processes.all().isEmpty()) {
-      return "";
-    }
-    Optional<PostmasterPidFile> stale = PostmasterPidFile.parse(OwnedFiles.read(file));
-    Optional<String> why =
-        stale.isEmpty()
-            ? Optional.of("holds no process id")
-            : ProcessHandle.of(stale.get().pid())
-                .map(
-                    other ->
-                        "its process id "
-                            + other.pid()
-                            + " is another program's now"
-                            + other.info().command().map(name -> " (" + name + ")").orElse(""));
-    return why.map(
-            text ->
-                (". %s is left from an earlier run, and %s: remove that file, then run this "
-                        + "again")
-                    .formatted(file, text))
-        .orElse("");
-  }
-
   /** Why the server did not start, and what it has logged since {@link #start}, for messages. */
   public String logOfStart() {
     if (processes.postmaster().isEmpty()) {
@@ -212,7 +185,7 @@ public final class ServerControl {
     // collector runs.
     String tail = log.logTail();
     boolean inJournal = usesUnit() && (layout.rpmUnit().isPresent() || tail.isEmpty());
-    return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + staleLock() + tail;
+    return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + tail;
   }
 
   /**

@@ -1,0 +1,80 @@
+package io.ec2cluster.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ec2cluster.Outcome;
+import io.ec2cluster.postgres.TestCluster.Node;
+import io.ec2cluster.role.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A server that refuses every login counts as damaged only if its files are the reason. */
+@Tag("ci")
+class DamageIT {
+  private final TestCluster cluster = new TestCluster();
+  private final Node primary = cluster.node(11);
+
+  @BeforeEach
+  void start() {
+    assertThat(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)).outcome())
+        .isEqualTo(Outcome.DONE);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private Optional<String> damage() {
+    return cluster.engine(primary).damage();
+  }
+
+  @Test
+  void aFileThatEveryLoginReadsIsDamageIfItIsWrongUnreadableOrMissing() throws IOException {
+    Path map = primary.data().resolve("global/pg_filenode.map");
+    assertThat(damage()).isEmpty();
+
+    Files.write(map, new byte[Math.toIntExact(Files.size(map))]);
+    assertThat(damage()).get().asString().contains("pg_filenode.map");
+
+    Files.setPosixFilePermissions(map, PosixFilePermissions.fromString("---------"));
+    assertThat(damage()).get().asString().contains("Permission denied");
+
+    Files.delete(map);
+    assertThat(damage()).get().asString().contains("No such file");
+  }
+
+  @Test
+  void aDatabaseThatNoApplicationUsesIsNoReasonForATakeover() throws IOException {
+    String oid = cluster.sql(primary, "SELECT oid FROM pg_database WHERE datname = 'postgres'");
+
+    Files.delete(primary.data().resolve("base/" + oid + "/pg_filenode.map"));
+
+    assertThat(damage()).isEmpty();
+  }
+
+  @Test
+  void aMissingLibraryIsNoDamage() throws InterruptedException {
+    cluster.sql(primary, "ALTER ROLE ALL SET session_preload_libraries = 'missing'");
+
+    assertThat(cluster.server(primary).sql().refusesLogin("template1")).isTrue();
+    assertThat(damage()).isEmpty();
+  }
+
+  @Test
+  void accessRulesAreNoDamage() throws IOException, InterruptedException {
+    Files.writeString(primary.data().resolve("pg_hba.conf"), "local all all reject\n");
+    cluster.stop(primary, "fast");
+    cluster.start(primary);
+
+    assertThat(cluster.server(primary).sql().refusesLogin("template1")).isTrue();
+    assertThat(damage()).isEmpty();
+  }
+}
