@@ -9,7 +9,8 @@ public record HandoverOptions(
     @Setting("instance id of the replica that becomes the primary; by default the most advanced")
         Optional<String> to,
     @Setting(
-            value = "how long to wait for a replica to catch up, to get ready, and to take the offer",
+            value =
+                "how long to wait for a replica to catch up, to get ready, and to take the offer",
             defaultValue = "1m")
         Duration deadline,
     @Setting(

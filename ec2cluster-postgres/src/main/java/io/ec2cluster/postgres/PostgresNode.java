@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres;
 
-import io.ec2cluster.postgres.internal.replication.DamageCheck;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.PasswordReference;
@@ -25,6 +24,7 @@ import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
+import io.ec2cluster.postgres.internal.replication.DamageCheck;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
 import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,20 +62,18 @@ class DamageIT {
   }
 
   @Test
-  void aMissingLibraryIsNoDamage() throws InterruptedException {
+  void neitherAccessRulesNorAMissingLibraryAreDamage() throws IOException, InterruptedException {
     cluster.sql(primary, "ALTER ROLE ALL SET session_preload_libraries = 'missing'");
 
-    assertThat(cluster.server(primary).sql().refusesLogin("template1")).isTrue();
-    assertThat(damage()).isEmpty();
-  }
+    for (String forNetwork : List.of("reject", "trust")) {
+      Files.writeString(
+          primary.data().resolve("pg_hba.conf"),
+          "local all all reject\nhost all all all " + forNetwork + "\n");
+      cluster.stop(primary, "fast");
+      cluster.start(primary);
 
-  @Test
-  void accessRulesAreNoDamage() throws IOException, InterruptedException {
-    Files.writeString(primary.data().resolve("pg_hba.conf"), "local all all reject\n");
-    cluster.stop(primary, "fast");
-    cluster.start(primary);
-
-    assertThat(cluster.server(primary).sql().refusesLogin("template1")).isTrue();
-    assertThat(damage()).isEmpty();
+      assertThat(cluster.server(primary).sql().refusesLogin("template1")).isTrue();
+      assertThat(damage()).as(forNetwork).isEmpty();
+    }
   }
 }

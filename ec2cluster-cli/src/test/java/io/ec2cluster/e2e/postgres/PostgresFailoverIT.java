@@ -129,15 +129,20 @@ class PostgresFailoverIT {
     Files.write(first.data().resolve("global/pg_filenode.map"), new byte[512]);
 
     talk(second).await("/primary", OK);
-    assertThat(nodes.awaitSuccess(second, "failover").toString()).contains("damaged files");
+    assertThat(nodes.awaitSuccess(second, "failover").toString())
+        .contains("\"cause\" : \"damaged\"");
     assertCameBack();
   }
 
   @Test
   void aReplicaThatHasAllDataTakesOverAndAHandoverWaitsForItsReplay() throws Exception {
-    use(BackEnd.local().failingOver(agentPort).with("", "synchronous: {replicas: 0}\nfailover-lag: 1MB"));
+    use(
+        BackEnd.local()
+            .failingOver(agentPort)
+            .with("", "synchronous: {replicas: 0}\nfailover-lag: 1MB"));
     startCluster();
-    String replay = nodes.sql(second, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
+    String replay =
+        nodes.sql(second, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
     signal("-STOP", replay);
     try {
       nodes.sql(first, "CREATE TABLE loaded AS SELECT generate_series(1, 400000)");

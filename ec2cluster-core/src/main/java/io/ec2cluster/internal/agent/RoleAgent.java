@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent;
 
-import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.Time;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
@@ -27,6 +26,7 @@ import io.ec2cluster.internal.agent.http.ClientQueries;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.http.TopologyFeed;
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;

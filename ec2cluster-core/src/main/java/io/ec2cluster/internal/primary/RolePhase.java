@@ -51,7 +51,8 @@ public enum RolePhase {
    * The owner's server is down, and the record holds the chosen replica and the position that it
    * has to reach: the final one after a clean stop, or the least that is acceptable after a crash.
    * Next: {@link #PROMOTING}, which no longer needs the owner. If the chosen replica dies, another
-   * candidate takes over, or the owner takes the offer back: {@link #SERVING} if its agent can keep the record armed, else {@link #RETURNING}.
+   * candidate takes over, or the owner takes the offer back: {@link #SERVING} if its agent can keep
+   * the record armed, else {@link #RETURNING}.
    */
   OFFERED,
 
@@ -138,10 +139,11 @@ public enum RolePhase {
 
   /**
    * Whether a candidate may take over when the heartbeats stop. The agent of a published primary
-   * arms the record by writing the token of its heartbeat lease into the record. Invitations and their end,
-   * takeovers, publications, a claim that an agent resumes or gives back, most offers, and an offer that the agent takes back keep the
-   * record armed. Every other write, such as that of {@code init} or {@code promote}, disarms the
-   * record. Until the agent arms it again, only a person can replace the owner.
+   * arms the record by writing the token of its heartbeat lease into the record. Invitations and
+   * their end, takeovers, publications, a claim that an agent resumes or gives back, most offers,
+   * and an offer that the agent takes back keep the record armed. Every other write, such as that
+   * of {@code init} or {@code promote}, disarms the record. Until the agent arms it again, only a
+   * person can replace the owner.
    */
   public static boolean isArmed(RoleRecord record) {
     return record.token().isPresent();

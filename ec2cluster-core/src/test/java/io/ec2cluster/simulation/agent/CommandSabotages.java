@@ -160,7 +160,11 @@ final class CommandSabotages {
         breaking("a handover waits until the candidate has everything")
             .by("FinalPosition.hasReached", call -> true)
             .by("TakeoverChecks.hasReceived", call -> true)
-            .shows(LOSS, PAIR, Opening.HANDOVER, Fault.of(Harm.STALL_STREAM, 2, 20).at("begins to stop the server")));
+            .shows(
+                LOSS,
+                PAIR,
+                Opening.HANDOVER,
+                Fault.of(Harm.STALL_STREAM, 2, 20).at("begins to stop the server")));
   }
 
   private static Host host() {

@@ -1,10 +1,10 @@
 package io.ec2cluster.simulation.agent;
 
-import java.util.OptionalInt;
-import java.util.ArrayList;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 

@@ -1,16 +1,15 @@
 package io.ec2cluster.simulation.agent;
 
-import static io.ec2cluster.simulation.agent.Sabotage.NO_PRIMARY;
-import io.ec2cluster.internal.store.record.RoleState;
-import io.ec2cluster.internal.primary.failover.Heartbeat;
 import static io.ec2cluster.simulation.agent.Sabotage.LOSS;
 import static io.ec2cluster.simulation.agent.Sabotage.NOT_HEALED;
+import static io.ec2cluster.simulation.agent.Sabotage.NO_PRIMARY;
 import static io.ec2cluster.simulation.agent.Sabotage.PRIMARY_STOPS;
 import static io.ec2cluster.simulation.agent.Sabotage.TWO_WRITERS;
 import static io.ec2cluster.simulation.agent.Sabotage.breaking;
 import static io.ec2cluster.simulation.runtime.Interception.invoke;
 
 import com.google.common.collect.Maps;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.PrimaryState;
 import io.ec2cluster.internal.primary.failover.Waiver;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -19,6 +18,7 @@ import io.ec2cluster.simulation.runtime.Interception.Body;
 import io.ec2cluster.simulation.runtime.Interception.Call;
 import io.ec2cluster.spi.Position;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -364,8 +364,7 @@ final class FailoverSabotages {
   private static Object takeBackUnderOldGrant(Call call) {
     Heartbeat stored = call.argument(1, Heartbeat.class);
     RoleRecord offer = call.argument(3, RoleRecord.class);
-    RoleRecord next =
-        offer.change().state(RoleState.PUBLISHED).nonce("back").token(offer.token()).build();
+    RoleRecord next = offer.takenBack(Instant.EPOCH, "back", stored.token());
     Heartbeat same = stored.renewed(stored.candidates(), "back");
     return Objects.requireNonNull(
         invoke(call.argument(0, Object.class), "replace", stored, same, offer, next));

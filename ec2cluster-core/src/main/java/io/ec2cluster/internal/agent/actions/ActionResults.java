@@ -61,7 +61,8 @@ final class ActionResults {
   }
 
   /** Writes the role record with this token and no invitation. Returns whether that is stored. */
-  static boolean rewrite(OperationContext context, RoleView view, OptionalLong token, Samples samples) {
+  static boolean rewrite(
+      OperationContext context, RoleView view, OptionalLong token, Samples samples) {
     RoleRecord next = view.record().orElseThrow().rewritten(Nonces.fresh(context.random()), token);
     RoleView now = RoleSteps.roleStore(context).swap(view, next);
     samples.recordReading(now.record(), context.time().nanos());

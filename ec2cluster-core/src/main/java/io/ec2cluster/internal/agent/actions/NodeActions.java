@@ -17,7 +17,6 @@ import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.failover.WriteFence;
 import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
 import io.ec2cluster.internal.primary.steps.LastReplicas;
-import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -155,7 +154,10 @@ public final class NodeActions {
     try (lock) {
       OperationContext context = engine.context();
       RoleView view = samples.readRecord(context);
-      if (view.record().filter(samples::isPublished).filter(RolePhase.INVITING::matches).isEmpty()) {
+      if (view.record()
+          .filter(samples::isPublished)
+          .filter(RolePhase.INVITING::matches)
+          .isEmpty()) {
         return Result.DONE;
       }
       log.warn(

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.agent.failover;
 
-import io.ec2cluster.internal.primary.admission.TakeoverChecks;
-import io.ec2cluster.internal.os.threads.TimeLimit;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.Ec2ClusterException;
@@ -12,11 +10,13 @@ import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.os.threads.TimeLimiter;
 import io.ec2cluster.internal.primary.admission.AdmissionFacts;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission.Cause;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission.Moment;
+import io.ec2cluster.internal.primary.admission.TakeoverChecks;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.TakeoverPriority;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
@@ -142,7 +142,8 @@ final class CandidateComparison {
   }
 
   /** The old primary may still be sending its last changes. */
-  private Standing awaitFinalPosition(EngineNode node, RoleRecord offered) throws InterruptedException {
+  private Standing awaitFinalPosition(EngineNode node, RoleRecord offered)
+      throws InterruptedException {
     Optional<Position> last = TakeoverPriority.finalPosition(offered);
     TimeLimit limit = TimeLimit.of(engine.context().time(), LAST_CHANGES, "");
     Standing own = node.standing();

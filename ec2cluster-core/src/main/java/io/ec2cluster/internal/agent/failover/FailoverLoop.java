@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.agent.failover;
 
-import io.ec2cluster.internal.os.state.StateFile;
-import io.ec2cluster.internal.os.state.NodeFile;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
@@ -20,6 +18,8 @@ import io.ec2cluster.internal.agent.rules.NodeSnapshot;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
 import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.os.state.NodeFile;
+import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.failover.BootClock;

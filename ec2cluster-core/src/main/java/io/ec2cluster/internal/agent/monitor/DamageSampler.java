@@ -1,10 +1,10 @@
 package io.ec2cluster.internal.agent.monitor;
 
-import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.rules.ServerState;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -30,7 +30,9 @@ public record ReplicaSample(
    * @param primary its position, read before its followers
    */
   ReplicaSample next(Optional<Position> primary, List<Follower> followers, long mostLag) {
-    Predicate<Follower> within = follower -> follower.synchronous() || follower.missingBytes().orElse(Long.MAX_VALUE) <= mostLag;
+    Predicate<Follower> within =
+        follower ->
+            follower.synchronous() || follower.missingBytes().orElse(Long.MAX_VALUE) <= mostLag;
     Predicate<Follower> was =
         follower -> primary.isPresent() && caughtUp.contains(follower.instanceId());
     List<Follower> candidates =

@@ -260,7 +260,8 @@ public final class Samples {
     if (known.isEmpty() || known.get().begun() - begun <= 0) {
       reading = Optional.of(new Reading(record, begun, readingFailed));
       readingFailed = false;
-      if ((term.isEmpty() && isPublished()) || record.filter(now -> RolePhase.isOpenOffer(now, self)).isPresent()) {
+      if ((term.isEmpty() && isPublished())
+          || record.filter(now -> RolePhase.isOpenOffer(now, self)).isPresent()) {
         leaseWanted.raise();
       }
       memberSampler.raise();

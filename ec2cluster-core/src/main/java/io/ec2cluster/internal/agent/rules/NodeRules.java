@@ -223,8 +223,7 @@ public final class NodeRules {
   /** Withdraws an invitation whose command is gone: failover cannot be armed while one stands. */
   private static Optional<String> invitationStands(RuleContext now) {
     return when(
-        now.policy().automatic()
-            && now.ownRecord().filter(RolePhase.INVITING::matches).isPresent(),
+        now.policy().automatic() && now.ownRecord().filter(RolePhase.INVITING::matches).isPresent(),
         "a handover has invited a replica");
   }
 

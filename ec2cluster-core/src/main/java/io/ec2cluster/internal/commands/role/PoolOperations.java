@@ -1,10 +1,8 @@
 package io.ec2cluster.internal.commands.role;
 
-import java.util.Set;
-import io.ec2cluster.spi.Standing;
-import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.RoleLease;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
@@ -26,10 +24,12 @@ import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The operations {@code pool join}, {@code pool leave} and {@code pool check}. */
@@ -255,7 +255,8 @@ final class PoolOperations {
    * lose nothing in a takeover, and only members of the pool are candidates.
    */
   private boolean onlyAppliesLate(RoleRecord record) {
-    if (context.settings().failover() != FailoverPolicy.AUTOMATIC || context.settings().dns().weight() == 0) {
+    if (context.settings().failover() != FailoverPolicy.AUTOMATIC
+        || context.settings().dns().weight() == 0) {
       return false;
     }
     Standing own = node.standing();

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.primary.candidates;
 
-import io.ec2cluster.internal.primary.failover.TakeoverPriority;
 import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.internal.primary.candidates.CandidateRow.Rank;
+import io.ec2cluster.internal.primary.failover.TakeoverPriority;
 import io.ec2cluster.internal.primary.steps.MemberProbe;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.spi.EngineNode;
@@ -122,7 +122,9 @@ public final class CandidateTable {
     return standing(id).applied();
   }
 
-  /** The candidate that can be promoted without data loss; of several, the one that is ready first. */
+  /**
+   * The candidate that can be promoted without data loss; of several, the one that is ready first.
+   */
   public Optional<String> mostAdvanced() {
     return table().stream()
         .filter(CandidateRow::isEligible)

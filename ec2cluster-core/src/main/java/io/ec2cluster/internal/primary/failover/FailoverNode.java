@@ -100,7 +100,9 @@ public final class FailoverNode {
     role().ifPresent(any -> primary.resign());
   }
 
-  /** In place of a round while this node's engine is down, with the heartbeat lease as just read. */
+  /**
+   * In place of a round while this node's engine is down, with the heartbeat lease as just read.
+   */
   public void onEngineDown(Heartbeat stored) {
     primary.releaseWaivers(stored);
   }

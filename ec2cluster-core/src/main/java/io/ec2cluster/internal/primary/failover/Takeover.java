@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.primary.failover;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.common.net.HostAndPort;
@@ -10,6 +8,7 @@ import io.ec2cluster.internal.primary.failover.CommitQuorum.CandidateSet;
 import io.ec2cluster.internal.primary.failover.CommitQuorum.Copies;
 import io.ec2cluster.internal.store.record.Owner;
 import io.ec2cluster.internal.store.record.RoleRecord;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,13 +110,7 @@ final class Takeover {
     Instant now = context.wall().get();
     Heartbeat mine =
         stored.resumed(context.self(), context.ttl(), naming, now, context.nonces().get());
-    RoleRecord next =
-        offer
-            .change()
-            .published(now.truncatedTo(ChronoUnit.SECONDS))
-            .nonce(context.nonces().get())
-            .token(OptionalLong.of(mine.token()))
-            .build();
+    RoleRecord next = offer.takenBack(now, context.nonces().get(), mine.token());
     return replace(stored, mine, offer, next);
   }
 

@@ -60,7 +60,10 @@ public enum TakeoverPriority {
       Map<String, Standing> answers,
       Set<String> outdated) {
     Comparator<String> ties =
-        Comparator.<String, Boolean>comparing(outdated::contains).thenComparingLong(id -> backlogClass(id.equals(self) ? own : answers.getOrDefault(id, own))).thenComparing(id -> id);
+        Comparator.<String, Boolean>comparing(outdated::contains)
+            .thenComparingLong(
+                id -> backlogClass(id.equals(self) ? own : answers.getOrDefault(id, own)))
+            .thenComparing(id -> id);
     for (Map.Entry<String, Position> other : positions(heartbeat, answers).entrySet()) {
       int order = own.position().map(other.getValue()::compareTo).orElse(1);
       // A running replica is promoted sooner than a stopped primary starts.

@@ -194,12 +194,18 @@ public final class ReaderPool {
             .formatted(name, self));
   }
 
-  /** Gives this member a weight of 0 if another replica serves readers. Returns whether one does. */
+  /**
+   * Gives this member a weight of 0 if another replica serves readers. Returns whether one does.
+   */
   public boolean passReadersToOthers(View view) {
     FitMemberFinder fit = others(view);
     boolean served =
         fit.members().stream()
-            .filter(set -> set.weighted().filter(other -> other.weight() > 0 && !other.setIdentifier().equals(self)).isPresent())
+            .filter(
+                set ->
+                    set.weighted()
+                        .filter(other -> other.weight() > 0 && !other.setIdentifier().equals(self))
+                        .isPresent())
             .anyMatch(fit);
     if (served) {
       records.idle(view.of(self).stream().toList());

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.primary.transfer;
 
-import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
-import java.util.stream.Stream;
 import com.google.common.collect.Comparators;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
@@ -15,6 +13,7 @@ import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.internal.primary.steps.SlotCopies;
+import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.HandoverOptions;
@@ -32,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Chooses the node that a primary hands its role over to, and calls it. */
 final class HandoverCandidate {
@@ -87,7 +87,10 @@ final class HandoverCandidate {
         roster.others().stream()
             .filter(member -> mayTakeOver(table.row(member.instanceId())))
             .filter(member -> table.problem(member.instanceId()).isEmpty())
-            .sorted(Comparator.comparing(member -> table.applied(member.instanceId()), Comparators.emptiesLast(Comparator.<Position>reverseOrder())))
+            .sorted(
+                Comparator.comparing(
+                    member -> table.applied(member.instanceId()),
+                    Comparators.emptiesLast(Comparator.<Position>reverseOrder())))
             .toList();
     String named =
         options
@@ -96,9 +99,7 @@ final class HandoverCandidate {
                 () ->
                     table
                         .bestForHandover()
-                        .map(
-                            best ->
-                                withAgent(withSlots(best, roster), roster, record, table)))
+                        .map(best -> withAgent(withSlots(best, roster), roster, record, table)))
             .orElseThrow(
                 () ->
                     new RefusedException(

@@ -67,7 +67,9 @@ record HandoverCatchUp(EngineNode node, Duration deadline, boolean required) {
     }
   }
 
-  /** Waits until the replica has applied what the primary has now, and returns how long that took. */
+  /**
+   * Waits until the replica has applied what the primary has now, and returns how long that took.
+   */
   private Duration measureLag(Member replica, TimeLimit limit, StepContext step)
       throws InterruptedException {
     Optional<Position> target = node.standing().position();

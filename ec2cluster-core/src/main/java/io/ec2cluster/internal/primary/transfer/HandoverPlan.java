@@ -20,7 +20,6 @@ import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.internal.primary.steps.PlannedLossGuard;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
-import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -100,8 +99,7 @@ public final class HandoverPlan {
     this.pool = Suppliers.memoize(() -> PoolMembers.read(context, node));
     this.unfinished = unfinished;
     this.steps = new RoleSteps(local, "handover", candidate, this::assigned);
-    this.wayBack =
-        new HandoverRollback(local, candidate, election, steps, options.deadline());
+    this.wayBack = new HandoverRollback(local, candidate, election, steps, options.deadline());
     this.clients = new PoolerPause(local);
     this.stop = new PlannedStop(context, node, steps);
   }
@@ -217,7 +215,10 @@ public final class HandoverPlan {
         new HandoverInvitation(context, transfer, other, options, preferred, call);
     if (RolePhase.isPublished(record)) {
       other.connecting(preferred).ifPresent(plan::step);
-      plan.step(catchUp.step("wait until the replicas have caught up", () -> other.withSynchronousReplicas(preferred)));
+      plan.step(
+          catchUp.step(
+              "wait until the replicas have caught up",
+              () -> other.withSynchronousReplicas(preferred)));
       plan.step(invitation.step(view).withUndo(step -> transfer.disinvite()));
       if (invitation.isOpen()) {
         plan.step(checkingWhoAccepted(invitation, preferred));
@@ -228,7 +229,10 @@ public final class HandoverPlan {
       if (node.probe().running() != Probe.Running.NO) {
         plan.steps(node.prepareHandover());
         // The preparation may have taken minutes.
-        plan.step(catchUp.step("check that the replicas keep up", () -> other.withSynchronousReplicas(invitation.chosen())));
+        plan.step(
+            catchUp.step(
+                "check that the replicas keep up",
+                () -> other.withSynchronousReplicas(invitation.chosen())));
         addPreparation(plan, record, invitation);
       }
       plan.steps(RoleSteps.before(node.stopWrites(), () -> wayBack.setStopping(true)));

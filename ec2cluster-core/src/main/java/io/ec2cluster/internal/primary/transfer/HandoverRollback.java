@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.primary.transfer;
 
-import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.plan.NestedStepContext;
@@ -13,6 +12,7 @@ import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.ElectionResult;
 import io.ec2cluster.internal.primary.election.RoleElection;
 import io.ec2cluster.internal.primary.election.Tenure;
+import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.ClusterChange.Swap;
 import io.ec2cluster.internal.store.record.RoleRecord;

@@ -29,7 +29,6 @@ import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Brings back a server that was stopped for a restart or a handover. The agent leaves a server

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.role.OwnerLiveness;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -185,6 +186,15 @@ public record RoleRecord(
         .former(before)
         .offering(offer)
         .nonce(newNonce)
+        .build();
+  }
+
+  /** The record after its owner has taken its offer back under a new grant. */
+  public RoleRecord takenBack(Instant now, String newNonce, long newToken) {
+    return change()
+        .published(now.truncatedTo(ChronoUnit.SECONDS))
+        .nonce(newNonce)
+        .token(OptionalLong.of(newToken))
         .build();
   }
 

@@ -1,16 +1,16 @@
 package io.ec2cluster.internal.agent.failover;
 
-import io.ec2cluster.internal.agent.monitor.DamageSampler;
-import java.util.List;
 import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.primary.failover.TakeoverCause;
 import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;

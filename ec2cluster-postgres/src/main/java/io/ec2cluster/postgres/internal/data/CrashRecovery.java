@@ -1,10 +1,10 @@
 package io.ec2cluster.postgres.internal.data;
 
-import io.ec2cluster.postgres.internal.server.StaleLockFiles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
+import io.ec2cluster.postgres.internal.server.StaleLockFiles;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;

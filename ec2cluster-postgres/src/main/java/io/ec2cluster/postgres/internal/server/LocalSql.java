@@ -154,7 +154,8 @@ public final class LocalSql {
     if (server.isEmpty()) {
       return false;
     }
-    CommandResult result = programs.run(client(server.get(), "psql", database, PLAIN_ROWS).withInput(""));
+    CommandResult result =
+        programs.run(client(server.get(), "psql", database, PLAIN_ROWS).withInput(""));
     return result.exitCode() == NO_CONNECTION && !isSilence(result);
   }
 

@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres.internal.server;
 
-import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
@@ -12,6 +11,7 @@ import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
@@ -224,8 +224,8 @@ public final class ServerControl {
   }
 
   /**
-   * A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). That is
-   * cheaper to see than the shutdown checkpoint, but clients must not wait for a slow replica.
+   * A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). That
+   * is cheaper to see than the shutdown checkpoint, but clients must not wait for a slow replica.
    */
   private boolean hasStopped(boolean writesOnly, Map<Long, String> acts, Duration waited)
       throws InterruptedException {

@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.server;
 
-import java.nio.file.Files;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
