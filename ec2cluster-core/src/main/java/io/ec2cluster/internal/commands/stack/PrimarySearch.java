@@ -15,9 +15,9 @@ import java.util.Optional;
 
 /** Whether a new node that does not come up is at fault, or has nowhere to get its data from. */
 final class PrimarySearch {
-  private static final int ELSEWHERE = 0;
-  private static final int ONLY_BACKUP = 10;
-  private static final int NOTHING = 11;
+  static final int ELSEWHERE = 0;
+  static final int ONLY_BACKUP = 10;
+  static final int NOTHING = 11;
   private static final int HERE = 13;
 
   private PrimarySearch() {}
