@@ -189,7 +189,12 @@
               <includes>
                 <include>io/ec2cluster/testing/contract/**</include>
                 <include>io/ec2cluster/testing/standin/**</include>
+                <include>io/ec2cluster/internal/*/fake/*</include>
               </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>

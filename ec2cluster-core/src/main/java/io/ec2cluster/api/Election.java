@@ -27,9 +27,7 @@ public interface Election extends AutoCloseable {
    *
    * @throws io.ec2cluster.EnvironmentException if the table cannot be read
    */
-  default Optional<Leader> leader() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement leader()");
-  }
+  Optional<Leader> leader();
 
   /**
    * Waits until this process leads. It does not wait for {@code onGained}.
@@ -46,23 +44,13 @@ public interface Election extends AutoCloseable {
    *
    * @return empty if the time has passed or the election is closed
    */
-  default Optional<Term> awaitLeadership(Duration timeout) throws InterruptedException {
-    long begin = System.nanoTime();
-    Optional<Term> term = term();
-    while (term.isEmpty() && Duration.ofNanos(System.nanoTime() - begin).compareTo(timeout) < 0) {
-      Thread.sleep(10);
-      term = term();
-    }
-    return term;
-  }
+  Optional<Term> awaitLeadership(Duration timeout) throws InterruptedException;
 
   /**
    * Ends this process's term as {@link #close} does, but stays in the election. The others have 3 s
    * to take the lead before this process tries again. Does nothing unless it leads.
    */
-  default void resign() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement resign()");
-  }
+  void resign();
 
   /**
    * Leaves the election. A leader runs its {@code onLost} first, and passes the lead on once both
@@ -95,9 +83,7 @@ public interface Election extends AutoCloseable {
      *
      * @param id 1 to 200 printable ASCII characters without spaces
      */
-    default Builder id(String id) {
-      throw new UnsupportedOperationException(getClass().getName() + " does not implement id()");
-    }
+    Builder id(String id);
 
     /** How long a dead leader keeps the lead: 10 s by default, at least 5 s. */
     Builder leaseDuration(Duration duration);

@@ -15,6 +15,7 @@ import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.cloud.aws.AwsHostedZone;
 import io.ec2cluster.internal.cloud.aws.AwsInspections;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.cloud.aws.Ec2Fencing;
 import io.ec2cluster.internal.cloud.aws.Ec2Instances;
 import io.ec2cluster.internal.cloud.aws.Ec2Liveness;
@@ -195,13 +196,12 @@ public final class AwsCloud implements Cloud {
     ClusterSettings.Coordination chosen = settings.coordination();
     return chosen.provider().equals(Optional.of(CoordinationProvider.ROUTE53))
         ? new ZoneRecordTable(zone(), recordsName(chosen))
-        : dynamoDb();
+        : dynamoDb(chosen.table());
   }
 
-  /** The DynamoDB table that the settings name, even if another provider is chosen. */
-  public DynamoDbTable dynamoDb() {
-    return AwsLibraries.using(
-        () -> new DynamoDbTable(dynamoDb, settings.coordination().table(), retry));
+  /** The records in a DynamoDB table, even if another provider is chosen. */
+  public RecordTable dynamoDb(String table) {
+    return AwsLibraries.using(() -> new DynamoDbTable(dynamoDb, table, retry));
   }
 
   private DnsName recordsName(ClusterSettings.Coordination chosen) {

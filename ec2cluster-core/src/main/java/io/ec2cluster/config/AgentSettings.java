@@ -3,12 +3,12 @@ package io.ec2cluster.config;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import io.ec2cluster.internal.os.text.IpAddresses;
 import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,47 +41,37 @@ public record AgentSettings(
   /** A reading of the record must stay valid for at least this many reading intervals. */
   private static final int READINGS = 2;
 
-  private static final int LARGEST_PORT = 65535;
-
   /** Copies the tasks. Refuses an invalid address and intervals that contradict each other. */
   public AgentSettings {
     tasks = ImmutableMap.copyOf(tasks);
-    List<InvalidSettingException> found = new ArrayList<>();
-    address(listen, openToNetwork).ifPresent(found::add);
+    SettingProblems found = new SettingProblems();
+    checkAddress(listen, openToNetwork, found);
     if (every.compareTo(SHORTEST) < 0 || every.compareTo(LONGEST) > 0) {
-      found.add(
-          new InvalidSettingException(
-              "every", "found " + every + ", expected from 100ms to 1m, such as 5s"));
+      found.add("every", "found " + every + ", expected from 100ms to 1m, such as 5s");
     }
     Duration reading = recordEvery.orElse(RECORD_EVERY);
     if (reading.compareTo(SHORTEST) < 0) {
-      found.add(
-          new InvalidSettingException(
-              "record-every", "found " + reading + ", expected at least 100ms, such as 30s"));
+      found.add("record-every", "found " + reading + ", expected at least 100ms, such as 30s");
     }
     if (recordValid.compareTo(reading.multipliedBy(READINGS)) < 0) {
       found.add(
-          new InvalidSettingException(
-              "record-valid",
-              "found %s, expected at least twice the time between two readings (%s)"
-                  .formatted(recordValid, reading)));
+          "record-valid",
+          "found %s, expected at least twice the time between two readings (%s)"
+              .formatted(recordValid, reading));
     }
     tasks.forEach(
         (task, interval) -> {
           if (interval.isNegative()) {
             found.add(
-                new InvalidSettingException(
-                    "tasks",
-                    "found %s for %s, expected a duration, or 0s for never"
-                        .formatted(interval, SafeText.of(task))));
+                "tasks",
+                "found %s for %s, expected a duration, or 0s for never"
+                    .formatted(interval, SafeText.of(task)));
           }
         });
     if (retention.isPresent() && retention.get().isNegative()) {
-      found.add(
-          new InvalidSettingException(
-              "retention", "found " + retention.get() + ", expected a duration, such as 7d"));
+      found.add("retention", "found " + retention.get() + ", expected a duration, such as 7d");
     }
-    InvalidSettingException.throwAll(found);
+    found.throwIfAny();
   }
 
   /** The default settings. */
@@ -107,36 +97,26 @@ public record AgentSettings(
     return recordEvery.orElse(cloud == ClusterSettings.CloudKind.LOCAL ? every : RECORD_EVERY);
   }
 
-  private static Optional<InvalidSettingException> address(String listen, boolean open) {
+  private static void checkAddress(String listen, boolean open, SettingProblems found) {
     Optional<InetAddress> address = parsed(listen);
     if (address.isEmpty()) {
-      return Optional.of(
-          new InvalidSettingException(
-              "listen",
-              "found "
-                  + SafeText.of(listen)
-                  + ", expected an IP address and a port from 1 to 65535, such as 127.0.0.1:8008 or"
-                  + " [::1]:8008"));
+      found.add(
+          "listen",
+          "found %s, expected an IP address and a port from 1 to 65535, such as 127.0.0.1:8008 or [::1]:8008"
+              .formatted(SafeText.of(listen)));
+    } else if (!open && !address.get().isLoopbackAddress()) {
+      found.add(
+          "listen",
+          "found %s, which other machines reach: anybody there may read the node's state. Expected a loopback address, or open-to-network: true beside it"
+              .formatted(SafeText.of(listen)));
     }
-    return open || address.get().isLoopbackAddress()
-        ? Optional.empty()
-        : Optional.of(
-            new InvalidSettingException(
-                "listen",
-                "found "
-                    + SafeText.of(listen)
-                    + ", which other machines reach: anybody there may read the node's state. Expected a"
-                    + " loopback address, or open-to-network: true beside it"));
   }
 
   private static Optional<InetAddress> parsed(String listen) {
     try {
       HostAndPort parsed = HostAndPort.fromString(listen);
-      return parsed.hasPort()
-              && parsed.getPort() > 0
-              && parsed.getPort() <= LARGEST_PORT
-              && InetAddresses.isInetAddress(parsed.getHost())
-          ? Optional.of(InetAddresses.forString(parsed.getHost()))
+      return parsed.getPortOrDefault(0) > 0
+          ? IpAddresses.parse(parsed.getHost())
           : Optional.empty();
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();

@@ -3,8 +3,8 @@ package io.ec2cluster.config;
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.settings.SettingProblems;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -26,27 +26,22 @@ public record CertificateSettings(
   /** Refuses what cannot be put into a certificate. */
   public CertificateSettings {
     names = List.copyOf(names);
-    List<InvalidSettingException> found = new ArrayList<>();
+    SettingProblems found = new SettingProblems();
     if (!authority.isInSecretsManager()) {
-      found.add(
-          new InvalidSettingException(
-              "authority", "found " + authority + ", expected secretsmanager:NAME"));
+      found.add("authority", "found " + authority + ", expected secretsmanager:NAME");
     }
     for (String name : names) {
       if (!isName(name)) {
         found.add(
-            new InvalidSettingException(
-                "names",
-                "found %s, expected a host name such as db.example.com, or an IP address"
-                    .formatted(SafeText.of(name))));
+            "names",
+            "found %s, expected a host name such as db.example.com, or an IP address"
+                .formatted(SafeText.of(name)));
       }
     }
     if (lifetime.compareTo(SHORTEST) < 0 || lifetime.compareTo(LONGEST) > 0) {
-      found.add(
-          new InvalidSettingException(
-              "lifetime", "found " + lifetime.toSeconds() + "s, expected 1h to 3650d"));
+      found.add("lifetime", "found " + lifetime.toSeconds() + "s, expected 1h to 3650d");
     }
-    InvalidSettingException.throwAll(found);
+    found.throwIfAny();
   }
 
   /** Whether a text is an IP address, or a host name whose first label may be {@code *}. */

@@ -2,6 +2,7 @@ package io.ec2cluster.config;
 
 import com.google.common.base.Ascii;
 import io.ec2cluster.dns.DnsName;
+import io.ec2cluster.internal.os.text.KebabCase;
 import io.ec2cluster.internal.os.text.SafeText;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Core's settings: the top level of the configuration file, without the engines' sections. An
@@ -424,38 +426,10 @@ public record ClusterSettings(
 
   /** The keys of the top level of the file, which no engine may use as its id. */
   public static List<String> keys() {
-    return List.copyOf(RESERVED);
+    return Stream.of(ClusterSettings.class.getRecordComponents())
+        .map(component -> KebabCase.ofComponent(component.getName()))
+        .toList();
   }
-
-  private static final List<String> RESERVED =
-      List.of(
-          "cluster",
-          "engine",
-          "cloud",
-          "local-dir",
-          "state-dir",
-          "template-syntax",
-          "role-deadline",
-          "aws",
-          "dns",
-          "hooks",
-          "schedule",
-          "schedule-as",
-          "coordination",
-          "rejoin",
-          "synchronous",
-          "agent",
-          "remote",
-          "remote-program",
-          "failover",
-          "failover-after",
-          "failover-lag",
-          "backup",
-          "cluster-config",
-          "cluster-config-initial",
-          "certificates",
-          "accept-loss",
-          "stale-reads");
 
   /**
    * The minimum that an embedding application needs: a cluster name, a back end and the DNS

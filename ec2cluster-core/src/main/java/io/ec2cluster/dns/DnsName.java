@@ -88,17 +88,6 @@ public record DnsName(String text) implements Comparable<DnsName> {
     return Integer.compare(mine, theirs);
   }
 
-  /** Written out, because the generated methods are final, and the promised ones are not. */
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof DnsName name && text.equals(name.text);
-  }
-
-  @Override
-  public int hashCode() {
-    return text.hashCode();
-  }
-
   @Override
   public String toString() {
     return text;

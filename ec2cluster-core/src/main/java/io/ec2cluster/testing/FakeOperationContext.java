@@ -8,8 +8,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.dns.DnsName;
-import io.ec2cluster.internal.cloud.fake.FakeCloud;
-import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.internal.plan.PlanRunner;
@@ -72,7 +71,9 @@ public final class FakeOperationContext implements OperationContext {
             Duration.ofSeconds(60));
     this.cloud =
         given.cloud.orElseGet(
-            () -> new FakeCloud(given.metadata, FakeHostedZone.of("example.com")));
+            () ->
+                new InMemoryCloud(
+                    given.metadata, FakeHostedZone.of("example.com"), new FakeRecordTable()));
     this.settings =
         given.settings.orElseGet(
             () ->
@@ -100,7 +101,10 @@ public final class FakeOperationContext implements OperationContext {
     private Optional<Cloud> cloud = Optional.empty();
     private Optional<ClusterSettings> settings = Optional.empty();
     private final Map<Class<?>, Record> sections = new HashMap<>();
-    private Commands commands = FakeCommands.none();
+    private Commands commands =
+        command -> {
+          throw new IllegalStateException("no program was expected to run: " + command.arguments());
+        };
     private Time time = new FakeTime();
     private long seed = 1;
     private Optional<Path> stateDirectory = Optional.empty();

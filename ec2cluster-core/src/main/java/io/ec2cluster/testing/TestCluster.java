@@ -11,7 +11,6 @@ import io.ec2cluster.api.Primary;
 import io.ec2cluster.api.Replica;
 import io.ec2cluster.api.Subscription;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.internal.cloud.fake.FakeCloud;
 import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.internal.os.process.ProcessCommands;
@@ -161,9 +160,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Cloud cloud(String instanceId, String address) {
-    return new FakeCloud(
-            InstanceMetadata.of(Map.of("instance-id", instanceId, "local-ipv4", address)), zone)
-        .records(table);
+    return new InMemoryCloud(
+        InstanceMetadata.of(Map.of("instance-id", instanceId, "local-ipv4", address)), zone, table);
   }
 
   /** Ends all listeners and elections. Nobody gains a lead meanwhile. */

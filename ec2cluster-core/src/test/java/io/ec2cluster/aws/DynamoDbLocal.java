@@ -2,6 +2,7 @@ package io.ec2cluster.aws;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

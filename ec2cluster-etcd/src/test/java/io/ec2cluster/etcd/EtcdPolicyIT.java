@@ -24,6 +24,7 @@ import io.ec2cluster.etcd.internal.group.ScalingApi;
 import io.ec2cluster.etcd.internal.group.ScalingGroup;
 import io.ec2cluster.etcd.internal.group.ScalingQuery;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.IamPolicy;
 import io.ec2cluster.testing.standin.MotoExtension;
@@ -115,7 +116,7 @@ class EtcdPolicyIT {
                 ConfigurationScope.of(Map.of(), Map.of("etcd", EtcdSettings.class)))
             .cluster();
     try (AwsCloud admin = cloud(moto.environment(REGION))) {
-      admin.dynamoDb().create(Duration.ofMinutes(1), Time.system());
+      ((DynamoDbTable) admin.records()).create(Duration.ofMinutes(1), Time.system());
       String zoneId =
           admin
               .clients()

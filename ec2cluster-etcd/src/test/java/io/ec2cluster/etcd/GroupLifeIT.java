@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.api.EtcdSilence;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.cloud.aws.S3SnapshotStore;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;
@@ -48,7 +49,7 @@ class S3RestoreIT {
         NodeFixture fixture =
             new NodeFixture(
                 directory, "cloud: aws\ndns: {zone-id: Z1}", group, moto.environment(REGION))) {
-      cloud.dynamoDb().create(Duration.ofMinutes(1), Time.system());
+      ((DynamoDbTable) cloud.records()).create(Duration.ofMinutes(1), Time.system());
       S3Client s3 = S3SnapshotStore.client(cloud);
       s3.createBucket(
           r -> r.bucket(bucket).createBucketConfiguration(c -> c.locationConstraint(REGION)));

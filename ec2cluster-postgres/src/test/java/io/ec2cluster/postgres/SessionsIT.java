@@ -9,7 +9,7 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.PostgresSettings.Database;
 import io.ec2cluster.postgres.TestCluster.Node;
-import io.ec2cluster.postgres.internal.access.MachineAccess;
+import io.ec2cluster.postgres.internal.access.RolesWithShellAccess;
 import io.ec2cluster.postgres.internal.replication.WriteCheck;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -137,7 +137,7 @@ class SessionsIT {
 
     String harmless =
         "SELECT rolname FROM pg_roles r WHERE rolname ~ '^u_' AND NOT "
-            + MachineAccess.condition(server.layout().version());
+            + RolesWithShellAccess.condition(server.layout().version());
 
     assertThat(cluster.sql(primary, harmless)).isEqualTo("u_plain");
   }

@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.internal.os.file.TrialWrite;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.os.text.Sizes;
@@ -21,7 +22,6 @@ import io.ec2cluster.spi.Backups.Catalog;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.StepContext;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -264,10 +264,7 @@ public record BackupRepository(OperationContext context, Backups backups, String
    */
   public static void requireRoom(
       Backup backup, Path place, double reserve, long gained, String otherwise) {
-    Path folder = place;
-    while (!Files.exists(folder) && folder.getParent() != null) {
-      folder = folder.getParent();
-    }
+    Path folder = TrialWrite.nearest(place);
     long free = folder.toFile().getUsableSpace() + gained;
     long needed = roomFor(backup) + (long) (reserve * folder.toFile().getTotalSpace());
     if (free < needed) {

@@ -28,7 +28,7 @@ final class DemoAddresses {
    * @throws EnvironmentException if one of the addresses does not belong to this machine
    */
   static int freePort(List<String> addresses) {
-    addresses.forEach(DemoAddresses::require);
+    addresses.forEach(DemoAddresses::proposed);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       int port = proposed(addresses.get(0));
       if (addresses.stream().allMatch(address -> isFree(address, port))) {
@@ -61,26 +61,15 @@ final class DemoAddresses {
     }
   }
 
-  private static void require(String address) {
+  private static int proposed(String address) {
     try (ServerSocket socket = listen(address, 0)) {
-      if (!socket.isBound()) {
-        throw new IOException("not bound");
-      }
+      return socket.getLocalPort();
     } catch (IOException failure) {
       throw new EnvironmentException(
           ("cannot listen at %s (%s): the demo gives every node a loopback address of its own. "
                   + "All of 127.0.0.0/8 is there once the loopback device is up: 'ip link set lo up'")
               .formatted(address, failure.getMessage()),
           failure);
-    }
-  }
-
-  private static int proposed(String address) {
-    try (ServerSocket socket = listen(address, 0)) {
-      return socket.getLocalPort();
-    } catch (IOException failure) {
-      throw new EnvironmentException(
-          "found no free port at " + address + ": " + failure.getMessage(), failure);
     }
   }
 

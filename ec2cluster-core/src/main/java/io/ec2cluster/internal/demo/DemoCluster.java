@@ -120,18 +120,22 @@ public final class DemoCluster {
 
   /** The command and arguments that run this program as a node. */
   public List<String> program(DemoNode node, String... arguments) {
-    return List.copyOf(vector(node, arguments));
+    List<String> vector = program();
+    vector.addAll(List.of("--config", node.configFile().toString()));
+    vector.addAll(List.of("--metadata", node.metadataFile().toString()));
+    vector.addAll(List.of(arguments));
+    return List.copyOf(vector);
   }
 
   /** Runs this program as a node, in a separate process. */
   public CommandResult run(DemoNode node, Duration timeout, String... arguments)
       throws InterruptedException {
-    return context.commands().run(Command.of(vector(node, arguments)).within(timeout));
+    return context.commands().run(Command.of(program(node, arguments)).within(timeout));
   }
 
   /** The command line that runs this program as a node, as a user would type it. */
   public String commandLine(DemoNode node, String... arguments) {
-    return CommandText.of(vector(node, arguments));
+    return CommandText.of(program(node, arguments));
   }
 
   /** The command line that runs this program without being a node, as a user would type it. */
@@ -179,14 +183,6 @@ public final class DemoCluster {
   /** Opens the back end without being one of the nodes. */
   private LocalCloud cloud() {
     return LocalCloud.at(cloudDirectory()).zone(ZONE).time(context.time()).build();
-  }
-
-  private List<String> vector(DemoNode node, String... arguments) {
-    List<String> vector = program();
-    vector.addAll(List.of("--config", node.configFile().toString()));
-    vector.addAll(List.of("--metadata", node.metadataFile().toString()));
-    vector.addAll(List.of(arguments));
-    return vector;
   }
 
   /** The command and arguments of this program without those options that identify a node. */

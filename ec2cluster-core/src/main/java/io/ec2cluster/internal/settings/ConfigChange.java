@@ -95,7 +95,7 @@ public record ConfigChange(
   }
 
   private String shown(String value) {
-    return isSecret(path, value) ? SecretNames.HIDDEN : SafeText.printable(value);
+    return isSecret(path, value) ? SecretRedaction.HIDDEN : SafeText.printable(value);
   }
 
   /** Whether a tree has a value that {@link #lines} would hide. */
@@ -112,6 +112,6 @@ public record ConfigChange(
     return !Iterables.getLast(path).equals("rules")
         && !value.startsWith("ssm:")
         && !value.startsWith("secretsmanager:")
-        && SecretNames.hides(SharedKeys.text(path), value);
+        && SecretRedaction.hides(SharedKeys.text(path), value);
   }
 }

@@ -63,8 +63,8 @@ final class ScalarBinder {
   Optional<Bound> read(Class<?> type, ConfigNode.Scalar node, String path) {
     if (type == Secret.class) {
       return secrets
-          .find(node.text(), expected -> addProblem(node, path, SecretNames.HIDDEN, expected))
-          .map(secret -> new Bound(secret, SecretNames.HIDDEN));
+          .find(node.text(), expected -> addProblem(node, path, SecretRedaction.HIDDEN, expected))
+          .map(secret -> new Bound(secret, SecretRedaction.HIDDEN));
     }
     if (TextFile.isInTypographicQuotes(node.text())) {
       addProblem(
@@ -148,11 +148,11 @@ final class ScalarBinder {
    * appear.
    */
   private static String shown(String written, String path) {
-    return SecretNames.hides(path, written) ? SecretNames.HIDDEN : SafeText.of(written);
+    return SecretRedaction.hides(path, written) ? SecretRedaction.HIDDEN : SafeText.of(written);
   }
 
   /** The value for display. The path of a secret's file is not secret. */
   private static String visible(Class<?> type, ConfigNode.Scalar node, String text, String path) {
-    return isText(type) && SecretNames.hides(path, node.text()) ? SecretNames.HIDDEN : text;
+    return isText(type) && SecretRedaction.hides(path, node.text()) ? SecretRedaction.HIDDEN : text;
   }
 }

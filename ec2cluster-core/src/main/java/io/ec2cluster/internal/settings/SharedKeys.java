@@ -165,7 +165,9 @@ public final class SharedKeys {
       return;
     }
     String shown =
-        SecretNames.hides(path, scalar.text()) ? SecretNames.HIDDEN : SafeText.of(scalar.text());
+        SecretRedaction.hides(path, scalar.text())
+            ? SecretRedaction.HIDDEN
+            : SafeText.of(scalar.text());
     objection(scalar.text())
         .or(() -> key.objection().apply(scalar.text()))
         .ifPresent(

@@ -134,7 +134,7 @@ public final class SyntaxHint {
     String key = line.group(1) == null ? "" : line.group(1) + ": ";
     return value.length() <= LONGEST
             && SHOWN.matcher(value).matches()
-            && !SecretNames.hides(key, value)
+            && !SecretRedaction.hides(key, value)
         ? ": " + key + "\"" + SafeText.printable(value) + "\""
         : "";
   }

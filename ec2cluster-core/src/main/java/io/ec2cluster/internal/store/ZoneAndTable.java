@@ -62,10 +62,7 @@ record ZoneAndTable(
     String table = table();
     return table.equals(configuredTable)
         ? backEnd.records()
-        : backEnd
-            .as(AwsCloud.class)
-            .<RecordTable>map(aws -> aws.dynamoDb().named(table))
-            .orElseGet(backEnd::records);
+        : backEnd.as(AwsCloud.class).map(aws -> aws.dynamoDb(table)).orElseGet(backEnd::records);
   }
 
   HostedZone zone() {

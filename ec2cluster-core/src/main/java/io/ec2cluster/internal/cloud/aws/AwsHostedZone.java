@@ -2,7 +2,6 @@ package io.ec2cluster.internal.cloud.aws;
 
 import com.google.common.base.CharMatcher;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsAttempts;
 import io.ec2cluster.aws.AwsCall;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.ListResourceRecordSetsRequest;
@@ -77,14 +75,8 @@ public final class AwsHostedZone implements HostedZone {
    *
    * @param client the client, which the caller has to close; its socket timeout limits each attempt
    * @param zoneId the id, with or without {@code /hostedzone/} in front
-   * @param deadline how long a listing or batch is retried; 2 minutes are the default elsewhere
    * @throws UsageException if the text cannot be an id
    */
-  public static AwsHostedZone withId(
-      Route53Client client, String zoneId, Time time, RandomGenerator random, Duration deadline) {
-    return withId(client, zoneId, new AwsRetry(time, random, deadline));
-  }
-
   public static AwsHostedZone withId(Route53Client client, String zoneId, AwsRetry retry) {
     String id = zoneId.startsWith("/hostedzone/") ? zoneId.substring(12) : zoneId;
     boolean plausible =
@@ -105,19 +97,8 @@ public final class AwsHostedZone implements HostedZone {
    * @param client the client, which the caller has to close; its socket timeout limits each attempt
    * @param privateZone whether it is the private zone, if there may be both a public and a private
    *     one
-   * @param deadline how long a request is retried
    * @throws UsageException if there is no such zone, or more than one
    */
-  public static AwsHostedZone named(
-      Route53Client client,
-      DnsName name,
-      Optional<Boolean> privateZone,
-      Time time,
-      RandomGenerator random,
-      Duration deadline) {
-    return named(client, name, privateZone, new AwsRetry(time, random, deadline));
-  }
-
   public static AwsHostedZone named(
       Route53Client client, DnsName name, Optional<Boolean> privateZone, AwsRetry retry) {
     String id = new Route53ZoneSearch(client, retry).idOf(name, privateZone);

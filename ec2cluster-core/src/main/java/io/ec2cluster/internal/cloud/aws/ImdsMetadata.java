@@ -75,7 +75,10 @@ public final class ImdsMetadata implements MetadataSource {
       ImmutableMap.Builder<String, String> keys = ImmutableMap.builder();
       keys.putAll(identity(session, document));
       others.forEach(
-          (key, answer) -> answer.text().ifPresent(text -> keys.put(key, first(key, text))));
+          (key, answer) ->
+              answer
+                  .text()
+                  .ifPresent(text -> keys.put(key, MetadataText.value(SOURCE, key, text))));
       Map<String, String> tags = tags(session, tagNames);
       UserData overlay = userData.bytes().map(UserData::of).orElseGet(UserData::none);
       return new InstanceMetadata(keys.buildOrThrow(), tags, overlay.members(), overlay.notes());
@@ -126,14 +129,5 @@ public final class ImdsMetadata implements MetadataSource {
     Map<String, PendingImdsResponse> answers = new LinkedHashMap<>();
     keys.forEach(key -> answers.put(key, session.fetch("meta-data/" + key)));
     return answers;
-  }
-
-  /**
-   * If a VPC's DHCP options have several domain names, {@code local-hostname} is a list separated
-   * by spaces. The first entry is the host name.
-   */
-  private static String first(String key, String text) {
-    String name = Splitter.on(' ').split(text.strip()).iterator().next();
-    return MetadataText.value(SOURCE, key, name);
   }
 }

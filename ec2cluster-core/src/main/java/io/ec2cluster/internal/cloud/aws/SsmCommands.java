@@ -18,7 +18,6 @@ import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.Command;
 import software.amazon.awssdk.services.ssm.model.CommandFilter;
 import software.amazon.awssdk.services.ssm.model.CommandFilterKey;
-import software.amazon.awssdk.services.ssm.model.GetCommandInvocationResponse;
 import software.amazon.awssdk.services.ssm.model.InvalidCommandIdException;
 import software.amazon.awssdk.services.ssm.model.InvalidInstanceIdException;
 import software.amazon.awssdk.services.ssm.model.InvocationDoesNotExistException;
@@ -168,21 +167,15 @@ public final class SsmCommands {
     AwsCall call =
         AwsCall.reading(
             "ask SSM what became of command " + id + ", " + order, "ssm:GetCommandInvocation");
-    return retry
+    return new AwsService<>(client, retry)
         .atMost(order.timeout())
-        .run(call, earlier -> findOnce(id, order.member().instanceId()));
-  }
-
-  private Optional<SsmInvocation> findOnce(String id, String instanceId) {
-    try {
-      return Optional.of(
-          SsmInvocation.of(
-              client
-                  .get()
-                  .getCommandInvocation(request -> request.commandId(id).instanceId(instanceId))));
-    } catch (InvocationDoesNotExistException notYet) {
-      return Optional.empty();
-    }
+        .unless(
+            InvocationDoesNotExistException.class::isInstance,
+            call,
+            ssm ->
+                SsmInvocation.of(
+                    ssm.getCommandInvocation(
+                        request -> request.commandId(id).instanceId(order.member().instanceId()))));
   }
 
   /**
@@ -210,22 +203,17 @@ public final class SsmCommands {
   void tryToFollow(String instanceId, Duration timeout) {
     AwsCall call =
         AwsCall.reading("try whether commands can be followed", "ssm:GetCommandInvocation");
-    boolean unused = retry.atMost(timeout).run(call, earlier -> isUnknown(instanceId));
-  }
-
-  private boolean isUnknown(String instanceId) {
-    try {
-      GetCommandInvocationResponse unused =
-          client
-              .get()
-              .getCommandInvocation(
-                  request -> request.commandId(NOBODYS_COMMAND).instanceId(instanceId));
-      return false;
-    } catch (InvocationDoesNotExistException
-        | InvalidCommandIdException
-        | InvalidInstanceIdException allowed) {
-      return true;
-    }
+    new AwsService<>(client, retry)
+        .atMost(timeout)
+        .unless(
+            allowed ->
+                allowed instanceof InvocationDoesNotExistException
+                    || allowed instanceof InvalidCommandIdException
+                    || allowed instanceof InvalidInstanceIdException,
+            call,
+            ssm ->
+                ssm.getCommandInvocation(
+                    request -> request.commandId(NOBODYS_COMMAND).instanceId(instanceId)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.cloud.local;
 
+import com.google.common.io.MoreFiles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
@@ -7,15 +8,10 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A zone that is stored in a file {@code NAME.zone} of a directory, in RFC 1035 format.
@@ -154,15 +150,11 @@ public final class LocalHostedZone implements HostedZone {
   }
 
   private List<DnsName> zones() {
-    try (Stream<Path> files = Files.list(directory.path())) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .filter(file -> file.endsWith(SUFFIX))
-          .map(file -> DnsName.of(file.substring(0, file.length() - SUFFIX.length())))
+    try {
+      return FileAccess.listIfPresent(directory.path(), "*" + SUFFIX).stream()
+          .map(file -> DnsName.of(MoreFiles.getNameWithoutExtension(file)))
           .toList();
-    } catch (NoSuchFileException | NotDirectoryException absent) {
-      return List.of();
-    } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+    } catch (IllegalArgumentException e) {
       throw new EnvironmentException(
           "cannot list the zones in " + directory.path() + ": " + e.getMessage(), e);
     }

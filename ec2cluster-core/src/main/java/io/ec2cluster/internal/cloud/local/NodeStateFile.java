@@ -17,7 +17,7 @@ import java.util.Optional;
 /** The file in which a node records its state for one cluster: {@code INSTANCE.CLUSTER.json}. */
 final class NodeStateFile {
 
-  /** Earlier versions neither write nor mind it. */
+  /** Missing until the engine has run, and after the node has left. */
   private static final String ADDRESS = "address";
 
   private final LocalDirectory directory;

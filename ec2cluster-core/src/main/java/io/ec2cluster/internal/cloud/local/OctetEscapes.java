@@ -1,6 +1,9 @@
 package io.ec2cluster.internal.cloud.local;
 
 import com.google.common.base.Strings;
+import com.google.common.primitives.Ints;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Converts escaped bytes inside quotation marks. They have three <em>octal</em> digits in the
@@ -10,6 +13,9 @@ import com.google.common.base.Strings;
 final class OctetEscapes {
   private static final int DIGITS = 3;
   private static final int MAX_OCTET = 255;
+
+  /** A backslash before up to three characters that begin with a digit, or before any other one. */
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:(\\d.{0,2})|.)", Pattern.DOTALL);
 
   private OctetEscapes() {}
 
@@ -33,51 +39,27 @@ final class OctetEscapes {
   }
 
   private static String translate(String value, int from, int to) {
-    if (value.indexOf('\\') < 0) {
-      return value;
-    }
-    StringBuilder translated = new StringBuilder(value.length());
-    int position = 0;
-    while (position < value.length()) {
-      char c = value.charAt(position);
-      if (c != '\\' || position + 1 == value.length()) {
-        translated.append(c);
-        position++;
-      } else if (isDigit(value.charAt(position + 1))) {
-        String digits = Integer.toString(octet(value, position + 1, from), to);
-        translated.append('\\').append(Strings.padStart(digits, DIGITS, '0'));
-        position += 1 + DIGITS;
-      } else {
-        translated.append(c).append(value.charAt(position + 1));
-        position += 2;
-      }
-    }
-    return translated.toString();
+    return ESCAPE
+        .matcher(value)
+        .replaceAll(
+            escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1) == null
+                        ? escape.group()
+                        : "\\"
+                            + Strings.padStart(
+                                Integer.toString(octet(escape.group(1), from), to), DIGITS, '0')));
   }
 
-  private static int octet(String value, int start, int radix) {
-    int octet = 0;
-    for (int i = start; i < start + DIGITS; i++) {
-      int digit = i < value.length() && isDigit(value.charAt(i)) ? value.charAt(i) - '0' : radix;
-      if (digit >= radix) {
-        throw new IllegalArgumentException(noEscape(value, start, radix));
-      }
-      octet = octet * radix + digit;
-    }
-    if (octet > MAX_OCTET) {
-      throw new IllegalArgumentException(noEscape(value, start, radix));
+  private static int octet(String digits, int radix) {
+    Integer octet = Ints.tryParse(digits, radix);
+    if (digits.length() < DIGITS || octet == null || octet > MAX_OCTET) {
+      throw new IllegalArgumentException(
+          "'\\"
+              + digits
+              + "' is no escape: expected a backslash and three "
+              + (radix == 8 ? "octal digits, 000 to 377" : "decimal digits, 000 to 255"));
     }
     return octet;
-  }
-
-  private static String noEscape(String value, int start, int radix) {
-    return "'"
-        + value.substring(start - 1, Math.min(value.length(), start + DIGITS))
-        + "' is no escape: expected a backslash and three "
-        + (radix == 8 ? "octal digits, 000 to 377" : "decimal digits, 000 to 255");
-  }
-
-  private static boolean isDigit(char c) {
-    return c >= '0' && c <= '9';
   }
 }

@@ -113,8 +113,12 @@ final class AgentConnection implements Closeable {
     String head = head();
     int status = Integer.parseInt(find(STATUS, head).orElseThrow(() -> new IOException(NO_AGENT)));
     int length = Integer.parseInt(find(LENGTH, head).orElseThrow(() -> new IOException(NO_AGENT)));
-    String body = new String(in.readNBytes(length), StandardCharsets.UTF_8);
-    return new Response(status, find(TAG, head).orElse(""), body);
+    byte[] body = in.readNBytes(length);
+    if (body.length < length) {
+      throw new EOFException("the connection was closed in the middle of the answer");
+    }
+    return new Response(
+        status, find(TAG, head).orElse(""), new String(body, StandardCharsets.UTF_8));
   }
 
   private String head() throws IOException {

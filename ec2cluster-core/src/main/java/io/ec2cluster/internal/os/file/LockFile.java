@@ -6,12 +6,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.Optional;
-import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -19,8 +14,6 @@ import org.slf4j.LoggerFactory;
  * can read a file can also lock it (fcntl(2)).
  */
 public final class LockFile {
-  private static final Set<PosixFilePermission> PRIVATE =
-      PosixFilePermissions.fromString("rw-------");
 
   private LockFile() {}
 
@@ -31,7 +24,7 @@ public final class LockFile {
    */
   public static FileChannel open(Path file) throws IOException {
     try (OpenFolder folder = OpenFolder.of(file)) {
-      closeToOthers(folder, file.getFileName());
+
       if (OpenFolder.isRoot() && folder.attributes(file.getFileName()).isEmpty()) {
         folder
             .open(file.getFileName(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
@@ -65,15 +58,6 @@ public final class LockFile {
     } catch (FileSystemException notPermitted) {
       // A unit may lack CAP_CHOWN. The lock works all the same.
       LoggerFactory.getLogger(LockFile.class).debug("{} stays root's", name, notPermitted);
-    }
-  }
-
-  /** Restricts a lock file that an earlier version created readable for everybody. */
-  private static void closeToOthers(OpenFolder folder, Path name) throws IOException {
-    Optional<PosixFileAttributes> file =
-        folder.attributes(name).filter(PosixFileAttributes::isRegularFile);
-    if (file.isPresent() && !file.get().permissions().equals(PRIVATE)) {
-      folder.view(name).setPermissions(PRIVATE);
     }
   }
 }

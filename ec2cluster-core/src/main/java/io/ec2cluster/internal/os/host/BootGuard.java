@@ -1,11 +1,11 @@
 package io.ec2cluster.internal.os.host;
 
-import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.calendar.UnitCommand;
 import io.ec2cluster.internal.os.file.AtomicFile;
 import io.ec2cluster.internal.os.process.ExitText;
 import io.ec2cluster.internal.os.state.StartPermit;
@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,9 +33,6 @@ public final class BootGuard {
 
   /** What it holds once the server has ended in order. */
   public static final String STOPPED = "stopped";
-
-  private static final Map<String, String> ESCAPES =
-      ImmutableMap.of("\\", "\\\\", "\"", "\\\"", "%", "%%", "$", "$$");
 
   /**
    * An operation that has just made the check itself leaves a permit. If the check ends with
@@ -101,7 +97,7 @@ public final class BootGuard {
   /** A copy whose drop-in also removes a file, as root, before each start. */
   public BootGuard removing(Path file) {
     // '-' ignores a missing file, '+' runs the command as root.
-    return with("ExecStartPre=-+/bin/rm -f " + quoted(file.toString()));
+    return with("ExecStartPre=-+/bin/rm -f " + UnitCommand.of(List.of(file.toString())));
   }
 
   /**
@@ -110,10 +106,7 @@ public final class BootGuard {
    * a boot.
    */
   public BootGuard recording(Path file) {
-    String name = quoted(file.toString());
-    return with(
-        "ExecStartPre=-+/bin/sh -c " + quoted(BEGINS) + " " + name,
-        "ExecStopPost=-+/bin/sh -c " + quoted(ENDS) + " " + name);
+    return with("ExecStartPre=-+" + shell(BEGINS, file), "ExecStopPost=-+" + shell(ENDS, file));
   }
 
   /** A copy whose drop-in also keeps systemd from killing a server that loads or saves for long. */
@@ -135,8 +128,11 @@ public final class BootGuard {
    * @param pidFile has the server's process id in its first line
    */
   public BootGuard interrupting(Path pidFile) {
-    return with(
-        "ExecStopPost=-/bin/sh -c " + quoted(INTERRUPTS) + " " + quoted(pidFile.toString()));
+    return with("ExecStopPost=-" + shell(INTERRUPTS, pidFile));
+  }
+
+  private static String shell(String script, Path file) {
+    return "/bin/sh -c " + UnitCommand.of(List.of(script, file.toString()));
   }
 
   private BootGuard with(String... lines) {
@@ -236,20 +232,8 @@ public final class BootGuard {
     lines.add("[Service]");
     // '+' runs the check as root, whatever the unit's User= says, because it reads ec2cluster's
     // configuration.
-    lines.add(
-        "ExecCondition=+" + String.join(" ", command.stream().map(BootGuard::quoted).toList()));
+    lines.add("ExecCondition=+" + UnitCommand.of(command));
     lines.addAll(further);
     return String.join("\n", lines) + "\n";
-  }
-
-  /**
-   * Quotes a word and escapes specifiers, as systemd.service(5) describes under "Command lines".
-   */
-  private static String quoted(String word) {
-    StringBuilder text = new StringBuilder("\"");
-    word.chars()
-        .mapToObj(Character::toString)
-        .forEach(c -> text.append(ESCAPES.getOrDefault(c, c)));
-    return text.append('"').toString();
   }
 }

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
@@ -82,16 +81,6 @@ public record FolderObjects(Path folder, boolean secret) implements TextObjects 
       file.setOwner(ofFolder.owner());
     } catch (FileSystemException notRoot) {
       // Only root gives a file away, or to a group that it is not in (chown(2)).
-    }
-  }
-
-  /** Whether a file exists, and its mode lets everybody read it. */
-  public boolean isWorldReadable(String name) {
-    try {
-      return Files.getPosixFilePermissions(folder.resolve(name))
-          .contains(PosixFilePermission.OTHERS_READ);
-    } catch (IOException missing) {
-      return false;
     }
   }
 

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.os.packages;
 
-import io.ec2cluster.host.OwnedFiles;
-import java.io.IOException;
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,13 +34,6 @@ final class LibraryFolders {
 
   /** The subfolder of the machine's architecture, if the packages have one (multiarch). */
   private static Path ofArchitecture(Path lib) {
-    try (Stream<Path> entries = Files.list(lib)) {
-      return entries
-          .filter(folder -> String.valueOf(folder.getFileName()).contains("-linux-"))
-          .findFirst()
-          .orElse(lib);
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("listing", lib, failure);
-    }
+    return FileAccess.list(lib, "*-linux-*").stream().findFirst().orElse(lib);
   }
 }

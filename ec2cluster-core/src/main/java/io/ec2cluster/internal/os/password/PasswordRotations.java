@@ -178,14 +178,10 @@ public final class PasswordRotations {
     ClusterSettings.Dns dns = context.settings().dns();
     String place = dns.zoneId().or(dns::zone).orElse("") + " " + context.names().record();
     return RecordKey.of(
-        "password", Ascii.toLowerCase(context.cluster()), hash(place).substring(0, KEY_LENGTH));
+        "password", Ascii.toLowerCase(context.cluster()), Sha256.prefix(place, KEY_LENGTH));
   }
 
   private String tag(Secret password) {
-    return hash(context.cluster() + " " + password.reveal()).substring(0, TAG_LENGTH);
-  }
-
-  private static String hash(String text) {
-    return Sha256.of(text);
+    return Sha256.prefix(context.cluster() + " " + password.reveal(), TAG_LENGTH);
   }
 }

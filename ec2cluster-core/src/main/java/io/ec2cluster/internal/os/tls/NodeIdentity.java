@@ -3,9 +3,9 @@ package io.ec2cluster.internal.os.tls;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;
-import com.google.common.net.InetAddresses;
 import io.ec2cluster.config.CertificateSettings;
 import io.ec2cluster.internal.os.file.FileNames;
+import io.ec2cluster.internal.os.text.IpAddresses;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.spi.OperationContext;
 import java.security.cert.CertificateParsingException;
@@ -66,8 +66,6 @@ record NodeIdentity(String cluster, String instance, Set<String> names) {
   }
 
   private static String normal(String name) {
-    return InetAddresses.isInetAddress(name)
-        ? InetAddresses.toAddrString(InetAddresses.forString(name))
-        : Ascii.toLowerCase(name);
+    return Ascii.toLowerCase(IpAddresses.normal(name));
   }
 }

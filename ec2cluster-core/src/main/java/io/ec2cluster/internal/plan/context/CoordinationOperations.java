@@ -1,10 +1,10 @@
 package io.ec2cluster.internal.plan.context;
 
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.config.ClusterSettings.Coordination;
 import io.ec2cluster.config.ClusterSettings.CoordinationProvider;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.cloud.aws.network.GlobalTable;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Check;
@@ -41,7 +41,7 @@ public final class CoordinationOperations {
       context.progress().note("there is no table to be made: " + context.cloud().records().id());
       return Plan.empty();
     }
-    DynamoDbTable table = aws.get().dynamoDb();
+    DynamoDbTable table = DynamoDbTable.of(aws.get(), context.settings().coordination().table());
     GlobalTable.warning(aws.get(), settings.table()).ifPresent(context.progress()::note);
     return Plan.builder()
         .step(

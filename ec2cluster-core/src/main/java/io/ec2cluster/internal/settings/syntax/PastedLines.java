@@ -2,7 +2,7 @@ package io.ec2cluster.internal.settings.syntax;
 
 import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.internal.os.text.SafeText;
-import io.ec2cluster.internal.settings.SecretNames;
+import io.ec2cluster.internal.settings.SecretRedaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,7 +22,7 @@ final class PastedLines {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(['\\\\])");
   private static final Pattern PLAIN = Pattern.compile("-?[\\w/][\\w ./%,-]*+");
 
-  /** Settings whose values may hold a password, beside those that {@link SecretNames} knows. */
+  /** Settings whose values may hold a password, beside those that {@link SecretRedaction} knows. */
   private static final Pattern PRIVATE = Pattern.compile("(?i)pass|auth$|^user$|command");
 
   private final List<ConfigurationProblem> problems = new ArrayList<>();
@@ -80,7 +80,8 @@ final class PastedLines {
   private static ConfigurationProblem problem(String origin, Matcher setting) {
     String name = setting.group(1);
     boolean secret =
-        PRIVATE.matcher(name).find() || SecretNames.hides(".settings." + name, setting.group(3));
+        PRIVATE.matcher(name).find()
+            || SecretRedaction.hides(".settings." + name, setting.group(3));
     // Our own keys have hyphens, and those of Postgres have underscores.
     String place = name.contains("_") ? " below postgres.settings" : "";
     return ConfigurationProblem.of(

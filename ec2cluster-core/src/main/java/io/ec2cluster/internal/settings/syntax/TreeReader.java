@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ec2cluster.config.ConfigurationProblem;
 import io.ec2cluster.internal.os.text.RdsFormula;
-import io.ec2cluster.internal.settings.SecretNames;
+import io.ec2cluster.internal.settings.SecretRedaction;
 import io.ec2cluster.internal.settings.syntax.Syntax.SyntaxException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class TreeReader {
       String keyOrigin = origin();
       ConfigNode value = at(keyOrigin, node(parser.nextToken(), keyPath, depth));
       Optional<String> meant =
-          ConfigNode.isNull(value) ? SecretNames.keyBeforeSecret(path, key) : Optional.empty();
+          ConfigNode.isNull(value) ? SecretRedaction.keyBeforeSecret(path, key) : Optional.empty();
       if (meant.isPresent()) {
         String place = KeyPath.child(path, meant.get());
         problems.add(

@@ -1,7 +1,9 @@
 package io.ec2cluster.internal.settings.template;
 
+import com.github.mustachejava.DefaultMustacheFactory;
 import com.github.mustachejava.MustacheException;
 import com.github.mustachejava.MustacheParser;
+import com.github.mustachejava.MustacheVisitor;
 import com.github.mustachejava.TemplateContext;
 import io.ec2cluster.config.Template;
 import java.io.StringReader;
@@ -53,7 +55,13 @@ final class MustacheTemplate {
   /** Gives access to the parser's protected constructor. */
   private static final class Parser extends MustacheParser {
     private Parser(MustacheRenderer filling) {
-      super(new MustacheParserFactory(filling));
+      super(
+          new DefaultMustacheFactory() {
+            @Override
+            public MustacheVisitor createMustacheVisitor() {
+              return filling;
+            }
+          });
     }
   }
 }

@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
  *     number
  * @param conversion the conversion character at the end
  */
-public record PercentSpecifier(
+record PercentSpecifier(
     String name, String flags, int width, OptionalInt precision, char conversion) {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,100}");
 
   /** The formatted value; empty if it does not suit the conversion. */
-  public Optional<String> format(String value) {
+  Optional<String> format(String value) {
     return switch (conversion) {
       case 's' -> Optional.of(padded(truncated(value)));
       case 'c' ->

@@ -116,10 +116,9 @@ public final class NodeCopy {
         () -> Files.createDirectories(context.stateDirectory()));
     Optional<TextObjects.Found> found = folder.read(name.get());
     boolean secret = next.version().holdsSecret();
-    // Earlier releases have let everybody read the copy.
-    boolean exposed = secret && folder.isWorldReadable(name.get());
+
     return found.flatMap(NodeCopy::parse).filter(this::isOfStore).equals(seen)
-        && ((seen.equals(Optional.of(next)) && !exposed)
+        && (seen.equals(Optional.of(next))
             || folder.confidential(secret).write(name.get(), found, JsonText.of(next)).isPresent());
   }
 

@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.cloud.aws;
 
 import io.ec2cluster.Time;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.testing.contract.HostedZoneContract;
 import io.ec2cluster.testing.standin.Route53StandIn;
@@ -26,6 +27,6 @@ class AwsHostedZoneContractIT extends HostedZoneContract {
   @Override
   protected HostedZone open() {
     return AwsHostedZone.withId(
-        CLIENT, zone.id(), Time.system(), new Random(1), Duration.ofSeconds(20));
+        CLIENT, zone.id(), new AwsRetry(Time.system(), new Random(1), Duration.ofSeconds(20)));
   }
 }

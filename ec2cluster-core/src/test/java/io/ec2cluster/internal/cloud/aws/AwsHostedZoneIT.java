@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.dns.DnsName;
@@ -363,12 +364,10 @@ class AwsHostedZoneIT {
         client,
         DnsName.of(name),
         Arrays.stream(privateZone).findFirst(),
-        time,
-        new Random(7),
-        DEADLINE);
+        new AwsRetry(time, new Random(7), DEADLINE));
   }
 
   private AwsHostedZone zone(Route53Client over, String id) {
-    return AwsHostedZone.withId(over, id, time, new Random(7), DEADLINE);
+    return AwsHostedZone.withId(over, id, new AwsRetry(time, new Random(7), DEADLINE));
   }
 }

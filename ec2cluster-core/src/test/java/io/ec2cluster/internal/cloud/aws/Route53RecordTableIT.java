@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.cloud.aws;
 
 import io.ec2cluster.Time;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.cloud.dns.ZoneRecordTable;
@@ -29,7 +30,7 @@ class Route53RecordTableIT extends RecordTableContract {
   protected RecordTable open() {
     return new ZoneRecordTable(
         AwsHostedZone.withId(
-            CLIENT, zone.id(), Time.system(), new Random(1), Duration.ofSeconds(20)),
+            CLIENT, zone.id(), new AwsRetry(Time.system(), new Random(1), Duration.ofSeconds(20))),
         DnsName.of("_ec2cluster.example.com"));
   }
 }

@@ -2,7 +2,6 @@ package io.ec2cluster.internal.cloud.aws;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ec2cluster.aws.DynamoDbTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

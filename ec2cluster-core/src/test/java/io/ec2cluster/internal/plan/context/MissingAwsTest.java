@@ -167,7 +167,7 @@ class MissingAwsTest {
           BackEnds.open(TestSettings.onAws(), Optional.empty(), environment, inputs)) {
         AwsCloud aws = cloud.as(AwsCloud.class).orElseThrow();
         assertThat(aws.clients().ec2()).isNotNull();
-        assertThat(aws.dynamoDb()).isNotNull();
+        assertThat(aws.dynamoDb("ec2cluster")).isNotNull();
         return "nothing is missing";
       } catch (UsageException missing) {
         return String.valueOf(missing.getMessage());

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.primary.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Time;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.internal.cloud.aws.AwsHostedZone;
@@ -128,9 +129,8 @@ class ElectionContentionIT {
                   AwsHostedZone.withId(
                       client,
                       "Z1",
-                      Time.system(),
-                      new SplittableRandom(number),
-                      Duration.ofMinutes(2));
+                      new AwsRetry(
+                          Time.system(), new SplittableRandom(number), Duration.ofMinutes(2)));
               start.await();
               return new ElectionContender(zone, number).role();
             }

@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.records;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.internal.cloud.aws.AwsHostedZone;
@@ -61,9 +62,7 @@ public final class RecordsZone implements Supplier<HostedZone> {
         aws.clients().route53(),
         name,
         context.settings().dns().privateZone(),
-        context.time(),
-        context.random(),
-        RETRY_DEADLINE);
+        new AwsRetry(context.time(), context.random(), RETRY_DEADLINE));
   }
 
   private HostedZone ofBackEnd() {

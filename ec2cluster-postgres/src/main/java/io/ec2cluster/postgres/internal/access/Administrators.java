@@ -81,7 +81,7 @@ final class Administrators {
     Stream<String> owners =
         server.settings().databases().values().stream()
             .flatMap(database -> database.owner().stream());
-    boolean createsUsers = server.layout().version() >= MachineAccess.SAFE_CREATEROLE;
+    boolean createsUsers = server.layout().version() >= RolesWithShellAccess.SAFE_CREATEROLE;
     String question =
         CHANGES.formatted(
             GROUP,
@@ -89,7 +89,7 @@ final class Administrators {
             literals(Stream.concat(users.keySet().stream(), owners)),
             createsUsers ? WITH_USERS : "NOCREATEROLE",
             createsUsers,
-            MachineAccess.condition(server.layout().version()));
+            RolesWithShellAccess.condition(server.layout().version()));
     return server.sql().rows(question).stream().map(row -> String.join("\t", row)).toList();
   }
 

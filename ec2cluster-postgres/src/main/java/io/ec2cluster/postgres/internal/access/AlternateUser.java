@@ -93,7 +93,7 @@ final class AlternateUser {
             QUESTION.formatted(
                 SqlQuoting.literal(user),
                 SqlQuoting.literal(name),
-                MachineAccess.undeclared(server)))
+                RolesWithShellAccess.undeclared(server)))
         .stream()
         .map(row -> new Role(row.get(0), row.get(1).equals("t"), row.get(2).equals("t")))
         .findFirst()

@@ -207,7 +207,11 @@ public final class RemovedUserLockout {
                 SqlQuoting.literal(Passwords.alternate("")),
                 array(server.login().roles()))
             + STATE.formatted(
-                OURS, REMOVED, REPLICATING, array(entries), MachineAccess.undeclared(server));
+                OURS,
+                REMOVED,
+                REPLICATING,
+                array(entries),
+                RolesWithShellAccess.undeclared(server));
     return server.sql().rows(question).stream()
         .map(
             row ->

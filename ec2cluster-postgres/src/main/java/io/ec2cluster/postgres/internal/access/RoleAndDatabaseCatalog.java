@@ -48,7 +48,7 @@ final class RoleAndDatabaseCatalog {
     Stream<String> owners =
         settings.databases().values().stream().flatMap(database -> database.owner().stream());
     return QUESTION.formatted(
-        MachineAccess.undeclared(server),
+        RolesWithShellAccess.undeclared(server),
         literals(Stream.concat(settings.users().keySet().stream(), owners)),
         literals(settings.databases().keySet().stream()));
   }
@@ -71,7 +71,7 @@ final class RoleAndDatabaseCatalog {
     return row.isPresent() && PasswordVerifier.matches(row.get().get(3), role, password);
   }
 
-  /** Whether a role has {@link MachineAccess}. */
+  /** Whether a role has {@link RolesWithShellAccess}. */
   boolean reachesTheMachine(String role) {
     return row("role", role).filter(row -> row.get(4).equals("t")).isPresent();
   }

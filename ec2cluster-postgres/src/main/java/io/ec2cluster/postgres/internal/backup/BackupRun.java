@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 
 /** Takes one backup, and deletes those that are no longer needed. */
 record BackupRun(Server server, Request request, StepContext step) {
-  private static final Duration FULL_BACKUP_INTERVAL = Duration.ofDays(7);
 
   private static final int WARNINGS_SHOWN = 5;
 
@@ -25,11 +24,8 @@ record BackupRun(Server server, Request request, StepContext step) {
   void take(Stanza before, boolean hasControl) throws InterruptedException {
     PgBackRest program = new PgBackRest(server);
     Duration keep = server.context().settings().backup().keep();
-    Instant recent = step.time().now().minus(Comparators.min(FULL_BACKUP_INTERVAL, keep));
     boolean full =
-        before.backups().stream()
-                .noneMatch(set -> set.isFull() && set.backup().started().isAfter(recent))
-            || request.full();
+        request.full() || FullBackupInterval.hasPassed(before.backups(), keep, step.time().now());
     new UnarchivedWal(server).sendKept(step).ifPresent(step::note);
     // pgBackRest's own retention knows no exceptions.
     boolean exceptions = !request.kept().isEmpty() || request.since().isPresent();

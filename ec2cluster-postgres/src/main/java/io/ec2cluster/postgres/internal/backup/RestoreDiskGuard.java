@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.file.TrialWrite;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.io.File;
 import java.nio.file.Path;
@@ -36,13 +37,8 @@ final class RestoreDiskGuard {
    * @param stop makes the work fail. It is called on another thread, again and again
    */
   RestoreDiskGuard(List<Path> folders, Work stop) {
-    this.folders = folders.stream().map(RestoreDiskGuard::existing).toList();
+    this.folders = folders.stream().map(TrialWrite::nearest).toList();
     this.stop = stop;
-  }
-
-  private static Path existing(Path folder) {
-    Path parent = folder.getParent();
-    return parent == null || folder.toFile().exists() ? folder : existing(parent);
   }
 
   /** A twentieth of the disk, between 1 and 10 GiB; on a tiny disk a fifth. */

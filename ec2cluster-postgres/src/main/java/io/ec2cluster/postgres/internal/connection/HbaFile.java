@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.connection;
 
+import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
+
 import com.google.common.base.Splitter;
 import io.ec2cluster.UsageException;
 import java.util.ArrayList;
@@ -8,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The lines of {@code pg_hba.conf} that ec2cluster owns. They are a marked block at the top,
- * because the first matching line decides (documentation, "The pg_hba.conf File").
+ * because the first matching line decides (documentation, "The pg_hba.conf File"). Names are
+ * quoted, which removes the special meaning of {@code all} and the like.
  */
 public final class HbaFile {
   private static final String BEGIN = "# ec2cluster begin: written by ec2cluster, changes are lost";
@@ -31,14 +34,21 @@ public final class HbaFile {
                 networks.stream()
                     .map(
                         network ->
-                            type + database + " " + quoted(user) + " " + network + " " + method))
+                            type
+                                + database
+                                + " "
+                                + identifier(user)
+                                + " "
+                                + network
+                                + " "
+                                + method))
         .toList();
   }
 
   /** The line that lets the server's own user ask it over the Unix socket. */
   public static String peerLine(String user, String database) {
-    String name = database.equals(ServerConnection.DATABASE) ? database : quoted(database);
-    return "local " + name + " " + quoted(user) + " peer";
+    String name = database.equals(ServerConnection.DATABASE) ? database : identifier(database);
+    return "local " + name + " " + identifier(user) + " peer";
   }
 
   /**
@@ -82,10 +92,5 @@ public final class HbaFile {
               .formatted(BEGIN, END));
     }
     return String.join("\n", kept);
-  }
-
-  /** Quotes remove the special meaning of names such as {@code all}. */
-  private static String quoted(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
   }
 }

@@ -127,8 +127,8 @@ public final class ServerConnection implements AutoCloseable {
   }
 
   /**
-   * The driver's properties. The time-out bounds every wait, and {@link Logins most logins} as a
-   * whole.
+   * The driver's properties. The time-out bounds every wait, and {@link FirstLoginTimeout most
+   * logins} as a whole.
    */
   public static Properties properties(
       ReplicationConnection.Address address, Duration timeout, String database) {
@@ -155,6 +155,6 @@ public final class ServerConnection implements AutoCloseable {
 
   /** Connects once, with such properties. */
   public static Connection connect(Properties properties) throws SQLException {
-    return Logins.OF_THIS_PROCESS.connect(properties);
+    return FirstLoginTimeout.OF_THIS_PROCESS.connect(properties);
   }
 }

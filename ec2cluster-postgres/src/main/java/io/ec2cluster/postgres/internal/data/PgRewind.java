@@ -5,7 +5,6 @@ import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.server.ConfigFiles;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
-import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.StepContext;
@@ -61,7 +60,9 @@ final class PgRewind {
     if (dryRun) {
       arguments.add("--dry-run");
     }
-    return server.programs().run(withTimeout(server.programs().command(NAME, arguments)));
+    return server
+        .programs()
+        .run(server.programs().command(NAME, arguments).within(server.settings().cloneTimeout()));
   }
 
   /** Lets pg_rewind fetch from the archive the log that this data no longer has. */
@@ -113,10 +114,6 @@ final class PgRewind {
     ProcessHandle.Info info = process.info();
     return info.command().orElse("").endsWith(NAME)
         && Arrays.asList(info.arguments().orElse(new String[0])).contains(target.toString());
-  }
-
-  private Command withTimeout(Command command) {
-    return command.within(server.settings().cloneTimeout());
   }
 
   private String source() {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,9 @@ public final class ConfFile {
           "\\s*([A-Za-z_][A-Za-z0-9_$.]*)(?:\\s*=\\s*|\\s+)"
               + "(?:'((?:[^'\\\\]|\\\\.|'')*+)'|([^\\s#'=][^\\s#]*))\\s*(#.*)?",
           Pattern.DOTALL);
+
+  private static final Pattern ESCAPE =
+      Pattern.compile("''|\\\\(?:([0-7]{1,3})|.)", Pattern.DOTALL);
 
   private ConfFile() {}
 
@@ -90,65 +94,31 @@ public final class ConfFile {
 
   /** A value in quotes. Line breaks are escaped, because the server has no multi-line values. */
   static String quoted(String value) {
-    StringBuilder text = new StringBuilder("'");
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '\'' -> text.append("''");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\0' ->
-            throw new UsageException(
-                "a PostgreSQL setting holds a NUL character, which no value may: remove it");
-        default -> text.append(c);
-      }
+    if (value.indexOf('\0') >= 0) {
+      throw new UsageException(
+          "a PostgreSQL setting holds a NUL character, which no value may: remove it");
     }
-    return text.append('\'').toString();
+    return "'"
+        + value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n").replace("\r", "\\r")
+        + "'";
   }
 
   private static String unescaped(String quoted) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < quoted.length(); i++) {
-      char c = quoted.charAt(i);
-      if (c == '\'') {
-        i++;
-        text.append('\'');
-      } else if (c == '\\') {
-        i = unescapedAt(quoted, i + 1, text);
-      } else {
-        text.append(c);
-      }
-    }
-    return text.toString();
+    return ESCAPE.matcher(quoted).replaceAll(escape -> Matcher.quoteReplacement(meaning(escape)));
   }
 
-  /**
-   * Appends the character whose escape begins at an index, and returns the index where the escape
-   * ends.
-   */
-  private static int unescapedAt(String quoted, int at, StringBuilder text) {
-    char c = quoted.charAt(at);
-    if (c >= '0' && c <= '7') {
-      int end = at;
-      while (end < Math.min(at + 3, quoted.length())
-          && quoted.charAt(end) >= '0'
-          && quoted.charAt(end) <= '7') {
-        end++;
-      }
-      text.append((char) (Integer.parseInt(quoted.substring(at, end), 8) & 0xff));
-      return end - 1;
+  private static String meaning(MatchResult escape) {
+    if (escape.group(1) != null) {
+      return Character.toString(Integer.parseInt(escape.group(1), 8) & 0xff);
     }
-    text.append(
-        switch (c) {
-          case 'n' -> '\n';
-          case 'r' -> '\r';
-          case 't' -> '\t';
-          case 'b' -> '\b';
-          case 'f' -> '\f';
-          default -> c;
-        });
-    return at;
+    return switch (escape.group()) {
+      case "\\n" -> "\n";
+      case "\\r" -> "\r";
+      case "\\t" -> "\t";
+      case "\\b" -> "\b";
+      case "\\f" -> "\f";
+      default -> escape.group().substring(1);
+    };
   }
 
   private static String problem(String line) {

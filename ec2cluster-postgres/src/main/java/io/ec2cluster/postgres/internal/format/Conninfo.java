@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A libpq connection string in its keyword form, {@code host=a port=5432} (libpq documentation,
@@ -12,6 +14,14 @@ import java.util.Optional;
  * @param parameters the parameters in order
  */
 public record Conninfo(Map<String, String> parameters) {
+  /**
+   * One parameter, as libpq's conninfo_parse reads it. A group is missing if the text is malformed.
+   */
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?s)(?=\\S)(?<keyword>[^=\\s]*+)\\s*+(?<equals>=\\s*+)?"
+              + "(?:'(?<quoted>(?:[^'\\\\]|\\\\.?)*+)(?<closed>')?|(?<plain>(?:[^\\s\\\\]|\\\\.?)*+))");
+
   public Conninfo {
     parameters = ImmutableMap.copyOf(parameters);
   }
@@ -24,9 +34,19 @@ public record Conninfo(Map<String, String> parameters) {
   /** Reads the keyword form. */
   public static Conninfo parse(String text) {
     Map<String, String> parameters = new LinkedHashMap<>();
-    Reader reader = new Reader(text);
-    while (reader.skipSpace()) {
-      parameters.put(reader.keyword(), reader.value());
+    for (Matcher found = PARAMETER.matcher(text); found.find(); ) {
+      if (found.group("keyword").isEmpty() || found.group("equals") == null) {
+        throw new IllegalArgumentException(
+            "no '=' after the word at character %d of the connection string: expected a form such as host=a port=5432"
+                .formatted(found.start() + 1));
+      }
+      String quoted = found.group("quoted");
+      if (quoted != null && found.group("closed") == null) {
+        throw new IllegalArgumentException(
+            "a quote in the connection string is opened and never closed");
+      }
+      String value = quoted == null ? found.group("plain") : quoted;
+      parameters.put(found.group("keyword"), value.replaceAll("(?s)\\\\(.)", "$1"));
     }
     return new Conninfo(parameters);
   }
@@ -64,64 +84,5 @@ public record Conninfo(Map<String, String> parameters) {
   @Override
   public String toString() {
     return "Conninfo" + parameters.keySet();
-  }
-
-  /** Parses as libpq's conninfo_parse does. */
-  private static final class Reader {
-    private final String text;
-    private int at;
-
-    Reader(String text) {
-      this.text = text;
-    }
-
-    boolean skipSpace() {
-      while (at < text.length() && isSpace(text.charAt(at))) {
-        at++;
-      }
-      return at < text.length();
-    }
-
-    String keyword() {
-      int start = at;
-      while (at < text.length() && text.charAt(at) != '=' && !isSpace(text.charAt(at))) {
-        at++;
-      }
-      String keyword = text.substring(start, at);
-      if (!skipSpace() || text.charAt(at) != '=' || keyword.isEmpty()) {
-        throw new IllegalArgumentException(
-            "no '=' after the word at character "
-                + (start + 1)
-                + " of the connection string: expected a form such as host=a port=5432");
-      }
-      at++;
-      skipSpace();
-      return keyword;
-    }
-
-    String value() {
-      boolean quoted = at < text.length() && text.charAt(at) == '\'';
-      StringBuilder value = new StringBuilder();
-      for (at += quoted ? 1 : 0; at < text.length(); at++) {
-        char c = text.charAt(at);
-        if (quoted ? c == '\'' : isSpace(c)) {
-          break;
-        }
-        if (c == '\\' && at + 1 < text.length()) {
-          at++;
-        }
-        value.append(text.charAt(at));
-      }
-      if (quoted && at == text.length()) {
-        throw new IllegalArgumentException(
-            "a quote in the connection string is opened and never closed");
-      }
-      at += quoted ? 1 : 0;
-      return value.toString();
-    }
-
-    private static boolean isSpace(char c) {
-      return c == ' ' || (c >= '\t' && c <= '\r');
-    }
   }
 }

@@ -2,8 +2,9 @@ package io.ec2cluster.postgres.internal.format;
 
 import com.google.common.base.Splitter;
 import io.ec2cluster.config.Secret;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 public record PassFile(boolean byReference, List<Login> logins) {
   private static final String MARK = "# The first login follows postgres.password.\n";
   private static final String EVERYWHERE = "*:*:*:";
+  private static final String FIELD = "((?:[^:\\\\]|\\\\.)*+)";
+  private static final Pattern LOGIN =
+      Pattern.compile(Pattern.quote(EVERYWHERE) + FIELD + ":" + FIELD, Pattern.DOTALL);
 
   /** A role and its password. */
   public record Login(String user, Secret password) {}
@@ -29,29 +33,14 @@ public record PassFile(boolean byReference, List<Login> logins) {
         text.startsWith(MARK),
         Splitter.on('\n')
             .splitToStream(text)
-            .filter(line -> line.startsWith(EVERYWHERE))
-            .map(line -> fields(line.substring(EVERYWHERE.length())))
-            .filter(fields -> fields.size() == 2)
-            .map(fields -> new Login(fields.get(0), Secret.of(fields.get(1))))
+            .map(LOGIN::matcher)
+            .filter(Matcher::matches)
+            .map(line -> new Login(unescaped(line.group(1)), Secret.of(unescaped(line.group(2)))))
             .toList());
   }
 
-  private static List<String> fields(String line) {
-    List<String> fields = new ArrayList<>();
-    StringBuilder field = new StringBuilder();
-    boolean escaped = false;
-    for (int index = 0; index < line.length(); index++) {
-      char next = line.charAt(index);
-      if (escaped || (next != '\\' && next != ':')) {
-        field.append(next);
-      } else if (next == ':') {
-        fields.add(field.toString());
-        field.setLength(0);
-      }
-      escaped = !escaped && next == '\\';
-    }
-    fields.add(field.toString());
-    return fields;
+  private static String unescaped(String field) {
+    return field.replaceAll("(?s)\\\\(.)", "$1");
   }
 
   public String text() {

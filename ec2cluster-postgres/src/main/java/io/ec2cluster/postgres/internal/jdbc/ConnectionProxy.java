@@ -4,10 +4,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -15,17 +13,17 @@ import org.postgresql.PGStatement;
 import org.postgresql.core.BaseConnection;
 
 /**
- * Passes the calls of a connection on to pgjdbc, through {@link CallOutcomes}. Result sets are
- * pgjdbc's own, so that reading rows costs nothing more.
+ * Passes the calls of a connection on to pgjdbc, through {@link LostConnectionErrors}. Result sets
+ * are pgjdbc's own, so that reading rows costs nothing more.
  */
 final class ConnectionProxy {
   private final BaseConnection connection;
-  private final CallOutcomes outcomes;
+  private final LostConnectionErrors outcomes;
   private final Connection proxy;
 
   private ConnectionProxy(BaseConnection connection, Session session) {
     this.connection = connection;
-    this.outcomes = new CallOutcomes(connection, session);
+    this.outcomes = new LostConnectionErrors(connection, session);
     this.proxy =
         (Connection) wrap(new Calls(connection, null), Connection.class, BaseConnection.class);
   }
@@ -38,7 +36,7 @@ final class ConnectionProxy {
     return Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), types, calls);
   }
 
-  /** The calls of the connection, of its metadata, or of a callable statement. */
+  /** The calls of the connection, of its metadata, or of a statement. */
   private final class Calls implements InvocationHandler {
     private final Object target;
     private final @Nullable String prepared;
@@ -63,7 +61,7 @@ final class ConnectionProxy {
         outcomes.onClose();
       }
       String sql = first instanceof String text ? text : prepared;
-      CallOutcomes.Call<@Nullable Object> call = () -> forward(method, arguments);
+      LostConnectionErrors.Call<@Nullable Object> call = () -> forward(method, arguments);
       Object result =
           switch (name) {
             case "createStatement", "prepareStatement", "prepareCall" -> outcomes.other(true, call);
@@ -101,13 +99,7 @@ final class ConnectionProxy {
 
   /** Gives the application ours in place of pgjdbc's connection, statements and metadata. */
   private Object own(Object result, Class<?> type, @Nullable String sql) {
-    if (type == PreparedStatement.class) {
-      return new ForwardingPreparedStatement((PreparedStatement) result, sql, proxy, outcomes);
-    }
-    if (type == Statement.class) {
-      return new ForwardingStatement((Statement) result, proxy, outcomes);
-    }
-    if (type == CallableStatement.class) {
+    if (Statement.class.isAssignableFrom(type)) {
       return wrap(new Calls(result, sql), type, PGStatement.class);
     }
     if (type == DatabaseMetaData.class) {

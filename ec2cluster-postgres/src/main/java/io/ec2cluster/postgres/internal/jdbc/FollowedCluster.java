@@ -19,12 +19,12 @@ final class FollowedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedCluster.class);
   private static final Duration AVOID_FOR = Duration.ofSeconds(30);
   private static final String FROZEN =
-      "that server has answered no login for " + LoginProbe.PATIENCE.toSeconds() + " s";
+      "that server has answered no login for " + FrozenServerProbe.PATIENCE.toSeconds() + " s";
 
   private final AgentView view;
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
-  private final Map<Server, ServerProbe> probes = new HashMap<>();
-  private final Map<Server, LoginProbe> logins = new HashMap<>();
+  private final Map<Server, DeadServerProbe> probes = new HashMap<>();
+  private final Map<Server, FrozenServerProbe> logins = new HashMap<>();
   private final Map<Server, Long> avoidedSince = new ConcurrentHashMap<>();
 
   FollowedCluster(String agents) {
@@ -80,7 +80,7 @@ final class FollowedCluster {
 
   /** Ends its threads. For the thread that checks the servers. */
   void close() {
-    logins.values().forEach(LoginProbe::stop);
+    logins.values().forEach(FrozenServerProbe::stop);
     view.close();
   }
 
@@ -88,7 +88,8 @@ final class FollowedCluster {
     Map<Server, Session> doubtful = new HashMap<>();
     sessions.forEach(one -> doubtful.put(one.server(), one));
     doubtful.keySet().removeIf(server -> view.serves(server.instanceId()));
-    doubtful.forEach((server, one) -> logins.computeIfAbsent(server, any -> new LoginProbe(one)));
+    doubtful.forEach(
+        (server, one) -> logins.computeIfAbsent(server, any -> new FrozenServerProbe(one)));
     Map.copyOf(logins)
         .forEach(
             (server, probe) -> {
@@ -109,7 +110,7 @@ final class FollowedCluster {
     probes.keySet().retainAll(doubtful.keySet());
     doubtful.forEach(
         (server, address) -> {
-          if (probes.computeIfAbsent(server, any -> new ServerProbe(address)).isDead()) {
+          if (probes.computeIfAbsent(server, any -> new DeadServerProbe(address)).isDead()) {
             abort(sessions, server::equals, "neither that server nor its agent answers");
             probes.remove(server);
           }

@@ -36,7 +36,7 @@ public final class FollowedClusters {
     Entry entry = acquire(url.agents());
     boolean worked = false;
     try {
-      Connection connection = new ConnectionRequest(entry.cluster, url).connect();
+      Connection connection = new ServerSelection(entry.cluster, url).connect();
       worked = true;
       return connection;
     } catch (InterruptedException | InterruptedOperationException interrupt) {

@@ -97,7 +97,7 @@ final class AbandonedSwitch {
           case FENCING ->
               sides.plan(
                   List.of(
-                      new SwitchFallback(sides, new Clients(sides, Optional.empty()))
+                      new SwitchFallback(sides, new ClientRedirection(sides, Optional.empty()))
                           .afterInterruptedSwitch()));
           case OPENING, TIDYING ->
               new SwitchPlan(

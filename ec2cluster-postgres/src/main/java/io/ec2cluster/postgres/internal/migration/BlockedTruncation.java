@@ -38,7 +38,7 @@ final class BlockedTruncation {
   private final Migration.Copy copy;
   private final String database;
   private final Site follower;
-  private final Link link;
+  private final SubscriptionLink link;
 
   BlockedTruncation(Sides sides, Migration.Copy copy) {
     this.sides = sides;

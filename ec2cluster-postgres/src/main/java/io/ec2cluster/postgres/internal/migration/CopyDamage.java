@@ -76,7 +76,7 @@ record CopyDamage(
 
   private static List<String> losses(Sides sides, Migration.Copy copy) throws InterruptedException {
     List<String> losses = new ArrayList<>();
-    Link link = sides.linkTo(sides.follower(), copy);
+    SubscriptionLink link = sides.linkTo(sides.follower(), copy);
     if (link.slot().lost()) {
       losses.add("%s has lost the slot %s".formatted(sides.writer().name(), link.name()));
     }

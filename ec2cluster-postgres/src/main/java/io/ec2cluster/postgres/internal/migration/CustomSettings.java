@@ -5,7 +5,6 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 import com.google.common.collect.Maps;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,8 +76,7 @@ final class CustomSettings {
     try {
       return source.column(Site.MAINTENANCE, VALUE.formatted(literal(name))).stream().findFirst();
     } catch (EnvironmentException failure) {
-      if (failure.getCause() instanceof SQLException cause
-          && NO_PRIVILEGE.equals(cause.getSQLState())) {
+      if (RemoteSite.hasState(failure, NO_PRIVILEGE)) {
         return Optional.empty();
       }
       throw failure;

@@ -5,21 +5,19 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.postgres.internal.connection.Keepalives;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A dump of one of the source's databases, in a folder beside this node's data until it is closed.
@@ -190,13 +188,8 @@ final class Dump implements AutoCloseable {
   static void deleteLeftovers(Server server) {
     Path data = server.data().path();
     String beginning = data.getFileName() + "." + MARK + "-";
-    try (Stream<Path> siblings = Files.list(data.resolveSibling(""))) {
-      siblings
-          .filter(path -> String.valueOf(path.getFileName()).startsWith(beginning))
-          .toList()
-          .forEach(OwnedFiles::deleteTree);
-    } catch (IOException failure) {
-      throw OwnedFiles.failed("searching beside", data, failure);
-    }
+    FileAccess.list(data.resolveSibling(""), "*").stream()
+        .filter(path -> String.valueOf(path.getFileName()).startsWith(beginning))
+        .forEach(OwnedFiles::deleteTree);
   }
 }

@@ -56,7 +56,7 @@ final class EndPlan {
   /** A switch back has left it, and clients that were given the new names depend on it. */
   private void warnOfForwarding() throws InterruptedException {
     try {
-      Clusters.own(sides.server())
+      SourceDiscovery.own(sides.server())
           .forwardsTo()
           .ifPresent(
               other ->
@@ -165,7 +165,7 @@ final class EndPlan {
           step,
           copy -> new Fence(sides.source(), copy.database()).opening(before.access(copy)));
     }
-    Clients clients = new Clients(sides, Optional.empty());
+    ClientRedirection clients = new ClientRedirection(sides, Optional.empty());
     if (before.stage() == Migration.Stage.FENCING) {
       clients.resume(step);
     } else {

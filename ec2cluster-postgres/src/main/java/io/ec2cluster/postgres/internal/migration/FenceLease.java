@@ -107,7 +107,7 @@ final class FenceLease {
         throw new RefusedException(
             "the source's agent has reopened it, because this command was late or had lost its session: repeat the command");
       }
-      new Standbys(source).awaitCommitted(limit, step);
+      new StandbyCatchUp(source).awaitCommitted(limit, step);
     }
   }
 
@@ -116,7 +116,7 @@ final class FenceLease {
     boolean stands =
         !onDrained(PERMANENT + ", inherited = true WHERE attempt = %s RETURNING 1").isEmpty();
     if (stands) {
-      new Standbys(source).awaitCommitted(limit, step);
+      new StandbyCatchUp(source).awaitCommitted(limit, step);
     }
     return stands;
   }

@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.migration;
 
 import io.ec2cluster.EnvironmentException;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -139,8 +138,7 @@ final class IdentityRules {
       site.execute(database, "SELECT DISTINCT 1, (NULL::%s).* WHERE false".formatted(table));
       return true;
     } catch (EnvironmentException failure) {
-      if (failure.getCause() instanceof SQLException cause
-          && UNDEFINED_FUNCTION.equals(cause.getSQLState())) {
+      if (RemoteSite.hasState(failure, UNDEFINED_FUNCTION)) {
         return false;
       }
       throw failure;

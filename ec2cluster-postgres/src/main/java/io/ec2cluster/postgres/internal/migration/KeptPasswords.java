@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The source's users that this cluster has on its own. They keep their passwords here, which their
@@ -36,7 +35,7 @@ final class KeptPasswords {
 
   /** Verifiers are salted, so two can be compared only by way of a password. */
   void check(Problems obstacles, Problems warnings) throws InterruptedException {
-    Map<String, String> here = verifiersHere();
+    Map<String, String> here = sides.target().pairs(Site.MAINTENANCE, HERE);
     List<String> different = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     boolean shown = new Roles(sides).showsPasswords();
@@ -74,7 +73,7 @@ final class KeptPasswords {
     if (!new Roles(sides).showsPasswords()) {
       return;
     }
-    Map<String, String> here = verifiersHere();
+    Map<String, String> here = sides.target().pairs(Site.MAINTENANCE, HERE);
     for (List<String> row : sides.source().rows(Site.MAINTENANCE, SHOWN)) {
       String role = row.get(0);
       String theirs = row.get(1);
@@ -90,11 +89,6 @@ final class KeptPasswords {
                 "ALTER ROLE %s PASSWORD %s".formatted(identifier(role), literal(theirs)));
       }
     }
-  }
-
-  private Map<String, String> verifiersHere() throws InterruptedException {
-    return sides.target().rows(Site.MAINTENANCE, HERE).stream()
-        .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
   }
 
   /** A reference is followed by the agent, but a file counts only when the user is created. */

@@ -181,11 +181,11 @@ public final class Migration {
   }
 
   /** Present if the source is a cluster of ours, whose clients follow a switch. */
-  Optional<Clusters.Source> sourceCluster() {
-    return find("source.name").map(name -> new Clusters.Source(name, get("source.agents")));
+  Optional<SourceDiscovery.Source> sourceCluster() {
+    return find("source.name").map(name -> new SourceDiscovery.Source(name, get("source.agents")));
   }
 
-  Migration withSourceCluster(Clusters.Source cluster) {
+  Migration withSourceCluster(SourceDiscovery.Source cluster) {
     return with("source.name", cluster.name()).with("source.agents", cluster.agents());
   }
 

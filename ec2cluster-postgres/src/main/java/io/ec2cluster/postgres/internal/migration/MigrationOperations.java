@@ -116,7 +116,7 @@ public final class MigrationOperations {
   }
 
   private Plan start(MigrateStartOptions options) throws InterruptedException {
-    Clusters.Found source = Clusters.find(options.from(), password(options));
+    SourceDiscovery.Found source = SourceDiscovery.find(options.from(), password(options));
     options.password().ifPresent(reference -> requireOwner(source.endpoint().user(), reference));
     boolean reverse = options.reverse() || source.cluster().isPresent();
     Migration.Method method =
@@ -174,7 +174,7 @@ public final class MigrationOperations {
                                     () -> server.passwords().kept("--password", reference))));
   }
 
-  private Migration begin(Clusters.Found source, Migration.Method method)
+  private Migration begin(SourceDiscovery.Found source, Migration.Method method)
       throws InterruptedException {
     if (source.isClusterOf(server)) {
       throw new RefusedException(
@@ -196,7 +196,7 @@ public final class MigrationOperations {
   }
 
   private static void requireResumable(
-      Migration migration, Migration.Method method, Clusters.Found source) {
+      Migration migration, Migration.Method method, SourceDiscovery.Found source) {
     if (migration.stage() != Migration.Stage.STEADY) {
       throw new RefusedException(MigrationStatus.unfinished(migration));
     }
@@ -209,7 +209,8 @@ public final class MigrationOperations {
     if (migration.sourceCluster().isPresent() != source.cluster().isPresent()) {
       throw new RefusedException(
           "the migration was started with %s in --from: repeat that, or run 'ec2cluster migrate abort' first"
-              .formatted(migration.sourceCluster().map(Clusters.Source::name).orElse("a URL")));
+              .formatted(
+                  migration.sourceCluster().map(SourceDiscovery.Source::name).orElse("a URL")));
     }
     if (migration.method() != method) {
       throw new RefusedException(
@@ -220,7 +221,7 @@ public final class MigrationOperations {
   private Query.Answer status() throws InterruptedException {
     return recorded.isEmpty()
         ? MigrationStatus.none()
-        : run(recorded.get(), Clusters.source(recorded.get()), MigrationStatus::of);
+        : run(recorded.get(), SourceDiscovery.source(recorded.get()), MigrationStatus::of);
   }
 
   private Plan continueWith(Work<Plan> planner) throws InterruptedException {
@@ -229,14 +230,14 @@ public final class MigrationOperations {
             () ->
                 new RefusedException(
                     "this cluster has no migration: run 'ec2cluster migrate start' first"));
-    return run(migration, Clusters.source(migration), planner);
+    return run(migration, SourceDiscovery.source(migration), planner);
   }
 
   private Plan end(MigrateEndOptions options, Work<Plan> planner) throws InterruptedException {
     if (recorded.isEmpty()) {
       return Plan.empty();
     }
-    Endpoint known = Clusters.source(recorded.get());
+    Endpoint known = SourceDiscovery.source(recorded.get());
     return run(
         recorded.get(),
         options

@@ -101,16 +101,17 @@ public record MigrationStatus(
     if (canSwitch && !migration.isSwitched()) {
       problems.inquire(() -> roles.addAll(new Roles(sides).withoutPassword()));
     }
-    List<String> warnings = new ArrayList<>(canSwitch ? new Warnings(sides).all() : List.of());
+    List<String> warnings =
+        new ArrayList<>(canSwitch ? new SwitchWarnings(sides).all() : List.of());
     if (migration.isSwitched()) {
       new FormerWriter(sides).check(problems).ifPresent(warnings::add);
     }
     List<Difference> differences =
-        canSwitch ? Differences.find(sides, migration.databases(), problems) : List.of();
+        canSwitch ? ApplicationDifferences.find(sides, migration.databases(), problems) : List.of();
     differences.stream().filter(Difference::breaking).forEach(one -> problems.add(one.text()));
     differences.stream().filter(one -> !one.breaking()).forEach(one -> warnings.add(one.text()));
-    if (steady && Clients.awaitProgram(migration)) {
-      warnings.add(Clients.STILL_PAUSED);
+    if (steady && ClientRedirection.awaitProgram(migration)) {
+      warnings.add(ClientRedirection.STILL_PAUSED);
     }
     List<String> obstacles = new ArrayList<>(steady ? List.of() : List.of(unfinished(migration)));
     obstacles.addAll(problems.all());
@@ -129,14 +130,14 @@ public record MigrationStatus(
   }
 
   private static Database progress(Sides sides, Migration.Copy copy) throws InterruptedException {
-    Link link = sides.linkTo(sides.follower(), copy);
-    Link.Slot slot = link.slot();
-    Optional<Link.Progress> progress =
+    SubscriptionLink link = sides.linkTo(sides.follower(), copy);
+    SubscriptionLink.Slot slot = link.slot();
+    Optional<SubscriptionLink.Progress> progress =
         sides.migration().isSwitched() ? Optional.empty() : Optional.of(link.progress());
     return new Database(
         copy.database(),
-        progress.map(Link.Progress::tables),
-        progress.map(Link.Progress::copied),
+        progress.map(SubscriptionLink.Progress::tables),
+        progress.map(SubscriptionLink.Progress::copied),
         slot.lost() ? Optional.empty() : Optional.of(slot.lag()),
         comparedTables(sides, copy.database()));
   }

@@ -5,7 +5,6 @@ import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Keeps the record of a migration in this cluster's database {@code postgres}. There it reaches the
@@ -36,10 +35,8 @@ final class MigrationTable {
       return Optional.empty();
     }
     Map<String, String> stored =
-        target
-            .rows(Site.MAINTENANCE, "SELECT key, value FROM " + TABLE + ", jsonb_each_text(fields)")
-            .stream()
-            .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
+        target.pairs(
+            Site.MAINTENANCE, "SELECT key, value FROM " + TABLE + ", jsonb_each_text(fields)");
     return Optional.of(new Migration(target.sourcePassword().unseal(stored)));
   }
 

@@ -21,9 +21,9 @@ final class OnlineCopy {
   private final String database;
   private final MigrateStartOptions options;
   private final StepContext step;
-  private final Link link;
+  private final SubscriptionLink link;
   private final Publication publication;
-  private final RowWait rows;
+  private final InitialCopyWait rows;
 
   OnlineCopy(Sides sides, Migration.Copy copy, MigrateStartOptions options, StepContext step) {
     this.sides = sides;
@@ -34,7 +34,8 @@ final class OnlineCopy {
     this.link = sides.linkTo(sides.target(), copy);
     this.publication = sides.publication(sides.source(), copy);
     this.rows =
-        new RowWait(sides, copy, TimeLimit.of(step.time(), options.deadline(), "--deadline"), step);
+        new InitialCopyWait(
+            sides, copy, TimeLimit.of(step.time(), options.deadline(), "--deadline"), step);
   }
 
   void run() throws InterruptedException {
@@ -133,8 +134,7 @@ final class OnlineCopy {
     if (damage.total() || (!options.copyAgain() && !damage.onTarget().isEmpty())) {
       refuse(damage, "Repeat the command with --copy-again");
     }
-    List<String> tables =
-        DatabaseRules.publishable(sides, database).stream().map(Table::name).toList();
+    List<String> tables = DatabasePreconditions.publishable(sides, database);
     step.progress("bringing the schema up to date");
     new Roles(sides).copy(step);
     link.pause(step);

@@ -7,7 +7,6 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +34,7 @@ final class Publication {
    * later table without a key. Its locks, SHARE UPDATE EXCLUSIVE, hold up no write (source, {@code
    * OpenTableList}).
    */
-  void create(List<Table> tables) throws InterruptedException {
+  void create(List<String> tables) throws InterruptedException {
     site.execute(
         database,
         """
@@ -47,9 +46,7 @@ final class Publication {
         """
             .formatted(
                 name,
-                tables.stream()
-                    .map(table -> ", ONLY " + table.name())
-                    .collect(Collectors.joining())));
+                tables.stream().map(table -> ", ONLY " + table).collect(Collectors.joining())));
   }
 
   /**
@@ -65,8 +62,7 @@ final class Publication {
             "SET LOCAL lock_timeout = '3s'; LOCK TABLE ONLY %1$s IN SHARE ROW EXCLUSIVE MODE; ALTER PUBLICATION %2$s ADD TABLE ONLY %1$s"
                 .formatted(table, name));
       } catch (EnvironmentException failure) {
-        if (failure.getCause() instanceof SQLException cause
-            && LOCK_NOT_AVAILABLE.equals(cause.getSQLState())) {
+        if (RemoteSite.hasState(failure, LOCK_NOT_AVAILABLE)) {
           throw new DeadlineException(
               Problems.in(database)
                   + "a long transaction on the source writes to %s. Repeat the command with --copy-again when it has ended: the source keeps its WAL meanwhile"

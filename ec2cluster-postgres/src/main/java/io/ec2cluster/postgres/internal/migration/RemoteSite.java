@@ -257,6 +257,11 @@ final class RemoteSite implements Site, AutoCloseable {
     return session;
   }
 
+  /** Whether the source has refused a statement with this SQL state. */
+  static boolean hasState(EnvironmentException failure, String state) {
+    return failure.getCause() instanceof SQLException cause && state.equals(cause.getSQLState());
+  }
+
   private EnvironmentException failed(String database, SQLException failure) {
     return new EnvironmentException(
         "the source at %s, asked as '%s' in the database '%s': %s"

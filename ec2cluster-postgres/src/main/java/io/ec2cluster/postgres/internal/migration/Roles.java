@@ -5,7 +5,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import com.google.common.collect.Sets;
 import io.ec2cluster.config.Secret;
-import io.ec2cluster.postgres.internal.access.MachineAccess;
+import io.ec2cluster.postgres.internal.access.RolesWithShellAccess;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.SecondRole;
 import io.ec2cluster.postgres.internal.format.UserMarks;
@@ -148,7 +148,7 @@ final class Roles {
   }
 
   boolean mayCreateRoles() {
-    return sides.server().layout().version() >= MachineAccess.SAFE_CREATEROLE;
+    return sides.server().layout().version() >= RolesWithShellAccess.SAFE_CREATEROLE;
   }
 
   /** This cluster's roles that can reach the node's operating system. */
@@ -157,7 +157,7 @@ final class Roles {
         target.column(
             Site.MAINTENANCE,
             "SELECT rolname FROM pg_roles r WHERE "
-                + MachineAccess.condition(sides.server().layout().version())));
+                + RolesWithShellAccess.condition(sides.server().layout().version())));
   }
 
   /** A copy gets exactly the source's memberships, and a role of this cluster only gains some. */

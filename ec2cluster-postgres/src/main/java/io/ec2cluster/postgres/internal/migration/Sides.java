@@ -66,8 +66,8 @@ final class Sides {
   }
 
   /** The replication to which a side subscribes. */
-  Link linkTo(Site subscriber, Migration.Copy copy) {
-    return new Link(
+  SubscriptionLink linkTo(Site subscriber, Migration.Copy copy) {
+    return new SubscriptionLink(
         subscriber instanceof LocalSite ? source : target, subscriber, migration.name(), copy);
   }
 
@@ -77,7 +77,7 @@ final class Sides {
 
   /** Removes the replication to which a side subscribes. */
   void unlink(Site subscriber, Migration.Copy copy, StepContext step) throws InterruptedException {
-    Link link = linkTo(subscriber, copy);
+    SubscriptionLink link = linkTo(subscriber, copy);
     link.unsubscribe();
     link.dropSlots(subscriber.system(), step);
   }

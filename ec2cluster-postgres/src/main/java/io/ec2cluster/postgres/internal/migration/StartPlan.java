@@ -29,20 +29,20 @@ final class StartPlan {
   }
 
   Plan plan() throws InterruptedException {
-    ServerRules servers = new ServerRules(sides, problems);
+    ServerPreconditions servers = new ServerPreconditions(sides, problems);
     servers.checkKind();
     refuseIfAny();
     boolean all =
         options.database().isEmpty()
             && (sides.migration().revision() == 0 || sides.migration().coversAll());
     Set<String> databases =
-        new TreeSet<>(all ? ServerRules.databases(sides.source()) : options.database());
+        new TreeSet<>(all ? ServerPreconditions.databases(sides.source()) : options.database());
     databases.addAll(sides.migration().databases());
     if (options.database().isEmpty()) {
       databases.addAll(sides.migration().chosen());
     }
     checkServers(servers, databases.size(), all);
-    Clusters.check(sides, databases, problems);
+    SourceDiscovery.check(sides, databases, problems);
     Set<String> toCopy = new HashSet<>();
     for (String database : databases) {
       problems.inquire(() -> checkDatabase(database, toCopy));
@@ -61,7 +61,7 @@ final class StartPlan {
     problems.refuseIfAny("the migration cannot start, and nothing was changed");
   }
 
-  private void checkServers(ServerRules servers, int databases, boolean all)
+  private void checkServers(ServerPreconditions servers, int databases, boolean all)
       throws InterruptedException {
     if (databases == 0) {
       problems.add("the source has no database to move", "Check the address in --from");
@@ -82,7 +82,7 @@ final class StartPlan {
     if (!isMovable(database)) {
       return;
     }
-    DatabaseRules rules = new DatabaseRules(sides, database, problems);
+    DatabasePreconditions rules = new DatabasePreconditions(sides, database, problems);
     rules.checkRights();
     rules.checkSchemaFits();
     rules.checkOthers();
@@ -107,7 +107,7 @@ final class StartPlan {
   }
 
   private void checkReplaceable(String database) throws InterruptedException {
-    DatabaseRules rules = new DatabaseRules(sides, database, problems);
+    DatabasePreconditions rules = new DatabasePreconditions(sides, database, problems);
     if (sides.migration().findCopy(database).isEmpty()) {
       rules.checkTargetIsFree();
     } else {
@@ -263,7 +263,7 @@ final class StartPlan {
     if (!options.offline()) {
       Publication publication = sides.publication(sides.source(), copy);
       publication.drop();
-      publication.create(DatabaseRules.publishable(sides, database));
+      publication.create(DatabasePreconditions.publishable(sides, database));
     }
     // Taken before the dump and the slot, so that no later change goes unnoticed.
     Fingerprint ofSource = Fingerprint.of(sides.source(), database);
@@ -284,7 +284,7 @@ final class StartPlan {
     new ServerDefaults(sides).carryOver(database, step);
     Fingerprint ofTarget = Fingerprint.of(sides.target(), database);
     if (!options.offline()) {
-      Link link = sides.linkTo(sides.target(), copy);
+      SubscriptionLink link = sides.linkTo(sides.target(), copy);
       // Users' rows may need those of an extension, such as a coordinate system.
       new UnreplicatedRows(sides.source(), database).copyTo(sides.target());
       link.subscribe(sides.source().endpoint(), true);
@@ -297,7 +297,7 @@ final class StartPlan {
             .migration()
             .withBaseline(copy, new Migration.Baseline(ofSource, ofTarget))
             .withIncomplete(copy, !options.offline()));
-    new Warnings(sides).of(database).forEach(step::note);
+    new SwitchWarnings(sides).of(database).forEach(step::note);
   }
 
   private void copySchema(Migration.Copy copy, StepContext step) throws InterruptedException {

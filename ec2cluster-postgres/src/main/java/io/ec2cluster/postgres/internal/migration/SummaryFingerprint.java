@@ -80,9 +80,6 @@ final class SummaryFingerprint {
                     "UNION ALL SELECT '%s', c::text FROM %s c WHERE oid >= 16384\n"
                         .formatted(one.getValue(), one.getKey()))
             .collect(Collectors.joining());
-    return site
-        .rows(database, QUERY.formatted(Table.IN_USER_SCHEMA, WorkerSettings.OURS, whole))
-        .stream()
-        .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1)));
+    return site.pairs(database, QUERY.formatted(Table.IN_USER_SCHEMA, WorkerSettings.OURS, whole));
   }
 }

@@ -6,9 +6,9 @@ import io.ec2cluster.spi.StepContext;
 /** Lets the writer go on as before a switch that was not decided. */
 final class SwitchFallback {
   private final Sides sides;
-  private final Clients clients;
+  private final ClientRedirection clients;
 
-  SwitchFallback(Sides sides, Clients clients) {
+  SwitchFallback(Sides sides, ClientRedirection clients) {
     this.sides = sides;
     this.clients = clients;
   }

@@ -21,7 +21,7 @@ final class SwitchObstacles {
   Problems all(boolean comparesAgain) throws InterruptedException {
     problems.inquire(this::checkDatabases);
     problems.inquire(this::checkStandbys);
-    Clusters.check(sides, sides.migration().databases(), problems);
+    SourceDiscovery.check(sides, sides.migration().databases(), problems);
     Set<String> withoutPassword = new TreeSet<>();
     if (!sides.migration().isSwitched()) {
       problems.inquire(
@@ -72,8 +72,8 @@ final class SwitchObstacles {
     }
     Set<String> lacking = new TreeSet<>(migration.chosen());
     if (migration.coversAll()) {
-      lacking.addAll(ServerRules.databases(sides.source()));
-      new ServerRules(sides, problems).checkMaintenanceDatabase();
+      lacking.addAll(ServerPreconditions.databases(sides.source()));
+      new ServerPreconditions(sides, problems).checkMaintenanceDatabase();
     }
     migration.databases().forEach(lacking::remove);
     problems.add(
@@ -83,9 +83,9 @@ final class SwitchObstacles {
   }
 
   private void checkStandbys() throws InterruptedException {
-    new Standbys(sides.target()).checkPresent(problems);
-    new Standbys(sides.source()).checkPresent(problems);
-    new Standbys(sides.source()).checkVisible(problems);
+    new StandbyCatchUp(sides.target()).checkPresent(problems);
+    new StandbyCatchUp(sides.source()).checkPresent(problems);
+    new StandbyCatchUp(sides.source()).checkVisible(problems);
   }
 
   private void checkCopy(Migration.Copy copy) throws InterruptedException {
@@ -95,7 +95,7 @@ final class SwitchObstacles {
           in + "its copy is not set up yet", "Wait for 'ec2cluster migrate start', or repeat it");
       return;
     }
-    DatabaseRules rules = new DatabaseRules(sides, copy.database(), problems);
+    DatabasePreconditions rules = new DatabasePreconditions(sides, copy.database(), problems);
     rules.checkOthers();
     if (sides.migration().method() == Migration.Method.OFFLINE) {
       rules.checkRights();
@@ -112,7 +112,7 @@ final class SwitchObstacles {
 
   private void checkFlow(Migration.Copy copy) throws InterruptedException {
     String in = Problems.in(copy.database());
-    Link link = sides.linkTo(sides.follower(), copy);
+    SubscriptionLink link = sides.linkTo(sides.follower(), copy);
     if (!link.slot().active()) {
       problems.add(
           in + sides.follower().name() + " does not follow at the moment",

@@ -28,7 +28,7 @@ final class SwitchPlan {
   private final Duration deadline;
   private final Site from;
   private final Site to;
-  private final Clients clients;
+  private final ClientRedirection clients;
 
   /** The record with what the fence has to restore, once this command may have raised one. */
   private volatile Optional<Migration> fenced = Optional.empty();
@@ -42,7 +42,7 @@ final class SwitchPlan {
     this.deadline = options.deadline().orElse(offline ? OFFLINE_DEADLINE : ONLINE_DEADLINE);
     this.from = options.back() ? sides.target() : sides.source();
     this.to = options.back() ? sides.source() : sides.target();
-    this.clients = new Clients(sides, options.clientCommand());
+    this.clients = new ClientRedirection(sides, options.clientCommand());
   }
 
   Plan plan() throws InterruptedException {
@@ -131,7 +131,8 @@ final class SwitchPlan {
   /** Returns the differences that do not stop the switch. */
   private List<Difference> refuseObstacles() throws InterruptedException {
     Problems problems = new SwitchObstacles(sides).all(compares());
-    List<Difference> differences = Differences.find(sides, sides.migration().databases(), problems);
+    List<Difference> differences =
+        ApplicationDifferences.find(sides, sides.migration().databases(), problems);
     differences.stream()
         .filter(one -> one.breaking() && !options.accept().contains(one.name()))
         .forEach(one -> problems.add(one.text()));
@@ -209,7 +210,7 @@ final class SwitchPlan {
       new KeptPasswords(sides).adoptVerifiers();
       ServerDefaults.carryOverOwed(sides, step);
     }
-    new Warnings(sides).all().forEach(step::note);
+    new SwitchWarnings(sides).all().forEach(step::note);
     if (!offline) {
       for (Migration.Copy copy : copies()) {
         new UnreplicatedState(from, to, copy.database())
@@ -245,8 +246,8 @@ final class SwitchPlan {
 
   private void awaitStandbys(StepContext step) throws InterruptedException {
     TimeLimit limit = TimeLimit.of(step.time(), deadline, "--deadline");
-    new Standbys(from).awaitCommitted(limit, step);
-    new Standbys(to).awaitApplied(limit, step);
+    new StandbyCatchUp(from).awaitCommitted(limit, step);
+    new StandbyCatchUp(to).awaitApplied(limit, step);
   }
 
   private void awaitArrival(Migration.Copy copy, StepContext step) throws InterruptedException {
@@ -330,7 +331,7 @@ final class SwitchPlan {
     // A prepared transaction that is committed after the marker would be lost, and no longer seen.
     Problems others = new Problems();
     for (Migration.Copy copy : copies()) {
-      new DatabaseRules(sides, copy.database(), others).checkOthers();
+      new DatabasePreconditions(sides, copy.database(), others).checkOthers();
     }
     refuse(others);
     for (Migration.Copy copy : copies()) {
@@ -385,7 +386,7 @@ final class SwitchPlan {
   }
 
   private void open(StepContext step) throws InterruptedException {
-    Standbys standbys = new Standbys(sides.target());
+    StandbyCatchUp standbys = new StandbyCatchUp(sides.target());
     if (options.back()) {
       // A failover that lost this decision would let this cluster be reopened beside the source.
       standbys.awaitCommitted(TimeLimit.of(step.time(), deadline, "--deadline"), step);
@@ -432,7 +433,7 @@ final class SwitchPlan {
    */
   private void turnAround(Migration.Copy copy, StepContext step) throws InterruptedException {
     sides.unlink(to, copy, step);
-    Link link = sides.linkTo(from, copy);
+    SubscriptionLink link = sides.linkTo(from, copy);
     if (link.slot().lost()) {
       step.note(
           Problems.in(copy.database())

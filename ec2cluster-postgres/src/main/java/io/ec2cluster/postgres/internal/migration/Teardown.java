@@ -91,7 +91,7 @@ final class Teardown {
   private void reportWrites(Migration.Copy copy, boolean published, boolean force, StepContext step)
       throws InterruptedException {
     String in = Problems.in(copy.database());
-    Link link = sides.linkTo(target, copy);
+    SubscriptionLink link = sides.linkTo(target, copy);
     if (!published || link.slot().lost()) {
       step.note(
           in

@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.identifier;
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
-import io.ec2cluster.postgres.internal.access.MachineAccess;
+import io.ec2cluster.postgres.internal.access.RolesWithShellAccess;
 import java.util.stream.Collectors;
 
 /**
@@ -57,7 +57,7 @@ final class WorkerRole {
     grant(
         Table.WITH
             + "SELECT oid::regrole FROM pg_roles r WHERE oid IN (SELECT relowner FROM tab) AND NOT starts_with(rolname, 'pg_') AND NOT ("
-            + MachineAccess.condition(version)
+            + RolesWithShellAccess.condition(version)
             + ")");
     grant(LACKING.formatted(name));
   }

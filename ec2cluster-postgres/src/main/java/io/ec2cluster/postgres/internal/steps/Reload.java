@@ -10,9 +10,9 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.postgres.internal.access.Extensions;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
-import io.ec2cluster.postgres.internal.access.MachineAccess;
 import io.ec2cluster.postgres.internal.access.PasswordFiles;
 import io.ec2cluster.postgres.internal.access.RemovedUserLockout;
+import io.ec2cluster.postgres.internal.access.RolesWithShellAccess;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.access.UsersAndDatabases;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
@@ -143,7 +143,7 @@ public final class Reload implements Maintenance {
     SettingsValidator.require(server);
     new Extensions(server).requireInstalled();
     new UsersAndDatabases(server).requireOwners();
-    MachineAccess.requireHarmlessCopy(server);
+    RolesWithShellAccess.requireHarmlessCopy(server);
   }
 
   /** A replica must not give up a connection that works for one that the primary refuses. */

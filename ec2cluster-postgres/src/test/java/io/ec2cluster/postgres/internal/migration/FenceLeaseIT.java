@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class FenceLeaseIT {
   private static final Migration FENCING =
       Migration.begin("0", Migration.Method.OFFLINE, "")
-          .withSourceCluster(new Clusters.Source("old", ""))
+          .withSourceCluster(new SourceDiscovery.Source("old", ""))
           .withCopyOf("template1")
           .withAccess(new Migration.Copy(1, "template1"), new Fence.Access(40, Optional.empty()));
 

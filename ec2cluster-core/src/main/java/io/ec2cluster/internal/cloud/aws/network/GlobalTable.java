@@ -2,6 +2,7 @@ package io.ec2cluster.internal.cloud.aws.network;
 
 import io.ec2cluster.aws.AwsCall;
 import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.internal.cloud.aws.AwsService;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -37,15 +38,11 @@ public final class GlobalTable {
   private static List<ReplicaDescription> replicas(AwsCloud aws, String table) {
     DynamoDbClient client = aws.clients().regional("DynamoDB", DynamoDbClient.builder());
     AwsCall call = AwsCall.reading("look at the DynamoDB table " + table, "dynamodb:DescribeTable");
-    return aws.retry()
-        .run(
+    return new AwsService<>(() -> client, aws.retry())
+        .unless(
+            ResourceNotFoundException.class::isInstance,
             call,
-            earlier -> {
-              try {
-                return client.describeTable(request -> request.tableName(table)).table().replicas();
-              } catch (ResourceNotFoundException none) {
-                return List.of();
-              }
-            });
+            db -> db.describeTable(request -> request.tableName(table)).table().replicas())
+        .orElse(List.of());
   }
 }

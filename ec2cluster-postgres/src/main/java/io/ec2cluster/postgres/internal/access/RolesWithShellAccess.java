@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Which roles can run programs or use files as the server's user. */
-public final class MachineAccess {
+public final class RolesWithShellAccess {
   /**
    * Before this version a role with CREATEROLE can grant itself pg_execute_server_program
    * (documentation of 15, "Role Attributes").
@@ -35,7 +35,7 @@ public final class MachineAccess {
   private static final String ALTERS_SYSTEM =
       "EXISTS (SELECT FROM pg_parameter_acl WHERE has_parameter_privilege(mighty.oid, parname, 'ALTER SYSTEM'))";
 
-  private MachineAccess() {}
+  private RolesWithShellAccess() {}
 
   /** An SQL condition: the role {@code r} can, or can become one that can. */
   public static String condition(int version) {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * Holds the clients during a switch, and then sends them to the writer: by the user's program, and
  * between two clusters of ours by their agents.
  */
-final class Clients {
+final class ClientRedirection {
   private static final String RESUMES = "An agent ends its pause by itself within a minute";
 
   static final String STILL_PAUSED =
@@ -37,7 +37,7 @@ final class Clients {
 
   private record Addresses(ClusterAddress source, ClusterAddress target) {}
 
-  Clients(Sides sides, Optional<Path> program) {
+  ClientRedirection(Sides sides, Optional<Path> program) {
     this.sides = sides;
     this.program = program;
     this.source = new OrderTable(sides.source(), sides.server().context());
@@ -192,7 +192,7 @@ final class Clients {
           Optional.of(
               new Addresses(
                   sides.migration().sourceCluster().orElseThrow().ask().address(),
-                  Clusters.own(sides.server()).address()));
+                  SourceDiscovery.own(sides.server()).address()));
     }
     return addresses.orElseThrow();
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Lets a subscription run until this cluster has the source's rows, and shows its progress. */
-final class RowWait {
+final class InitialCopyWait {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration SLOW_POLL = Duration.ofSeconds(2);
   private static final Duration IMPATIENCE = Duration.ofSeconds(10);
@@ -36,12 +36,12 @@ final class RowWait {
 
   private final Sides sides;
   private final String database;
-  private final Link link;
+  private final SubscriptionLink link;
   private final Publication publication;
   private final TimeLimit limit;
   private final StepContext step;
 
-  RowWait(Sides sides, Migration.Copy copy, TimeLimit limit, StepContext step) {
+  InitialCopyWait(Sides sides, Migration.Copy copy, TimeLimit limit, StepContext step) {
     this.sides = sides;
     this.database = copy.database();
     this.link = sides.linkTo(sides.target(), copy);
@@ -58,7 +58,7 @@ final class RowWait {
     Optional<EnvironmentException> failure =
         await(
             () -> {
-              Link.Progress progress = link.progress();
+              SubscriptionLink.Progress progress = link.progress();
               return progress.complete()
                   ? Optional.empty()
                   : Optional.of(

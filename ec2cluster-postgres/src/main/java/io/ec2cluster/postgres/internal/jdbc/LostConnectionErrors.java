@@ -14,7 +14,7 @@ import org.postgresql.util.PSQLState;
  * Makes the calls of one connection. If it is lost, the error says whether something may have been
  * committed. Thread-safe.
  */
-final class CallOutcomes {
+final class LostConnectionErrors {
   /** transaction_resolution_unknown. Pools drop a connection after any state of class 08. */
   private static final String OUTCOME_UNKNOWN = "08007";
 
@@ -40,7 +40,7 @@ final class CallOutcomes {
     T run() throws SQLException;
   }
 
-  CallOutcomes(BaseConnection connection, Session session) {
+  LostConnectionErrors(BaseConnection connection, Session session) {
     this.connection = connection;
     this.session = session;
   }
@@ -95,7 +95,7 @@ final class CallOutcomes {
     String state = String.valueOf(failed.getSQLState());
     // A foreign server's errors have these states too, but leave this connection open.
     boolean lost =
-        (state.startsWith("08") || ConnectionRequest.SERVER_DOWN.contains(state))
+        (state.startsWith("08") || ServerSelection.SERVER_DOWN.contains(state))
             && (session.aborted().isPresent() || connection.isClosed());
     if (lost && session.aborted().isEmpty() && isRefusalOfPgjdbc(failed)) {
       onClose();

@@ -12,7 +12,7 @@ import java.time.Duration;
  * Tells a dead server from one whose agent is merely stopped. No change of primary ends the wait
  * for a dead replica, or for a primary that reboots. Not thread-safe.
  */
-final class ServerProbe {
+final class DeadServerProbe {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final int MOST_MISSES = 5;
 
@@ -23,7 +23,7 @@ final class ServerProbe {
   private int misses;
   private long due = System.nanoTime();
 
-  ServerProbe(SocketAddress address) {
+  DeadServerProbe(SocketAddress address) {
     this.address = address;
   }
 

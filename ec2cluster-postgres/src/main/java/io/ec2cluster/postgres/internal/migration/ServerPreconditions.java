@@ -3,7 +3,7 @@ package io.ec2cluster.postgres.internal.migration;
 import java.util.List;
 
 /** What a migration needs of the two servers as a whole. */
-final class ServerRules {
+final class ServerPreconditions {
   private static final int OLDEST = 12;
 
   /** The default of max_sync_workers_per_subscription. Each has a worker, a sender and a slot. */
@@ -29,7 +29,7 @@ final class ServerRules {
   private final Site target;
   private final Problems problems;
 
-  ServerRules(Sides sides, Problems problems) {
+  ServerPreconditions(Sides sides, Problems problems) {
     this.source = sides.source();
     this.target = sides.target();
     this.problems = problems;
@@ -73,7 +73,7 @@ final class ServerRules {
               "The switch ends the clients' sessions",
               List.of("GRANT pg_signal_backend TO " + user()));
     }
-    new Standbys(source).checkVisible(problems);
+    new StandbyCatchUp(source).checkVisible(problems);
   }
 
   void checkMaintenanceDatabase() throws InterruptedException {

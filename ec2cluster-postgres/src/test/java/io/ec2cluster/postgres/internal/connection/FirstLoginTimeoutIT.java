@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("ci")
-class LoginsIT {
+class FirstLoginTimeoutIT {
   /** The server's two delays stand in for a slow start: neither alone reaches the timeout. */
   @Test
   void onlyTheFirstLoginMayTakeLongerThanTheTimeout() throws SQLException {
@@ -30,7 +30,7 @@ class LoginsIT {
               cluster.server(node).address(node.address(), cluster.port()),
               Duration.ofSeconds(5),
               ServerConnection.DATABASE);
-      Logins logins = new Logins();
+      FirstLoginTimeout logins = new FirstLoginTimeout();
 
       try (Connection first = logins.connect(properties)) {
         assertThat(first.isValid(0)).isTrue();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Finds what would differ for the applications when they move from the source to this cluster. */
-final class Differences {
+final class ApplicationDifferences {
   private static final String EXTENSIONS =
       "SELECT extname, extversion FROM pg_extension ORDER BY 1";
 
@@ -36,7 +36,7 @@ final class Differences {
   private final Sides sides;
   private final List<Difference> found = new ArrayList<>();
 
-  private Differences(Sides sides) {
+  private ApplicationDifferences(Sides sides) {
     this.sides = sides;
   }
 
@@ -48,7 +48,7 @@ final class Differences {
   static List<Difference> find(Sides sides, Collection<String> databases, Problems failures)
       throws InterruptedException {
     Migration migration = sides.migration();
-    Differences differences = new Differences(sides);
+    ApplicationDifferences differences = new ApplicationDifferences(sides);
     if (!migration.isSwitched()) {
       failures.inquire(
           () ->
@@ -72,7 +72,7 @@ final class Differences {
         found.addAll(defaults.of(database));
         checkExtensions(database);
         checkCollation(database);
-        new Warnings(sides)
+        new SwitchWarnings(sides)
             .findUnmovedRows(database)
             .ifPresent(rows -> found.add(new Difference("extension-rows:" + database, true, rows)));
       }

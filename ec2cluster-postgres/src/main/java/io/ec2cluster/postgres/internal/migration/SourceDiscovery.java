@@ -14,11 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the two sides through their agents, if the source is an ec2cluster cluster too. */
-final class Clusters {
+final class SourceDiscovery {
   private static final String DEFAULT_USER = "migrator";
   private static final Pattern FORM = Pattern.compile("(?:([\\w.-]+)@)?([\\w.:\\[\\]-]+)");
 
-  private Clusters() {}
+  private SourceDiscovery() {}
 
   /**
    * A source that is a cluster of ours.
@@ -118,7 +118,7 @@ final class Clusters {
           }
           problems.add(
               "these databases would stay behind, while the names that lead to them move",
-              ServerRules.databases(sides.source()).stream()
+              ServerPreconditions.databases(sides.source()).stream()
                   .filter(name -> !databases.contains(name))
                   .toList(),
               "Move them too, or give --from a URL, so that no client is redirected");

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * Recognises keys and variables whose names suggest a secret. This hides secrets in plain text
  * settings too, such as a program's environment or a template.
  */
-public final class SecretNames {
+public final class SecretRedaction {
   static final String HIDDEN = "(hidden)";
 
   private static final Pattern SOUNDS_SECRET =
@@ -26,7 +26,7 @@ public final class SecretNames {
   private static final Pattern PASSWORD_IN_URL = Pattern.compile("://[^/:@\\s]*+:[^/@\\s]++@");
   private static final String SETTINGS = ".settings.";
 
-  private SecretNames() {}
+  private SecretRedaction() {}
 
   /** Whether the value of a text setting must be hidden. */
   public static boolean hides(String path, String written) {

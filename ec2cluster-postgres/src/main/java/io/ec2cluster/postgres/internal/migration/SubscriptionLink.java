@@ -12,7 +12,7 @@ import java.util.List;
  * The replication of one database in one direction: a slot on the publisher and a subscription of
  * the same name. Each is made and dropped on its own server, so neither needs the other to answer.
  */
-final class Link {
+final class SubscriptionLink {
   /** From this version on a server counts a subscription's errors (release notes). */
   private static final int COUNTS_ERRORS = 15;
 
@@ -40,7 +40,7 @@ final class Link {
   private final String name;
   private final String database;
 
-  Link(Site publisher, Site subscriber, String publication, Migration.Copy copy) {
+  SubscriptionLink(Site publisher, Site subscriber, String publication, Migration.Copy copy) {
     this.publisher = publisher;
     this.subscriber = subscriber;
     this.publication = publication;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGStatement;
 import org.postgresql.core.BaseConnection;
 
-class ForwardingStatementTest {
+class ConnectionProxyTest {
   /** What pgjdbc's prepared statements implement. */
   interface Target extends PreparedStatement, PGStatement {}
 
@@ -32,16 +32,11 @@ class ForwardingStatementTest {
   private boolean lost;
   private boolean losing;
 
-  private final BaseConnection connection =
-      Reflection.newProxy(
-          BaseConnection.class,
-          (self, method, arguments) -> !method.getName().equals("isClosed") || lost);
-
   private final ClusterUrl url = ClusterUrl.parse("jdbc:ec2cluster:postgresql://primary/app", null);
 
-  ForwardingStatementTest() throws SQLException {}
+  ConnectionProxyTest() throws SQLException {}
 
-  private PreparedStatement statement() {
+  private PreparedStatement statement() throws SQLException {
     Target target =
         Reflection.newProxy(
             Target.class,
@@ -54,12 +49,21 @@ class ForwardingStatementTest {
               return Defaults.defaultValue(method.getReturnType());
             });
     Session session = new Session(new Server("i-1", "10.0.0.1", 5432, 1), url);
-    return new ForwardingPreparedStatement(
-        target, "SELECT", connection, new CallOutcomes(connection, session));
+    BaseConnection connection =
+        Reflection.newProxy(
+            BaseConnection.class,
+            (self, method, arguments) ->
+                switch (method.getName()) {
+                  case "unwrap" -> self;
+                  case "prepareStatement" -> target;
+                  case "isClosed" -> lost;
+                  default -> true;
+                });
+    return ConnectionProxy.of(connection, session).prepareStatement("SELECT");
   }
 
   @Test
-  void everyCallReachesTheSameMethodWithItsArguments() throws ReflectiveOperationException {
+  void everyCallReachesTheSameMethodWithItsArguments() throws Exception {
     for (Method method : METHODS) {
       calls.clear();
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The physical replicas of one side. A failover to one that lacks the fence would reopen the old
  * writer, and to one that lacks the last rows would lose them.
  */
-final class Standbys {
+final class StandbyCatchUp {
   private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(1);
 
   /** A logical sender has a database. Every user sees that, and the names. */
@@ -53,7 +53,7 @@ final class Standbys {
 
   private final Site site;
 
-  Standbys(Site site) {
+  StandbyCatchUp(Site site) {
     this.site = site;
   }
 

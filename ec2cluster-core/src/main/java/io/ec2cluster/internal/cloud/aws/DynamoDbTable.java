@@ -1,14 +1,18 @@
-package io.ec2cluster.aws;
+package io.ec2cluster.internal.cloud.aws;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.aws.AwsCall;
+import io.ec2cluster.aws.AwsCloud;
+import io.ec2cluster.aws.AwsRetry;
 import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.dns.ChangeConflictException;
-import io.ec2cluster.internal.cloud.aws.AwsService;
+import io.ec2cluster.internal.cloud.aws.client.AwsLibraries;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -72,9 +76,15 @@ public final class DynamoDbTable implements RecordTable {
     this.limit = limit;
   }
 
-  /** Another table, reached in the same way. */
-  public DynamoDbTable named(String other) {
-    return new DynamoDbTable(client, other, retry, limit);
+  /** The table with a client of its own, for creating it. */
+  public static DynamoDbTable of(AwsCloud aws, String name) {
+    return AwsLibraries.using(
+        () ->
+            new DynamoDbTable(
+                Suppliers.memoize(
+                    () -> aws.clients().regional("DynamoDB", DynamoDbClient.builder())),
+                name,
+                aws.retry()));
   }
 
   @Override

@@ -14,8 +14,8 @@ import org.postgresql.PGProperty;
  * connection, can cost twice that, because pgjdbc then tries again without TLS (source, {@code
  * ConnectionFactoryImpl.openConnectionImpl}). Thread-safe.
  */
-final class Logins {
-  static final Logins OF_THIS_PROCESS = new Logins();
+final class FirstLoginTimeout {
+  static final FirstLoginTimeout OF_THIS_PROCESS = new FirstLoginTimeout();
 
   private static final int FIRST_LOGIN_SECONDS = 15;
 

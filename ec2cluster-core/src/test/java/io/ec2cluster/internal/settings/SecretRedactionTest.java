@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SecretNamesTest {
+class SecretRedactionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -17,13 +17,13 @@ class SecretNamesTest {
         "x.secret"
       })
   void aKeyThatSoundsSecretIsHidden(String key) {
-    assertThat(SecretNames.hides(key, "abc")).isTrue();
+    assertThat(SecretRedaction.hides(key, "abc")).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"x.bypass", "x.passive", "x.compass-point", "x.host", "x.passes"})
   void anotherIsShown(String key) {
-    assertThat(SecretNames.hides(key, "abc")).isFalse();
+    assertThat(SecretRedaction.hides(key, "abc")).isFalse();
   }
 
   @ParameterizedTest
@@ -31,7 +31,7 @@ class SecretNamesTest {
   void aTextThatAssignsASecretIsHiddenHoweverLongItsName(int length) {
     String name = "db_password" + "x".repeat(length);
 
-    assertThat(SecretNames.hides("x.options", "a=b '" + name + "' : abc")).isTrue();
-    assertThat(SecretNames.hides("x.options", name + " a=b")).isFalse();
+    assertThat(SecretRedaction.hides("x.options", "a=b '" + name + "' : abc")).isTrue();
+    assertThat(SecretRedaction.hides("x.options", name + " a=b")).isFalse();
   }
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What a migration needs of one database of the writer. */
-final class DatabaseRules {
+final class DatabasePreconditions {
 
   private static final String LOOPBACK = "^(127[.]|::1$|localhost$)";
   private static final String OR_OFFLINE = ", or use --offline";
@@ -26,7 +26,7 @@ final class DatabaseRules {
   private final String database;
   private final Problems problems;
 
-  DatabaseRules(Sides sides, String database, Problems problems) {
+  DatabasePreconditions(Sides sides, String database, Problems problems) {
     this.site = sides.writer();
     this.target = sides.target();
     this.database = database;
@@ -167,7 +167,7 @@ final class DatabaseRules {
     rule(
         "other logical slots would stay behind",
         "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() AND NOT "
-            + ServerRules.OUR_SLOT,
+            + ServerPreconditions.OUR_SLOT,
         "Stop their readers and drop them");
     rule(
         "other subscriptions would go on writing there",
@@ -202,10 +202,10 @@ final class DatabaseRules {
   /**
    * The source's tables, checked again: publishing a new one without a key would break its updates.
    */
-  static List<Table> publishable(Sides sides, String database) throws InterruptedException {
-    List<Table> tables = Table.all(sides.source(), database);
+  static List<String> publishable(Sides sides, String database) throws InterruptedException {
+    List<String> tables = Table.all(sides.source(), database);
     Problems problems = new Problems();
-    DatabaseRules rules = new DatabaseRules(sides, database, problems);
+    DatabasePreconditions rules = new DatabasePreconditions(sides, database, problems);
     rules.checkRights();
     problems.inquire(rules::checkTables);
     problems.script().offer(sides, problems);

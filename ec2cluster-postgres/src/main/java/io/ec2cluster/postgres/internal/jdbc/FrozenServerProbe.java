@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
  * Tells a frozen server from one that merely lags or has no primary, by logging in now and then.
  * The kernel accepts connections for a frozen server, so its port proves nothing. Thread-safe.
  */
-final class LoginProbe {
+final class FrozenServerProbe {
   static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** Also before the first login, so that a failover or an agent's restart causes few. */
@@ -22,7 +22,7 @@ final class LoginProbe {
   private volatile boolean frozen;
 
   /** Begins to log in as this session did. */
-  LoginProbe(Session model) {
+  FrozenServerProbe(Session model) {
     this.model = model;
     this.thread = Session.spawn("probe", this::run);
   }

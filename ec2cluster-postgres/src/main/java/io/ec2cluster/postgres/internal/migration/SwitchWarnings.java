@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds what the next switch may leave behind, and only the user can judge. */
-final class Warnings {
+final class SwitchWarnings {
   /** Neither pg_dump nor a publication takes their rows. */
   private static final String UNMARKED =
       """
@@ -22,7 +22,7 @@ final class Warnings {
   private final Sides sides;
   private final Problems found = new Problems();
 
-  Warnings(Sides sides) {
+  SwitchWarnings(Sides sides) {
     this.sides = sides;
   }
 
@@ -33,7 +33,7 @@ final class Warnings {
     for (Migration.Copy copy : sides.migration().copies()) {
       // Before the switch these rows are one of the Differences.
       if (sides.migration().isSwitched() && sides.migration().baseline(copy).isPresent()) {
-        found.inquire(() -> checkExtensions(copy.database()));
+        found.inquire(() -> findUnmovedRows(copy.database()).ifPresent(found::add));
       }
     }
     return found.all();
@@ -41,12 +41,9 @@ final class Warnings {
 
   /** For a new copy. It includes the differences, so that the user can mend them early. */
   List<String> of(String database) throws InterruptedException {
-    Differences.find(sides, List.of(database), found).forEach(one -> found.add(one.text()));
+    ApplicationDifferences.find(sides, List.of(database), found)
+        .forEach(one -> found.add(one.text()));
     return found.all();
-  }
-
-  private void checkExtensions(String database) throws InterruptedException {
-    findUnmovedRows(database).ifPresent(found::add);
   }
 
   /** The follower has what the extension's script has put there. */

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code getConnection}: it tries the suitable servers until the login timeout. */
-final class ConnectionRequest {
+final class ServerSelection {
   /** How soon a wait notices that other servers are suitable. */
   private static final Duration TICK = Duration.ofMillis(20);
 
@@ -49,7 +49,7 @@ final class ConnectionRequest {
   private String lastAttempt = "";
   private @Nullable SQLException lastFailure;
 
-  ConnectionRequest(FollowedCluster cluster, ClusterUrl url) throws SQLException {
+  ServerSelection(FollowedCluster cluster, ClusterUrl url) throws SQLException {
     this.cluster = cluster;
     this.view = cluster.view();
     this.url = url;
