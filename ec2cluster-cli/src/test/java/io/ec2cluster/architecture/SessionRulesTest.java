@@ -45,8 +45,12 @@ class SessionRulesTest {
             classesWith(
                 "Driver\\(\\)\\s*\\.connect|DriverManager\\.getConnection|postgresql\\.ds\\."))
         .containsOnly(
-            "Logins", "Session", "ClusterDataSource", "ClusterUrl", "SqlConnectionCounter");
-    assertThat(classesWith("Logins\\.OF_THIS_PROCESS|ServerConnection\\.connect\\("))
+            "FirstLoginTimeout",
+            "Session",
+            "ClusterDataSource",
+            "ClusterUrl",
+            "SqlConnectionCounter");
+    assertThat(classesWith("FirstLoginTimeout\\.OF_THIS_PROCESS|ServerConnection\\.connect\\("))
         .containsOnly("ServerConnection", "ReplicationConnection", "RemoteSite");
     assertThat(classesWith("PGProperty\\.OPTIONS"))
         .containsOnly("ServerConnection", "RemoteSite", "SqlConnectionCounter");
@@ -68,7 +72,7 @@ class SessionRulesTest {
 
   @Test
   void oneQueryDecidesWhoReachesTheMachine() {
-    assertThat(classesWith("'pg_execute_server_program'")).containsOnly("MachineAccess");
+    assertThat(classesWith("'pg_execute_server_program'")).containsOnly("RolesWithShellAccess");
   }
 
   private static List<String> classesWith(String expression) {

@@ -15,9 +15,9 @@ final class TxtValues {
       "InvalidCharacterString (Value should be enclosed in quotation marks)";
 
   /** All characters but printable ASCII must be escaped. */
-  private static final Pattern STRING =
-      Pattern.compile("\"((?:[ -~&&[^\"\\\\]]|\\\\.)*+)\"", Pattern.DOTALL);
+  private static final String STRING = "\"((?:[ -~&&[^\"\\\\]]|\\\\.)*+)\"";
 
+  private static final Pattern NEXT_STRING = Pattern.compile("\\G *+" + STRING, Pattern.DOTALL);
   private static final Pattern STRINGS =
       Pattern.compile(STRING + "(?: ++" + STRING + ")*+", Pattern.DOTALL);
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[0-3][0-7]{2}|.)", Pattern.DOTALL);
@@ -32,7 +32,7 @@ final class TxtValues {
       return Optional.of(UNQUOTED);
     }
     boolean tooLong =
-        STRING
+        NEXT_STRING
             .matcher(value)
             .results()
             .anyMatch(
