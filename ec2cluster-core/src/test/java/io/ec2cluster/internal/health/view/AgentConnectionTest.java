@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AgentConnectionTest {
   @Test
   void anAnswerThatEndsEarlyIsAFailureOfTheConnection() throws IOException {
-    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         AgentConnection connection =
             new AgentConnection(
                 new AgentAddress("127.0.0.1", listener.getLocalPort()), Optional.empty());
