@@ -8,6 +8,7 @@ import io.ec2cluster.etcd.internal.commands.EtcdInspections;
 import io.ec2cluster.etcd.internal.commands.LeaveCommand;
 import io.ec2cluster.etcd.internal.commands.RefoundCommand;
 import io.ec2cluster.etcd.internal.commands.RestoreCommand;
+import io.ec2cluster.etcd.internal.commands.RollingUpgrade;
 import io.ec2cluster.etcd.internal.commands.RunCommand;
 import io.ec2cluster.etcd.internal.commands.SnapshotCommand;
 import io.ec2cluster.etcd.internal.commands.StatusQuery;
@@ -98,7 +99,7 @@ public final class EtcdModule implements EngineModule {
             UpgradeCommand.Options.class,
             (context, options) ->
                 options.all()
-                    ? UpgradeCommand.plan(context, options)
+                    ? RollingUpgrade.plan(context, options)
                     : onOwnNode(UpgradeCommand::plan).plan(context, options)),
         new Change<>(
             "snapshot",

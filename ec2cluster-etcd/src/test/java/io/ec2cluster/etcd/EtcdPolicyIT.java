@@ -161,8 +161,7 @@ class EtcdPolicyIT {
             new ScalingApi(
                 () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
                 () -> cloud.clients().ec2(),
-                cloud.retry()),
-            cloud),
+                cloud.retry())),
         Optional.empty(),
         Time.system(),
         () -> member("i-1", "10.0.0.1"),

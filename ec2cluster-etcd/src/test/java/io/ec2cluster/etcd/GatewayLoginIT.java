@@ -107,7 +107,7 @@ class GatewayLoginIT {
 
   private EtcdApi api(Optional<String> user) {
     GatewayLogin login =
-        GatewayLogin.of(
+        new GatewayLogin(
             user.map(name -> new GatewayLogin.User(name, Secret.of(PASSWORD))),
             time,
             messages::add);

@@ -62,7 +62,7 @@ class GatewaySnapshotsIT {
 
   private void write() throws InterruptedException {
     new GatewaySnapshots(
-            GatewayLink.plain(), GatewayLogin.of(Optional.empty(), TIME, message -> {}), TIME)
+            GatewayLink.plain(), new GatewayLogin(Optional.empty(), TIME, message -> {}), TIME)
         .write("http://127.0.0.1:" + server.getAddress().getPort(), file);
   }
 

@@ -64,8 +64,7 @@ class ScalingGroupIT {
     return new ScalingGroup(
         new OneRegion(
             new ScalingQuery.Named(name),
-            new ScalingApi(() -> autoScaling, () -> cloud.clients().ec2(), cloud.retry()),
-            cloud),
+            new ScalingApi(() -> autoScaling, () -> cloud.clients().ec2(), cloud.retry())),
         size,
         time,
         () -> member("i-self", "10.0.0.1"),

@@ -44,8 +44,7 @@ class ScalingHooksIT {
               new ScalingApi(
                   () -> cloud.clients().regional("Auto Scaling", AutoScalingClient.builder()),
                   () -> cloud.clients().ec2(),
-                  cloud.retry()),
-              cloud),
+                  cloud.retry())),
           Optional.empty(),
           time,
           () -> member("i-1", "10.0.0.1"),

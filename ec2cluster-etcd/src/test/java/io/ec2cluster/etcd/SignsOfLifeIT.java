@@ -142,7 +142,7 @@ class SignsOfLifeIT {
         EtcdGateway.access(
             time,
             GatewayLink.over(() -> context),
-            GatewayLogin.of(Optional.empty(), time, message -> {}));
+            new GatewayLogin(Optional.empty(), time, message -> {}));
     try (Counterpart member = new Counterpart(http(400, "plain text"))) {
       assertThat(objection(access, member.url("https"))).isPresent();
     }

@@ -80,11 +80,11 @@ class TlsRunIT {
             Optional.empty(),
             Optional.empty(),
             Optional.of(true));
-    TlsContext context = TlsContext.open(settings, Optional.empty(), Time.system(), message -> {});
+    TlsContext context = new TlsContext(settings, Optional.empty(), Time.system(), message -> {});
     return EtcdGateway.access(
         Time.system(),
         GatewayLink.over(context::current),
-        GatewayLogin.of(user, Time.system(), message -> {}));
+        new GatewayLogin(user, Time.system(), message -> {}));
   }
 
   @Test

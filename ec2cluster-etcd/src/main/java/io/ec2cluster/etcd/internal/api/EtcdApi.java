@@ -53,6 +53,18 @@ public interface EtcdApi {
   /** Removes a key; a missing key is not an error. */
   void delete(String key) throws InterruptedException;
 
+  /** Gives a key a value, or deletes it if that is empty. Writes nothing if it is so already. */
+  default void keep(String key, Optional<String> value) throws InterruptedException {
+    if (get(key).equals(value)) {
+      return;
+    }
+    if (value.isPresent()) {
+      put(key, value.get());
+    } else {
+      delete(key);
+    }
+  }
+
   /**
    * Adds a member that does not vote yet. If the answer is lost, the list of members is read; the
    * call is not repeated.

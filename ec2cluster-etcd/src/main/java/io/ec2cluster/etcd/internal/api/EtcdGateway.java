@@ -1,21 +1,28 @@
 package io.ec2cluster.etcd.internal.api;
 
+import static io.ec2cluster.etcd.internal.api.GatewayCall.base64;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Doubles;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.os.text.JsonTree;
+import io.ec2cluster.internal.os.threads.Parallel;
 import io.ec2cluster.spi.Reply;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * etcd's v3 API through its JSON gateway (etcd documentation, "gRPC gateway"). It uses HTTP and is
@@ -31,51 +38,33 @@ public final class EtcdGateway implements EtcdApi {
   /** Access to members over plain HTTP that require no login. All calls share one client. */
   public static Access access(Time time) {
     return access(
-        time, GatewayLink.plain(), GatewayLogin.of(Optional.empty(), time, message -> {}));
+        time, GatewayLink.plain(), new GatewayLogin(Optional.empty(), time, message -> {}));
   }
 
   /** Access to members over one link and as one user. */
   public static Access access(Time time, GatewayLink link, GatewayLogin login) {
     return new Access() {
       @Override
-      public EtcdApi at(String clientUrl) {
-        return open(clientUrl);
-      }
-
-      private EtcdGateway open(String clientUrl) {
+      public EtcdGateway at(String clientUrl) {
         return new EtcdGateway(new GatewayExchange(link, login, time, URI.create(clientUrl)));
       }
 
       @Override
       public Map<String, Reply<EtcdStatus>> replies(Collection<String> clientUrls)
           throws InterruptedException {
-        return allReplies(clientUrls.stream().distinct().map(this::open).toList());
+        Set<String> urls = ImmutableSet.copyOf(clientUrls);
+        Map<String, Reply<EtcdStatus>> arrived =
+            Parallel.flatMap(urls, url -> List.of(Map.entry(url, at(url).reply())))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        return Maps.toMap(urls, url -> Objects.requireNonNull(arrived.get(url)));
       }
     };
   }
 
-  private static Map<String, Reply<EtcdStatus>> allReplies(List<EtcdGateway> members)
-      throws InterruptedException {
+  private Reply<EtcdStatus> reply() throws InterruptedException {
     GatewayCall call = GatewayCall.status();
-    List<CompletableFuture<HttpResponse<String>>> asked =
-        members.stream().map(member -> member.exchange.begin(call)).toList();
-    Map<String, Reply<EtcdStatus>> replies = new LinkedHashMap<>();
     try {
-      for (int i = 0; i < asked.size(); i++) {
-        replies.put(
-            members.get(i).exchange.member().toString(), members.get(i).reply(call, asked.get(i)));
-      }
-    } finally {
-      asked.forEach(answer -> answer.cancel(true));
-    }
-    return replies;
-  }
-
-  private Reply<EtcdStatus> reply(GatewayCall call, CompletableFuture<HttpResponse<String>> asked)
-      throws InterruptedException {
-    try {
-      JsonTree answer = exchange.end(call, asked);
-      return new Reply.Answer<>(read(call, () -> statusOf(answer)));
+      return new Reply.Answer<>(read(call, exchange.send(call), EtcdGateway::statusOf));
     } catch (EnvironmentException failure) {
       return EtcdApi.failed(failure);
     }
@@ -83,9 +72,7 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public EtcdStatus status() throws InterruptedException {
-    GatewayCall call = GatewayCall.status();
-    JsonTree answer = ask(call);
-    return read(call, () -> statusOf(answer));
+    return ask(GatewayCall.status(), EtcdGateway::statusOf);
   }
 
   /** Every answer of etcd names its cluster (etcd, rpc.proto: ResponseHeader). */
@@ -107,9 +94,7 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public MemberList members() throws InterruptedException {
-    GatewayCall call = GatewayCall.members();
-    JsonTree answer = ask(call);
-    return read(call, () -> listOf(answer));
+    return ask(GatewayCall.members(), EtcdGateway::listOf);
   }
 
   private static MemberList listOf(JsonTree answer) {
@@ -131,11 +116,9 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public List<Alarm> alarms() throws InterruptedException {
-    GatewayCall call = GatewayCall.alarms();
-    JsonTree answer = ask(call);
-    return read(
-        call,
-        () ->
+    return ask(
+        GatewayCall.reading("maintenance/alarm", Map.of("action", "GET")),
+        answer ->
             answer.at("alarms").items().stream()
                 .map(alarm -> new Alarm(new EtcdId(alarm.number("memberID")), alarm.text("alarm")))
                 .toList());
@@ -143,16 +126,14 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public void confirm() throws InterruptedException {
-    ask(GatewayCall.confirmation());
+    exchange.ask(GatewayCall.confirmation());
   }
 
   @Override
   public Optional<String> get(String key) throws InterruptedException {
-    GatewayCall call = GatewayCall.range(key);
-    JsonTree answer = ask(call);
-    return read(
-        call,
-        () ->
+    return ask(
+        GatewayCall.range(key),
+        answer ->
             answer.at("kvs").items().stream()
                 .findFirst()
                 .map(found -> Base64.getDecoder().decode(found.text("value")))
@@ -161,20 +142,19 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public void put(String key, String value) throws InterruptedException {
-    ask(GatewayCall.put(key, value));
+    change("kv/put", ImmutableMap.of("key", base64(key), "value", base64(value)));
   }
 
   @Override
   public void delete(String key) throws InterruptedException {
-    ask(GatewayCall.delete(key));
+    change("kv/deleterange", Map.of("key", base64(key)));
   }
 
   @Override
   public MemberList addLearner(String peerUrl) throws InterruptedException {
-    GatewayCall call = GatewayCall.addLearner(peerUrl);
+    Map<String, ?> learner = ImmutableMap.of("peerURLs", List.of(peerUrl), "isLearner", true);
     try {
-      JsonTree answer = ask(call);
-      return read(call, () -> listOf(answer));
+      return ask(GatewayCall.changing("cluster/member/add", learner), EtcdGateway::listOf);
     } catch (EtcdSilence lost) {
       // The member may have been added all the same. The list shows it, once a quorum has confirmed
       // it.
@@ -190,13 +170,13 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public void promote(EtcdId id) throws InterruptedException {
-    ask(GatewayCall.promote(id));
+    change("cluster/member/promote", Map.of("ID", id.decimal()));
   }
 
   @Override
   public void remove(EtcdId id) throws InterruptedException {
     try {
-      ask(GatewayCall.remove(id));
+      change("cluster/member/remove", Map.of("ID", id.decimal()));
     } catch (EtcdRefusal refused) {
       if (!refused.isNotFound()) {
         throw refused;
@@ -206,7 +186,8 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public void updatePeerUrl(EtcdId id, String peerUrl) throws InterruptedException {
-    ask(GatewayCall.update(id, peerUrl));
+    change(
+        "cluster/member/update", ImmutableMap.of("ID", id.decimal(), "peerURLs", List.of(peerUrl)));
   }
 
   @Override
@@ -224,16 +205,20 @@ public final class EtcdGateway implements EtcdApi {
 
   @Override
   public void moveLeader(EtcdId successor) throws InterruptedException {
-    ask(GatewayCall.moveLeader(successor));
+    change("maintenance/transfer-leadership", Map.of("targetID", successor.decimal()));
   }
 
-  private JsonTree ask(GatewayCall call) throws InterruptedException {
-    return exchange.ask(call);
+  private void change(String path, Map<String, ?> fields) throws InterruptedException {
+    exchange.ask(GatewayCall.changing(path, fields));
   }
 
-  private <T> T read(GatewayCall call, Supplier<T> reading) {
+  private <T> T ask(GatewayCall call, Function<JsonTree, T> reading) throws InterruptedException {
+    return read(call, exchange.ask(call), reading);
+  }
+
+  private <T> T read(GatewayCall call, JsonTree answer, Function<JsonTree, T> reading) {
     try {
-      return reading.get();
+      return reading.apply(answer);
     } catch (IllegalArgumentException unreadable) {
       throw new EtcdSilence(exchange.member(), call.path(), unreadable);
     }

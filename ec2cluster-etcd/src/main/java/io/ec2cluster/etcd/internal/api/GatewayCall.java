@@ -5,7 +5,6 @@ import io.ec2cluster.internal.os.text.JsonMaps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -26,26 +25,30 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
   /** A key that nobody writes. Reading it shows that a quorum agrees. */
   private static final String UNUSED = "ec2cluster/confirmation";
 
-  private GatewayCall(String path, Map<String, ?> fields, boolean reads) {
-    this(path, JsonMaps.compact(fields), reads, REQUEST_TIMEOUT);
+  static GatewayCall reading(String path, Map<String, ?> fields) {
+    return new GatewayCall(path, JsonMaps.compact(fields), true, REQUEST_TIMEOUT);
+  }
+
+  static GatewayCall changing(String path, Map<String, ?> fields) {
+    return new GatewayCall(path, JsonMaps.compact(fields), false, REQUEST_TIMEOUT);
   }
 
   static GatewayCall status() {
-    return new GatewayCall("maintenance/status", Map.of(), true);
+    return reading("maintenance/status", Map.of());
   }
 
   static GatewayCall snapshot() {
-    return new GatewayCall("maintenance/snapshot", Map.of(), true);
+    return reading("maintenance/snapshot", Map.of());
   }
 
   /** From 3.5 on a quorum confirms the list; 3.4 ignores the flag. */
   static GatewayCall members() {
-    return new GatewayCall("cluster/member/list", Map.of("linearizable", true), true);
+    return reading("cluster/member/list", Map.of("linearizable", true));
   }
 
   /** A linearizable read, which is the default of a range. */
   static GatewayCall range(String key) {
-    return new GatewayCall("kv/range", Map.of("key", base64(key)), true);
+    return reading("kv/range", Map.of("key", base64(key)));
   }
 
   /**
@@ -60,14 +63,12 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
 
   /** A read of an unused key that the member answers alone (etcd, rpc.proto: RangeRequest). */
   static GatewayCall localRead() {
-    return new GatewayCall(
-        "kv/range", ImmutableMap.of("key", base64(UNUSED), "serializable", true), true);
+    return reading("kv/range", ImmutableMap.of("key", base64(UNUSED), "serializable", true));
   }
 
   /** The body holds the password. */
   static GatewayCall authenticate(String user, String password) {
-    return new GatewayCall(
-        "auth/authenticate", ImmutableMap.of("name", user, "password", password), true);
+    return reading("auth/authenticate", ImmutableMap.of("name", user, "password", password));
   }
 
   /** Whether etcd requires a user for this call, if it requires any. */
@@ -86,50 +87,7 @@ record GatewayCall(String path, String body, boolean reads, Duration timeout) {
     return path;
   }
 
-  static GatewayCall put(String key, String value) {
-    return new GatewayCall(
-        "kv/put", ImmutableMap.of("key", base64(key), "value", base64(value)), false);
-  }
-
-  static GatewayCall alarms() {
-    return new GatewayCall("maintenance/alarm", Map.of("action", "GET"), true);
-  }
-
-  static GatewayCall delete(String key) {
-    return new GatewayCall("kv/deleterange", Map.of("key", base64(key)), false);
-  }
-
-  static GatewayCall addLearner(String peerUrl) {
-    return new GatewayCall(
-        "cluster/member/add",
-        ImmutableMap.of("peerURLs", List.of(peerUrl), "isLearner", true),
-        false);
-  }
-
-  static GatewayCall promote(EtcdId member) {
-    return ofMember("cluster/member/promote", "ID", member);
-  }
-
-  static GatewayCall remove(EtcdId member) {
-    return ofMember("cluster/member/remove", "ID", member);
-  }
-
-  static GatewayCall moveLeader(EtcdId successor) {
-    return ofMember("maintenance/transfer-leadership", "targetID", successor);
-  }
-
-  static GatewayCall update(EtcdId member, String peerUrl) {
-    return new GatewayCall(
-        "cluster/member/update",
-        ImmutableMap.of("ID", member.decimal(), "peerURLs", List.of(peerUrl)),
-        false);
-  }
-
-  private static GatewayCall ofMember(String path, String key, EtcdId member) {
-    return new GatewayCall(path, Map.of(key, member.decimal()), false);
-  }
-
-  private static String base64(String text) {
+  static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -17,9 +17,6 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 
 /**
  * Calls to one member's gateway. Logs in if etcd requires it, and distinguishes a refusal from
@@ -66,7 +63,8 @@ final class GatewayExchange {
     return send(call);
   }
 
-  private JsonTree send(GatewayCall call) throws InterruptedException {
+  /** Like {@link #ask}, but a read that gets no answer is not repeated. */
+  JsonTree send(GatewayCall call) throws InterruptedException {
     Optional<String> token = login.token();
     try {
       return sendOrLogIn(token, call);
@@ -133,33 +131,6 @@ final class GatewayExchange {
         login.reportOnce(String.valueOf(refused.getMessage()));
       }
       throw refused;
-    }
-  }
-
-  /** Sends a call and does not wait for the answer. */
-  CompletableFuture<HttpResponse<String>> begin(GatewayCall call) {
-    return link.allows(member)
-        ? link.client().sendAsync(request(login.token(), call), TEXT)
-        : CompletableFuture.failedFuture(plain(call));
-  }
-
-  /** Waits for the answer to {@link #begin}. Sends the call again if etcd requires a login. */
-  JsonTree end(GatewayCall call, Future<HttpResponse<String>> sent) throws InterruptedException {
-    try {
-      HttpResponse<String> response = sent.get();
-      return read(call, response.statusCode(), response.body());
-    } catch (EtcdRefusal unknown) {
-      if (!unknown.asksForLogin()) {
-        throw unknown;
-      }
-      return ask(call);
-    } catch (ExecutionException | IOException failure) {
-      if (mayBeTrailer(failure)) {
-        return ask(call);
-      }
-      EtcdSilence silence = new EtcdSilence(member, call.path(), failure);
-      login.onFailed(login.token(), silence);
-      throw silence;
     }
   }
 

@@ -28,12 +28,6 @@ public final class GatewayLogin {
   private Optional<String> token = Optional.empty();
   private Optional<Failure> failure = Optional.empty();
 
-  private GatewayLogin(Optional<User> user, Time time, Consumer<String> reporter) {
-    this.user = user;
-    this.time = time;
-    this.reporter = reporter;
-  }
-
   /** A user of etcd. */
   public record User(String name, Secret password) {}
 
@@ -52,8 +46,10 @@ public final class GatewayLogin {
    * @param user the user; empty if none is configured
    * @param reporter receives each problem once
    */
-  public static GatewayLogin of(Optional<User> user, Time time, Consumer<String> reporter) {
-    return new GatewayLogin(user, time, reporter);
+  public GatewayLogin(Optional<User> user, Time time, Consumer<String> reporter) {
+    this.user = user;
+    this.time = time;
+    this.reporter = reporter;
   }
 
   /** The token; empty until etcd has required one. */

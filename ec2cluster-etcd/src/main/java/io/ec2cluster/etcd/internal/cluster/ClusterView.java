@@ -3,6 +3,7 @@ package io.ec2cluster.etcd.internal.cluster;
 import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.records.Published;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,10 @@ public record ClusterView(
     return new Published(clusterId, leaderIndex, members);
   }
 
+  public List<String> clientUrls() {
+    return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+  }
+
   public Optional<ClusterMember> find(EtcdId id) {
     return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }
@@ -47,6 +52,11 @@ public record ClusterView(
   /** The members of the cluster that belong to a node. */
   public List<ClusterMember> membersOf(GroupMember node) {
     return members.stream().filter(node::is).toList();
+  }
+
+  /** How many of the members are nodes of a group. */
+  public long countIn(GroupView group) {
+    return members.stream().filter(member -> group.find(member).isPresent()).count();
   }
 
   /**

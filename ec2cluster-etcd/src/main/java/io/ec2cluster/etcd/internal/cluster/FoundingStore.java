@@ -1,5 +1,6 @@
 package io.ec2cluster.etcd.internal.cluster;
 
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import java.util.Optional;
 
 /** Stores the founding record. For use by one thread. */
@@ -10,6 +11,11 @@ public interface FoundingStore {
    * @throws io.ec2cluster.EnvironmentException if it cannot be read
    */
   Optional<FoundingRecord> read() throws InterruptedException;
+
+  /** The cluster that the record names; empty until it is formed. */
+  default Optional<EtcdId> formedCluster() throws InterruptedException {
+    return read().filter(FoundingRecord::isFormed).map(FoundingRecord::cluster);
+  }
 
   /** Writes the first record. False if there is one by now. */
   boolean create(FoundingRecord first) throws InterruptedException;

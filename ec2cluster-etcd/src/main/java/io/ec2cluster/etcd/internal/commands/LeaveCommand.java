@@ -4,7 +4,6 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.etcd.internal.api.EtcdId;
-import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.GracefulLeave;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
 import io.ec2cluster.etcd.internal.node.LeaveRules;
@@ -67,22 +66,24 @@ public final class LeaveCommand {
 
   /** Refuses now what would otherwise be refused later. */
   private void requirePossible() throws InterruptedException {
-    Optional<FoundingRecord> record = node.foundingStore().read().filter(FoundingRecord::isFormed);
-    if (record.isEmpty()) {
-      throw new RefusedException("there is no cluster to leave, because none has been created yet");
-    }
+    EtcdId cluster =
+        node.foundingStore()
+            .formedCluster()
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        "there is no cluster to leave, because none has been created yet"));
     GracefulLeave departure = new GracefulLeave(node, message -> {});
     LeaveRules.Act act =
         departure
-            .probeCluster(record.get().cluster())
+            .probeCluster(cluster)
             .map(view -> LeaveRules.next(node.self(), view))
             .orElseThrow(
                 () ->
                     new RefusedException(
                         "no quorum of cluster %s answers: without one no member can be removed. Start the nodes that hold its data"
-                            .formatted(record.get().cluster())));
-    stranger =
-        act instanceof LeaveRules.Act.Gone && !dataOf.equals(Optional.of(record.get().cluster()));
+                            .formatted(cluster)));
+    stranger = act instanceof LeaveRules.Act.Gone && !dataOf.equals(Optional.of(cluster));
     if (act instanceof LeaveRules.Act.Last) {
       throw new RefusedException(
           "this is the last member that votes: its data would be gone. Let another node join first");

@@ -9,7 +9,6 @@ import io.ec2cluster.etcd.internal.cluster.AbandonmentNote;
 import io.ec2cluster.etcd.internal.cluster.BackendFoundingStore;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.etcd.internal.cluster.FoundingStore;
 import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.cluster.StampedRecord;
 import io.ec2cluster.etcd.internal.group.Group;
@@ -31,46 +30,29 @@ final class LostCluster {
   private final NodeFactory factory;
   private final Group group;
   private final GroupMember self;
-  private final FoundingStore foundingStore;
+  private final BackendFoundingStore foundingStore;
   private final EtcdApi.Access access;
   private final Optional<FoundingRecord> record;
   private Optional<ProcessLock> lock = Optional.empty();
-
-  private LostCluster(
-      OperationContext context,
-      NodeFactory factory,
-      Group group,
-      FoundingStore foundingStore,
-      EtcdApi.Access access,
-      Optional<FoundingRecord> record) {
-    this.context = context;
-    this.factory = factory;
-    this.group = group;
-    this.self = group.self();
-    this.foundingStore = foundingStore;
-    this.access = access;
-    this.record = record;
-  }
 
   /**
    * Reads the record.
    *
    * @param replaceGroup whether it may be another group's
    */
-  static LostCluster of(OperationContext context, NodeFactory factory, boolean replaceGroup)
+  LostCluster(OperationContext context, NodeFactory factory, boolean replaceGroup)
       throws InterruptedException {
-    BackendFoundingStore foundingStore = factory.storedFounding(factory.cluster());
+    this.context = context;
+    this.factory = factory;
+    this.foundingStore = factory.storedFounding(factory.cluster());
     Optional<StampedRecord> stored = foundingStore.readStamped();
     if (stored.isPresent() && !replaceGroup && !factory.ownership().isShown(stored.get())) {
       throw new RefusedException(factory.ownership().objection(stored.get().record()));
     }
-    return new LostCluster(
-        context,
-        factory,
-        factory.group(),
-        foundingStore,
-        factory.memberClients().api(),
-        stored.map(StampedRecord::record));
+    this.record = stored.map(StampedRecord::record);
+    this.group = factory.group();
+    this.access = factory.memberClients().api();
+    this.self = group.self();
   }
 
   GroupMember self() {
@@ -85,9 +67,9 @@ final class LostCluster {
     return record;
   }
 
-  /** The new record once this node has restored the cluster. */
-  FoundingRecord next(String token, AbandonmentNote note) {
-    return FoundingRecord.restored(record, self, token, note);
+  /** The note that this node gives the cluster up now. */
+  AbandonmentNote note(AbandonmentNote.Kind kind, String why) {
+    return new AbandonmentNote(kind, self.name(), context.time().now(), why);
   }
 
   /**
@@ -139,10 +121,9 @@ final class LostCluster {
   }
 
   private static void refuse(Optional<String> objection) {
-    objection.ifPresent(
-        message -> {
-          throw new RefusedException(message);
-        });
+    if (objection.isPresent()) {
+      throw new RefusedException(objection.get());
+    }
   }
 
   /**
@@ -185,7 +166,7 @@ final class LostCluster {
    *
    * @throws RefusedException if a quorum answers by now, or somebody else has replaced it
    */
-  FoundingRecord write(FoundingRecord next) throws InterruptedException {
+  void write(FoundingRecord next) throws InterruptedException {
     refuse(AbandonRules.againstRestore(record, probe(), self.name(), context.time().now()));
     boolean written =
         record.isPresent() ? foundingStore.replace(record.get(), next) : foundingStore.create(next);
@@ -193,7 +174,6 @@ final class LostCluster {
       throw new RefusedException(
           "the cluster's record has been changed meanwhile, by another restore or 'etcd run': check 'etcd status' and decide again. Nothing was changed");
     }
-    return next;
   }
 
   /**

@@ -37,7 +37,7 @@ public final class RefoundCommand {
           "etcd refound gives up every key of the cluster: say --accept-data-loss if its data is lost. Where there is a snapshot: 'etcd restore --snapshot FILE|s3://BUCKET/KEY'");
     }
     NodeFactory factory = new NodeFactory(context);
-    LostCluster lost = LostCluster.of(context, factory, options.replaceGroup());
+    LostCluster lost = new LostCluster(context, factory, options.replaceGroup());
     lost.requireRefoundable();
     FoundingRecord given = lost.record().orElseThrow();
     List<GroupMember> founders = lost.members();
@@ -45,11 +45,7 @@ public final class RefoundCommand {
         given.refounded(
             founders,
             factory.newToken(),
-            new AbandonmentNote(
-                AbandonmentNote.Kind.REFOUNDED,
-                lost.self().name(),
-                context.time().now(),
-                options.why().orElse("data loss accepted")));
+            lost.note(AbandonmentNote.Kind.REFOUNDED, options.why().orElse("data loss accepted")));
     return Plan.builder()
         .step(
             Step.named("name the new founding")

@@ -10,7 +10,6 @@ import io.ec2cluster.etcd.internal.server.EtcdDirectory;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotAddress;
-import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotFile;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
@@ -41,8 +40,8 @@ public final class RestoreCommand {
   private final SnapshotPlace place;
   private final SnapshotAddress address;
   private final Path scratch;
-  private final String token;
-  private final AbandonmentNote note;
+  private final Options options;
+  private final FoundingRecord next;
 
   /** The options of {@code etcd restore}. */
   public record Options(
@@ -59,61 +58,38 @@ public final class RestoreCommand {
               defaultValue = "false")
           boolean replaceGroup) {}
 
-  private RestoreCommand(
-      LostCluster lost,
-      EtcdDirectory data,
-      ServiceUser owner,
-      RandomGenerator random,
-      SnapshotTool tool,
-      Path etcd,
-      SnapshotPlace place,
-      SnapshotAddress address,
-      String token,
-      AbandonmentNote note) {
-    this.lost = lost;
-    this.data = data;
-    this.owner = owner;
-    this.random = random;
-    this.place = place;
-    this.address = address;
+  private RestoreCommand(OperationContext context, Options options) throws InterruptedException {
+    NodeFactory factory = new NodeFactory(context);
+    SnapshotFactory parts = new SnapshotFactory(context);
+    this.options = options;
+    this.address = SnapshotAddress.parse("--snapshot", options.snapshot());
+    this.lost = new LostCluster(context, factory, options.replaceGroup());
+    this.data = new EtcdDirectory(factory.settings().dataDirectory(), context.time());
+    this.owner = ServiceUser.of(Machine.current(), data.path());
+    this.random = context.random();
     // Made on the disk of the data. So a problem with the disk or the user's rights shows before
     // anything is given up.
     this.scratch = data.stagingFolder().toAbsolutePath();
-    this.restoration = new Restoration(tool, etcd, owner.files(random), scratch);
-    this.token = token;
-    this.note = note;
+    SnapshotTool tool =
+        new SnapshotTool(parts.usableTool().program(), owner.running(context.commands()));
+    this.restoration =
+        new Restoration(tool, factory.programForData(), owner.files(random), scratch);
+    this.place = parts.place(address);
+    AbandonmentNote note =
+        lost.note(AbandonmentNote.Kind.RESTORED, options.why().orElse("from " + address));
+    this.next = FoundingRecord.restored(lost.record(), lost.self(), factory.newToken(), note);
   }
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
-    SnapshotAddress address = SnapshotAddress.parse("--snapshot", options.snapshot());
-    NodeFactory factory = new NodeFactory(context);
-    SnapshotFactory parts = new SnapshotFactory(context);
-    LostCluster lost = LostCluster.of(context, factory, options.replaceGroup());
-    ServiceUser owner = ServiceUser.of(Machine.current(), factory.settings().dataDirectory());
-    RestoreCommand command =
-        new RestoreCommand(
-            lost,
-            new EtcdDirectory(factory.settings().dataDirectory(), context.time()),
-            owner,
-            context.random(),
-            new SnapshotTool(parts.usableTool().program(), owner.running(context.commands())),
-            factory.programForData(),
-            parts.place(address),
-            address,
-            factory.newToken(),
-            new AbandonmentNote(
-                AbandonmentNote.Kind.RESTORED,
-                lost.self().name(),
-                context.time().now(),
-                options.why().orElse("from " + address)));
+    return new RestoreCommand(context, options).plan();
+  }
+
+  private Plan plan() throws InterruptedException {
     lost.requireRestorable();
     if (!options.acceptDataLoss()) {
       lost.requireNotCutOff();
     }
-    return command.steps(options);
-  }
 
-  private Plan steps(Options options) {
     return Plan.builder()
         .step(
             Step.named("keep etcd from being started here")
@@ -122,19 +98,19 @@ public final class RestoreCommand {
         .step(
             Step.named("fetch the snapshot")
                 .description("Copy %s and check that it is whole".formatted(address))
-                .action(step -> fetch(step, options)))
+                .action(this::fetch))
         .step(
             Step.named("restore it")
                 .description(
                     "Make data of it: member %s alone, in a new cluster"
                         .formatted(lost.self().name()))
-                .action(step -> restore(step, options)))
+                .action(this::restore))
         .step(
             Step.named("name the new cluster")
                 .description(
                     "Record the restored cluster as the group's own, unless a quorum answers by then or"
                         + " another command has changed the record")
-                .action(step -> record(step)))
+                .action(this::record))
         .step(
             Step.named("put the data into its place")
                 .description("Move %s aside, and what was restored there".formatted(data.path()))
@@ -144,28 +120,27 @@ public final class RestoreCommand {
         .build();
   }
 
-  private void fetch(StepContext step, Options options) throws InterruptedException {
+  private void fetch(StepContext step) throws InterruptedException {
     OwnedFiles.deleteTree(scratch);
     owner.createFolders(scratch.resolveSibling(""), random);
     owner.files(random).createDirectory(scratch);
     Optional<MemberDatabase> member = MemberDatabase.find(Path.of(address.toString()));
-    Optional<SnapshotFacts> facts = Optional.empty();
+    Optional<String> kept = Optional.empty();
     if (member.isPresent()) {
-      copy(member.get(), step, options);
+      copy(member.get(), step);
     } else {
-      facts = place.fetch(address.name(), file());
+      kept = place.fetch(address.name(), file());
     }
     owner.files(random).give(file());
     SnapshotFile whole = SnapshotFile.check(address.toString(), file());
-    if (facts.isPresent() && !facts.get().sha256().equals(whole.sha256())) {
+    if (kept.isPresent() && !kept.get().equals(whole.sha256())) {
       throw new RefusedException(
           "%s has the SHA-256 %s, and %s when it was kept: it was changed or is another's; take another one. Nothing was changed"
-              .formatted(address, whole.sha256(), facts.get().sha256()));
+              .formatted(address, whole.sha256(), kept.get()));
     }
   }
 
-  private void copy(MemberDatabase member, StepContext step, Options options)
-      throws InterruptedException {
+  private void copy(MemberDatabase member, StepContext step) throws InterruptedException {
     try {
       restoration.snapshotOf(member, file());
     } catch (EnvironmentException failed) {
@@ -180,20 +155,19 @@ public final class RestoreCommand {
     }
   }
 
-  private void restore(StepContext step, Options options) throws InterruptedException {
+  private void restore(StepContext step) throws InterruptedException {
     if (!options.acceptDataLoss()) {
       new NewerDataCheck(lost, data, restoration.tool(), owner.files(random))
           .check(restoration.tool().status(file()).revision(), scratch.resolve("own"));
     }
-    restoration.restore(file(), lost.self(), lost.next(token, note), lost.time());
+    restoration.restore(file(), lost.self(), next, lost.time());
     step.note("the revision jumps ahead: watches end with an error, so that clients read again");
   }
 
   private void record(StepContext step) throws InterruptedException {
-    FoundingRecord written = lost.write(lost.next(token, note));
+    lost.write(next);
     step.note(
-        "generation %d, cluster %s, from %s"
-            .formatted(written.generation(), written.cluster(), address));
+        "generation %d, cluster %s, from %s".formatted(next.generation(), next.cluster(), address));
   }
 
   private void install(StepContext step) {

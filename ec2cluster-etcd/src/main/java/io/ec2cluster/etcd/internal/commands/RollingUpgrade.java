@@ -2,10 +2,9 @@ package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.etcd.internal.api.ClusterMember;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
-import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.internal.os.host.OtherNode;
 import io.ec2cluster.spi.Member;
@@ -21,22 +20,21 @@ import java.util.List;
  * {@code etcd upgrade --all}: upgrades one member after the other, the leader last. The first
  * failure ends it, and the remaining members stay as they are.
  */
-final class RollingUpgrade {
+public final class RollingUpgrade {
   /** Time for the command on the other node to start and to get its turn. */
   private static final Duration TIMEOUT_MARGIN = Duration.ofMinutes(2);
 
   private RollingUpgrade() {}
 
-  static Plan plan(OperationContext context, UpgradeCommand.Options options)
+  public static Plan plan(OperationContext context, UpgradeCommand.Options options)
       throws InterruptedException {
     OtherNode.requireReachable(context.settings(), "--all: ", "'etcd upgrade' on each node");
     NodeFactory factory = new NodeFactory(context);
-    List<String> urls = factory.view().running().stream().map(GroupMember::clientUrl).toList();
-    FoundingRecord record =
+    List<String> urls = factory.view().clientUrls();
+    EtcdId formed =
         factory
             .foundingStore()
-            .read()
-            .filter(FoundingRecord::isFormed)
+            .formedCluster()
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -44,12 +42,11 @@ final class RollingUpgrade {
     ClusterView cluster =
         new ClusterProbe(factory.access())
             .probe(urls)
-            .find(record.cluster())
+            .find(formed)
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        "no quorum of cluster %s answers: see 'etcd status'"
-                            .formatted(record.cluster())));
+                        "no quorum of cluster %s answers: see 'etcd status'".formatted(formed)));
     Plan.Builder plan = Plan.builder();
     cluster.members().stream()
         .sorted(

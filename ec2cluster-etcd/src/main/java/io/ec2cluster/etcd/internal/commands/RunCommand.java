@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.etcd.internal.node.GradualUpgrade;
+import io.ec2cluster.etcd.internal.node.LearnerPromotion;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
 import io.ec2cluster.etcd.internal.node.MemberFoundingStore;
 import io.ec2cluster.etcd.internal.node.Node;
@@ -16,17 +17,19 @@ import io.ec2cluster.etcd.internal.node.NodeLifecycle;
 import io.ec2cluster.etcd.internal.node.RaftRelay;
 import io.ec2cluster.etcd.internal.node.RunningRules;
 import io.ec2cluster.etcd.internal.node.StartRules;
-import io.ec2cluster.etcd.internal.records.PublicationThread;
+import io.ec2cluster.etcd.internal.records.PublicationLoop;
 import io.ec2cluster.etcd.internal.recovery.RecoveryAgent;
 import io.ec2cluster.etcd.internal.server.EtcdProcess;
 import io.ec2cluster.etcd.internal.server.EtcdServer;
 import io.ec2cluster.etcd.internal.server.EtcdVersion;
 import io.ec2cluster.etcd.internal.server.VersionGate;
+import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.DnsRecords;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.internal.os.file.ProcessLock;
 import io.ec2cluster.internal.os.host.ServiceNotice;
+import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,9 +47,6 @@ public final class RunCommand {
 
   /** The pause while the cluster is healthy. The end of etcd is noticed earlier. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
-
-  /** How many entries a learner may be behind when it gets its vote. */
-  private static final long LARGEST_LAG = 5000;
 
   private final OperationContext context;
   private final EtcdServer server;
@@ -73,7 +73,7 @@ public final class RunCommand {
         new NodeAgent(
             node,
             new StartRules(settings.foundingWait(), settings.formingDeadline()),
-            new RunningRules(settings.formingDeadline(), LARGEST_LAG),
+            new RunningRules(settings.formingDeadline(), LearnerPromotion.LARGEST_LAG),
             settings.grace(),
             recovery);
     this.context = context;
@@ -99,14 +99,18 @@ public final class RunCommand {
     version.fault().ifPresent(fault -> reporter.accept("etcd %s %s".formatted(version, fault)));
     EtcdProcess.ignoredVariablesNotice(System.getenv().keySet()).ifPresent(reporter);
     ServiceNotice notice = new ServiceNotice(System.getenv(), context.commands(), reporter);
-    CertificateThread certificate = new CertificateThread(context);
+    // The node needs its certificate before etcd is started or called.
+    Optional<NodeCertificate> certificate = new ClusterCertificate(context).find();
+    if (certificate.isPresent()) {
+      certificate.get().provide(context.progress());
+    }
     Optional<VersionGate> programs = factory.versionGate();
     EtcdProcess server = programs.isPresent() ? factory.process(programs.get()) : factory.process();
     MemberFoundingStore founding = new MemberFoundingStore(factory, reporter);
     Node node = factory.node(server, founding);
     Optional<DnsRecords> records = factory.records();
     records.ifPresent(found -> found.check(reporter));
-    SnapshotThread snapshots = SnapshotThread.of(context, factory, factory.memberClients());
+    Optional<SnapshotSchedule> snapshots = SnapshotSchedule.find(context, factory);
     ProcessLock lock = factory.lock();
     try (lock) {
       factory.announce();
@@ -118,21 +122,26 @@ public final class RunCommand {
       if (server.runsWithOtherTls()) {
         server.stop();
       }
-      Optional<PublicationThread> publication = records.map(found -> found.keep(reporter));
+      Optional<PublicationLoop> publication = records.map(found -> found.loop(reporter));
       Node heard =
           node.withListeners(
-              published -> publication.ifPresent(thread -> thread.accept(published)),
+              published -> publication.ifPresent(loop -> loop.accept(published)),
               message -> {
                 reporter.accept(message);
                 notice.status(message);
               });
-      try (certificate;
-          snapshots) {
-        snapshots.start();
-        certificate.start(node);
+      try (BackgroundThreads threads = new BackgroundThreads(reporter)) {
+        publication.ifPresent(
+            loop -> threads.start("etcd-records", "the records are kept no longer", loop::run));
+        snapshots.ifPresent(
+            due -> threads.start("etcd-snapshots", "no more snapshots are taken", due::run));
+        certificate
+            .map(own -> new CertificateRenewal(context, own, node))
+            .ifPresent(
+                renewal ->
+                    threads.start(
+                        "etcd-certificate", "no more certificates are renewed", renewal::run));
         new RunCommand(context, factory, heard, founding, programs, notice).untilInterrupted();
-      } finally {
-        publication.ifPresent(PublicationThread::close);
       }
     }
   }

@@ -10,10 +10,9 @@ import io.ec2cluster.etcd.internal.cluster.ProbeResults;
 import io.ec2cluster.etcd.internal.group.GroupMember;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
 import io.ec2cluster.etcd.internal.server.ServiceUser;
-import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotAddress;
-import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotMetadata;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotSettings;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
@@ -36,48 +35,34 @@ public final class SnapshotCommand {
   private final SnapshotTaker taker;
   private final SnapshotPlace place;
   private final SnapshotAddress address;
-  private final MemberAccess.Clients clients;
 
   /** The options of {@code etcd snapshot}. */
   public record Options(
       @Setting("where it goes: a file, or s3://BUCKET/KEY; nothing is overwritten") String to) {}
 
-  private SnapshotCommand(
-      NodeFactory factory,
-      RandomGenerator random,
-      SnapshotTaker taker,
-      SnapshotPlace place,
-      SnapshotAddress address,
-      MemberAccess.Clients clients) {
-    this.factory = factory;
-    this.random = random;
-    this.taker = taker;
-    this.place = place;
-    this.address = address;
-    this.clients = clients;
-  }
-
-  public static Plan plan(OperationContext context, Options options) throws InterruptedException {
-    SnapshotAddress address = SnapshotAddress.parse("--to", options.to());
-    NodeFactory factory = new NodeFactory(context);
+  private SnapshotCommand(OperationContext context, Options options) throws InterruptedException {
+    this.address = SnapshotAddress.parse("--to", options.to());
+    this.factory = new NodeFactory(context);
+    this.random = context.random();
     SnapshotFactory parts = new SnapshotFactory(context);
     SnapshotTool tool = parts.usableTool();
-    MemberAccess.Clients clients = factory.clients();
     // Another user could not delete what a killed command of root leaves.
     Path scratch =
         factory.clusterFile(
             Machine.current().privileged() ? "snapshot-by-root" : "snapshot-by-hand");
-    SnapshotTaker taker = new SnapshotTaker(clients, tool, context.time(), scratch);
-    SnapshotCommand command =
-        new SnapshotCommand(
-            factory, context.random(), taker, parts.place(address), address, clients);
+    this.taker = new SnapshotTaker(factory.clients(), tool, context.time(), scratch);
+    this.place = parts.place(address);
+  }
+
+  public static Plan plan(OperationContext context, Options options) throws InterruptedException {
+    SnapshotCommand command = new SnapshotCommand(context, options);
     String member = command.member(context);
     return Plan.builder()
         .step(
             Step.named("take a snapshot")
                 .description(
                     "Take a snapshot of %s, restore it to try it, and keep it as %s"
-                        .formatted(member, address))
+                        .formatted(member, command.address))
                 .action(step -> command.take(member, step)))
         .build();
   }
@@ -88,7 +73,7 @@ public final class SnapshotCommand {
    */
   private String member(OperationContext context) throws InterruptedException {
     List<String> urls = factory.view().members().stream().map(GroupMember::clientUrl).toList();
-    ProbeResults sighting = new ClusterProbe(clients.api()).probe(urls);
+    ProbeResults sighting = new ClusterProbe(taker.clients().api()).probe(urls);
     Optional<EtcdId> own = factory.foundingStore().read().map(FoundingRecord::cluster);
     Optional<ClusterView> wanted =
         own.map(sighting::find).orElseGet(() -> sighting.clusters().stream().findFirst());
@@ -99,7 +84,7 @@ public final class SnapshotCommand {
       throw new EnvironmentException(sighting.refused().get());
     }
     String survivor =
-        clients.api().statuses(sighting.withoutQuorum()).entrySet().stream()
+        taker.clients().api().statuses(sighting.withoutQuorum()).entrySet().stream()
             .filter(
                 member ->
                     own.equals(Optional.of(member.getValue().clusterId()))
@@ -132,7 +117,7 @@ public final class SnapshotCommand {
   }
 
   /** In the folder of the scheduled snapshots, everything belongs to the user who takes those. */
-  private void keep(Path file, SnapshotFacts facts) {
+  private void keep(Path file, SnapshotMetadata facts) {
     if (!isAmongScheduled()) {
       place.keep(address.name(), file, facts);
       return;

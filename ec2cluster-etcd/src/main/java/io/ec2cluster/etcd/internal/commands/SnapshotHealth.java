@@ -11,16 +11,9 @@ import java.util.Optional;
 record SnapshotHealth(EtcdApi member) {
   private static final String KEY = "ec2cluster/snapshot-failure";
 
-  void failed(String reason) throws InterruptedException {
-    if (!member.get(KEY).equals(Optional.of(reason))) {
-      member.put(KEY, reason);
-    }
-  }
-
-  void succeeded() throws InterruptedException {
-    if (member.get(KEY).isPresent()) {
-      member.delete(KEY);
-    }
+  /** Publishes why the last snapshot has failed; empty if it has succeeded. */
+  void report(Optional<String> failure) throws InterruptedException {
+    member.keep(KEY, failure);
   }
 
   /** The problem as text; empty if there is none. */

@@ -5,10 +5,15 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.internal.api.EtcdSilence;
+import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.settings.Regions;
+import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotAddress;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotName;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotSettings;
 import io.ec2cluster.internal.os.snapshots.SnapshotStore;
+import io.ec2cluster.spi.OperationContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +40,34 @@ record SnapshotSchedule(
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
   private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
+  /**
+   * The schedule, if the settings ask for snapshots.
+   *
+   * @throws io.ec2cluster.UsageException if there is no program to check them with
+   */
+  static Optional<SnapshotSchedule> find(OperationContext context, NodeFactory factory) {
+    SnapshotFactory parts = new SnapshotFactory(context);
+    return factory
+        .settings()
+        .snapshots()
+        .map(
+            settings ->
+                new SnapshotSchedule(
+                    new SnapshotSeries(
+                        factory.cluster(),
+                        new Regions(context, factory.settings()).coordinationId()),
+                    factory.group().self().clientUrl(),
+                    settings,
+                    parts.place(SnapshotAddress.in(settings.to(), "all")),
+                    new SnapshotTaker(
+                        factory.memberClients(),
+                        parts.tool(),
+                        context.time(),
+                        factory.nodeFile("snapshot-scheduled")),
+                    context.time(),
+                    message -> context.progress().progress(message)));
+  }
 
   /** Runs until it is interrupted. */
   void run() throws InterruptedException {
@@ -73,12 +106,9 @@ record SnapshotSchedule(
   }
 
   private void publish(Optional<String> failure) throws InterruptedException {
-    SnapshotHealth health = new SnapshotHealth(taker.clients().api().at(clientUrl));
     try {
-      if (failure.isEmpty()) {
-        health.succeeded();
-      } else if (!Thread.currentThread().isInterrupted() && leads()) {
-        health.failed(failure.get());
+      if (failure.isEmpty() || (!Thread.currentThread().isInterrupted() && leads())) {
+        new SnapshotHealth(taker.clients().api().at(clientUrl)).report(failure);
       }
     } catch (EnvironmentException unwritten) {
       LOG.debug("the next round publishes the state of the snapshots", unwritten);
@@ -97,7 +127,7 @@ record SnapshotSchedule(
             .filter(rest -> !rest.isNegative() && !rest.isZero())
             .filter(rest -> rest.compareTo(settings.every()) <= 0);
     if (left.isPresent()) {
-      return Comparators.min(left.get(), settings.every());
+      return left.get();
     }
     taker.take(
         clientUrl,

@@ -2,7 +2,7 @@ package io.ec2cluster.etcd.internal.commands;
 
 import com.google.common.hash.Hashing;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotMetadata;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ record SnapshotSeries(String cluster, String id) {
         place.keep(
             mark(),
             empty,
-            new SnapshotFacts(
+            new SnapshotMetadata(
                 Hashing.sha256().hashBytes(new byte[0]).toString(), 0, 0, 0, id, "none", now));
       } finally {
         Files.delete(empty);

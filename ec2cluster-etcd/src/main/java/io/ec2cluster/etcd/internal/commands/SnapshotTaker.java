@@ -3,8 +3,8 @@ package io.ec2cluster.etcd.internal.commands;
 import io.ec2cluster.Time;
 import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.settings.MemberAccess;
-import io.ec2cluster.etcd.internal.snapshot.SnapshotFacts;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotFile;
+import io.ec2cluster.etcd.internal.snapshot.SnapshotMetadata;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
 import io.ec2cluster.host.OwnedFiles;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ record SnapshotTaker(MemberAccess.Clients clients, SnapshotTool tool, Time time,
   /** Receives a snapshot that can be restored. */
   @FunctionalInterface
   interface Keeper {
-    void keep(Path file, SnapshotFacts facts) throws InterruptedException;
+    void keep(Path file, SnapshotMetadata facts) throws InterruptedException;
   }
 
   /**
@@ -48,7 +48,7 @@ record SnapshotTaker(MemberAccess.Clients clients, SnapshotTool tool, Time time,
           new SnapshotTool.Member("proof", "http://127.0.0.1:2380", "proof"));
       keeper.keep(
           file,
-          new SnapshotFacts(
+          new SnapshotMetadata(
               whole.sha256(),
               whole.size(),
               reported.revision(),

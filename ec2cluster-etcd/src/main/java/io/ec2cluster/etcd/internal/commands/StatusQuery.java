@@ -37,38 +37,19 @@ public final class StatusQuery {
   private final EtcdApi.Access access;
   private final Optional<DnsRecords> records;
 
-  private StatusQuery(
-      String cluster,
-      GroupView group,
-      Optional<FoundingRecord> record,
-      ProbeResults sighting,
-      EtcdApi.Access access,
-      Optional<DnsRecords> records) {
-    this.cluster = cluster;
-    this.group = group;
-    this.record = record;
-    this.sighting = sighting;
-    this.access = access;
-    this.records = records;
-  }
-
-  private static StatusQuery of(OperationContext context) throws InterruptedException {
+  private StatusQuery(OperationContext context) throws InterruptedException {
     NodeFactory factory = new NodeFactory(context);
-    GroupView group = factory.view();
-    EtcdApi.Access access = factory.access();
-    List<String> urls = group.running().stream().map(GroupMember::clientUrl).toList();
-    return new StatusQuery(
-        factory.cluster(),
-        group,
-        factory.foundingStore().read(),
-        new ClusterProbe(access).probe(urls),
-        access,
-        factory.records());
+    this.cluster = factory.cluster();
+    this.group = factory.view();
+    this.access = factory.access();
+    this.record = factory.foundingStore().read();
+    this.sighting = new ClusterProbe(access).probe(group.clientUrls());
+    this.records = factory.records();
   }
 
   public static Query.Answer members(OperationContext context, NoSettings none)
       throws InterruptedException {
-    StatusQuery survey = of(context);
+    StatusQuery survey = new StatusQuery(context);
     Optional<ClusterView> view = survey.own();
     MembersReport report =
         new MembersReport(
@@ -86,7 +67,7 @@ public final class StatusQuery {
   public static Query.Answer status(OperationContext context, NoSettings none)
       throws InterruptedException {
     ClusterStatus report =
-        of(context)
+        new StatusQuery(context)
             .status(
                 context.settings(EtcdSettings.class).snapshots().isPresent(),
                 new ClusterCertificate(context).isWanted());
@@ -105,11 +86,7 @@ public final class StatusQuery {
       return List.of();
     }
     ClusterView view = own().get();
-    Collection<EtcdStatus> answers =
-        access
-            .statuses(
-                view.members().stream().flatMap(member -> member.clientUrls().stream()).toList())
-            .values();
+    Collection<EtcdStatus> answers = access.statuses(view.clientUrls()).values();
     return view.members().stream()
         .map(member -> row(member, view, alarms, answers))
         .sorted(Comparator.comparing(Row::name).thenComparing(Row::id))
@@ -164,7 +141,7 @@ public final class StatusQuery {
     }
     if (renewsCertificates && own().isPresent()) {
       findings.addAll(
-          CertificateThread.problems(
+          CertificateRenewal.problems(
               access.at(own().get().endpoint()),
               rows.stream().filter(Row::inGroup).map(Row::name).toList()));
     }

@@ -5,10 +5,10 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.api.EtcdStatus;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
-import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.LeadershipTransfer;
 import io.ec2cluster.etcd.internal.node.MembershipLock;
 import io.ec2cluster.etcd.internal.node.Node;
@@ -68,9 +68,7 @@ public final class UpgradeCommand {
 
   /** Plans the operation. */
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
-    return options.all()
-        ? RollingUpgrade.plan(context, options)
-        : new UpgradeCommand(context, options.timeout()).planHere();
+    return new UpgradeCommand(context, options.timeout()).planHere();
   }
 
   private Plan planHere() throws InterruptedException {
@@ -102,13 +100,13 @@ public final class UpgradeCommand {
 
   /** The formed cluster with this node in it, if a quorum confirms it. */
   private Optional<ClusterView> probeCluster() throws InterruptedException {
-    Optional<FoundingRecord> record = node.foundingStore().read().filter(FoundingRecord::isFormed);
-    if (record.isEmpty()) {
+    Optional<EtcdId> formed = node.foundingStore().formedCluster();
+    if (formed.isEmpty()) {
       return Optional.empty();
     }
     return new ClusterProbe(node.access())
         .probe(List.of(node.self().clientUrl()))
-        .find(record.get().cluster())
+        .find(formed.get())
         .filter(view -> !view.membersOf(node.self()).isEmpty());
   }
 

@@ -1,25 +1,21 @@
 package io.ec2cluster.etcd.internal.demo;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.etcd.internal.server.EtcdVersion;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.packages.PackageCache;
-import io.ec2cluster.spi.Command;
-import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * An etcd that runs here.
  *
  * @param version the version that it reports
  */
-record EtcdProgram(Path path, String version) {
-  private static final Pattern VERSION = Pattern.compile("etcd Version: (3\\.\\S+)");
+record EtcdProgram(Path path, EtcdVersion version) {
 
   /**
    * Finds a program that is installed or was fetched before. If there is none, a package is
@@ -44,12 +40,12 @@ record EtcdProgram(Path path, String version) {
     if (!Files.isExecutable(program)) {
       return Optional.empty();
     }
-    CommandResult result =
-        context.commands().run(Command.of(List.of(program.toString(), "--version")));
-    Matcher matcher = VERSION.matcher(result.output());
-    return result.succeeded() && matcher.find()
-        ? Optional.of(new EtcdProgram(program, matcher.group(1)))
-        : Optional.empty();
+    try {
+      return Optional.of(
+          new EtcdProgram(program, EtcdVersion.ofProgram(program, context.commands())));
+    } catch (UsageException unusable) {
+      return Optional.empty();
+    }
   }
 
   @Override

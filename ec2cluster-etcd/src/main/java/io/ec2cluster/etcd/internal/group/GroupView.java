@@ -31,6 +31,11 @@ public record GroupView(List<GroupMember> members, List<GroupMember> departing, 
     return Stream.concat(members.stream(), departing.stream()).toList();
   }
 
+  /** The client URLs of the {@link #running} nodes. */
+  public List<String> clientUrls() {
+    return running().stream().map(GroupMember::clientUrl).toList();
+  }
+
   /** Whether all nodes are there. */
   public boolean isComplete() {
     return members.size() >= size;

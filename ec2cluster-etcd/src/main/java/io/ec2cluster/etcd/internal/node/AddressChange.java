@@ -97,11 +97,7 @@ final class AddressChange {
 
   /** Call this while the node serves. */
   void noteMembers(ClusterView cluster) {
-    node.data()
-        .noteMembers(
-            cluster.members().stream()
-                .flatMap(member -> member.clientUrls().stream())
-                .collect(ImmutableSet.toImmutableSet()));
+    node.data().noteMembers(ImmutableSet.copyOf(cluster.clientUrls()));
   }
 
   /**
@@ -138,12 +134,8 @@ final class AddressChange {
       Set<String> clientUrls)
       throws InterruptedException {
     if (!situation.sighting().isAlive(cluster, member)) {
-      membership.removeIf(
-          member,
-          "whose data is now on this node, to join anew",
-          cluster.clusterId(),
-          clientUrls,
-          view -> !view.isLive(member));
+      membership.removeDead(
+          member, "whose data is now on this node, to join anew", cluster.clusterId(), clientUrls);
       return true;
     }
     boolean copy =
@@ -227,9 +219,8 @@ final class AddressChange {
       return false;
     }
     if (holder.isPresent() && !cluster.isLive(holder.get())) {
-      ClusterMember dead = holder.get();
-      return membership.removeIf(
-          dead, "whose address is now this node's", id, clientUrls, view -> !view.isLive(dead));
+      return membership.removeDead(
+          holder.get(), "whose address is now this node's", id, clientUrls);
     }
     // Of members that have swapped their addresses one has to go: etcd takes no peer URL twice.
     return membership.removeIf(

@@ -4,9 +4,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
 import io.ec2cluster.etcd.internal.cluster.ClusterView;
-import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
-import io.ec2cluster.etcd.internal.group.GroupMember;
-import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.settings.DeduplicatingLog;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -48,13 +45,13 @@ public final class GracefulLeave {
     this.node = node;
     this.reporter = new DeduplicatingLog(reporter);
     this.lookout = new ClusterProbe(node.access());
-    this.membership = new MembershipChanges(node, lookout, this.reporter);
+    this.membership = new MembershipChanges(node, this.reporter);
     this.leadership = new LeadershipTransfer(node, this.reporter);
   }
 
   /** Moves the leadership away, if this node has it and another member can take it. */
   public void handOver() throws InterruptedException {
-    Optional<EtcdId> formed = formed();
+    Optional<EtcdId> formed = node.foundingStore().formedCluster();
     if (formed.isPresent() && node.server().runs()) {
       Optional<ClusterView> cluster = probeCluster(formed.get());
       if (cluster.isPresent()) {
@@ -69,7 +66,7 @@ public final class GracefulLeave {
    * @throws EnvironmentException if something did not answer; the next attempt finds what was done
    */
   Result attempt() throws InterruptedException {
-    Optional<EtcdId> formed = formed();
+    Optional<EtcdId> formed = node.foundingStore().formedCluster();
     if (formed.isEmpty()) {
       return Result.LEFT;
     }
@@ -128,22 +125,13 @@ public final class GracefulLeave {
     return cluster;
   }
 
-  /** A cluster that has not formed needs no orderly departure. */
-  private Optional<EtcdId> formed() throws InterruptedException {
-    return node.foundingStore()
-        .read()
-        .filter(FoundingRecord::isFormed)
-        .map(FoundingRecord::cluster);
-  }
-
   private Set<String> urls() throws InterruptedException {
     Set<String> urls = new LinkedHashSet<>(known);
     if (node.server().runs()) {
       urls.add(node.server().clientUrl());
     }
     try {
-      GroupView group = node.group().read();
-      group.running().stream().map(GroupMember::clientUrl).forEach(urls::add);
+      urls.addAll(node.group().read().clientUrls());
     } catch (EnvironmentException unread) {
       // This node's own etcd knows the others.
       reporter.accept("the group cannot be read: " + unread.getMessage());

@@ -47,21 +47,13 @@ public final class GradualUpgrade {
       done = true;
       return;
     }
-    announce(own);
+    own.keep(PREFIX + node.self().name(), Optional.of(programs.target().toString()));
     Optional<MembershipLock.Turn> turn =
         mayRestart(own, status) ? node.membershipLock().take() : Optional.empty();
     if (turn.isPresent()) {
       try (MembershipLock.Turn held = turn.get()) {
         restart(held, own, status);
       }
-    }
-  }
-
-  private void announce(EtcdApi own) throws InterruptedException {
-    String key = PREFIX + node.self().name();
-    String version = programs.target().toString();
-    if (!own.get(key).equals(Optional.of(version))) {
-      own.put(key, version);
     }
   }
 

@@ -10,7 +10,9 @@ import io.ec2cluster.etcd.internal.cluster.ClusterView;
  * @param largestLag how many entries a learner may be behind when it gets its vote. etcd's own rule
  *     is nine tenths of the leader's index, which is no real limit at a large index
  */
-record LearnerPromotion(long largestLag) {
+public record LearnerPromotion(long largestLag) {
+  public static final long LARGEST_LAG = 5000;
+
   boolean isDue(ClusterMember learner, EtcdStatus own, ClusterView cluster) {
     return cluster.leaderIndex() - own.raftIndex() <= largestLag && cluster.canTake(learner);
   }

@@ -24,9 +24,9 @@ final class MembershipChanges {
   private final ClusterProbe lookout;
   private final Consumer<String> reporter;
 
-  MembershipChanges(Node node, ClusterProbe lookout, Consumer<String> reporter) {
+  MembershipChanges(Node node, Consumer<String> reporter) {
     this.node = node;
-    this.lookout = lookout;
+    this.lookout = new ClusterProbe(node.access());
     this.reporter = reporter;
   }
 
@@ -40,7 +40,7 @@ final class MembershipChanges {
    * @return how to start etcd; empty if the node has to wait
    */
   Optional<EtcdLaunch> join(
-      EtcdId cluster, Set<String> clientUrls, boolean open, LearnerWatch learners)
+      EtcdId cluster, Set<String> clientUrls, boolean open, StuckLearnerDetector learners)
       throws InterruptedException {
     return underLock(
         turn -> {
@@ -76,7 +76,8 @@ final class MembershipChanges {
   }
 
   /** A learner that works and is no node of the group was added by a user, and stays. */
-  private boolean mayDisplace(ClusterMember learner, ClusterView cluster, LearnerWatch learners)
+  private boolean mayDisplace(
+      ClusterMember learner, ClusterView cluster, StuckLearnerDetector learners)
       throws InterruptedException {
     String waiting =
         "waiting to join: %s is joining, and etcd takes one learner at a time. "
@@ -129,7 +130,8 @@ final class MembershipChanges {
     return change(
         "this node's address has changed: updating member %s from %s to %s"
             .formatted(own.id(), own.peerUrls(), url),
-        readerOf(cluster, clientUrls),
+        cluster,
+        clientUrls,
         view -> view.members().contains(own),
         api -> api.updatePeerUrl(own.id(), url));
   }
@@ -148,7 +150,8 @@ final class MembershipChanges {
       throws InterruptedException {
     return change(
         "removing member %s (%s), %s".formatted(member.label(), member.id(), reason),
-        readerOf(cluster, clientUrls),
+        cluster,
+        clientUrls,
         view -> view.members().contains(member) && view.canSpare(member) && still.test(view),
         api -> api.remove(member.id()));
   }
@@ -162,7 +165,8 @@ final class MembershipChanges {
       throws InterruptedException {
     return change(
         "giving this node its vote",
-        readerOf(cluster, clientUrls),
+        cluster,
+        clientUrls,
         view ->
             view.find(learner)
                 .filter(member -> member.learner() && view.canTake(member))
@@ -171,13 +175,13 @@ final class MembershipChanges {
   }
 
   /**
-   * Removes a member that is gone.
+   * Removes a member, if it still does not answer.
    *
    * @return whether it was done
    */
-  boolean remove(ClusterMember gone, EtcdId cluster, Set<String> clientUrls)
+  boolean removeDead(ClusterMember dead, String reason, EtcdId cluster, Set<String> clientUrls)
       throws InterruptedException {
-    return removeIf(gone, "which is gone", cluster, clientUrls, view -> !view.isLive(gone));
+    return removeIf(dead, reason, cluster, clientUrls, view -> !view.isLive(dead));
   }
 
   /**
@@ -205,16 +209,12 @@ final class MembershipChanges {
             () -> new LeaveRules.Act.Wait("another node has its turn, or no quorum answers"));
   }
 
-  private ClusterReader readerOf(EtcdId cluster, Set<String> clientUrls) {
-    return () -> lookout.probe(clientUrls).find(cluster);
-  }
-
   private boolean change(
-      String message, ClusterReader reader, Predicate<ClusterView> still, Act act)
+      String message, EtcdId cluster, Set<String> clientUrls, Predicate<ClusterView> still, Act act)
       throws InterruptedException {
     return underLock(
             turn -> {
-              Optional<ClusterView> view = reader.read().filter(still);
+              Optional<ClusterView> view = lookout.probe(clientUrls).find(cluster).filter(still);
               if (view.isPresent()) {
                 turn.requireHeld();
                 reporter.accept(message);
@@ -247,12 +247,6 @@ final class MembershipChanges {
   @FunctionalInterface
   private interface LockedWork<T> {
     Optional<T> perform(MembershipLock.Turn turn) throws InterruptedException;
-  }
-
-  /** Reads the cluster anew. */
-  @FunctionalInterface
-  private interface ClusterReader {
-    Optional<ClusterView> read() throws InterruptedException;
   }
 
   /** A change. */

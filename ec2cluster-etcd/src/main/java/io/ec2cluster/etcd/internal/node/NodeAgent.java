@@ -42,7 +42,7 @@ public final class NodeAgent {
   private final DeadMemberDetector goneMembers;
   private final RestartBackoff backoff;
   private final AddressChange addressChange;
-  private final LearnerWatch learners;
+  private final StuckLearnerDetector learners;
   private final JoinPause joinPause;
   private final DeduplicatingLog reporter;
   private final Hold hold;
@@ -74,12 +74,12 @@ public final class NodeAgent {
     this.watchRules = watchRules;
     this.lookout = new ClusterProbe(node.access());
     this.reporter = new DeduplicatingLog(node.reporter());
-    this.membership = new MembershipChanges(node, lookout, reporter);
+    this.membership = new MembershipChanges(node, reporter);
     this.unchanged = new StabilityTimer<>(node.time());
     this.goneMembers = new DeadMemberDetector(node.time(), grace);
     this.backoff = new RestartBackoff(node.time());
     this.addressChange = new AddressChange(node, membership);
-    this.learners = new LearnerWatch(node.access(), node.time(), grace);
+    this.learners = new StuckLearnerDetector(node.access(), node.time(), grace);
     this.joinPause = new JoinPause(node.time());
   }
 
@@ -416,7 +416,9 @@ public final class NodeAgent {
     } else if (action instanceof RunningAction.Promote promote && cluster.isPresent()) {
       retrying(membership.promote(promote.member(), cluster.get().clusterId(), urls(group)));
     } else if (action instanceof RunningAction.Remove remove && cluster.isPresent()) {
-      retrying(membership.remove(remove.member(), cluster.get().clusterId(), urls(group)));
+      retrying(
+          membership.removeDead(
+              remove.member(), "which is gone", cluster.get().clusterId(), urls(group)));
     }
   }
 
@@ -450,7 +452,7 @@ public final class NodeAgent {
     if (node.server().runs()) {
       urls.add(node.server().clientUrl());
     }
-    group.ifPresent(view -> view.running().forEach(member -> urls.add(member.clientUrl())));
+    group.ifPresent(view -> urls.addAll(view.clientUrls()));
     return urls;
   }
 }

@@ -164,7 +164,7 @@ public final class NodeFactory {
             settings.previousBinary().get(),
             EtcdVersion.ofProgram(settings.binary(), context.commands()),
             memberClients().api(),
-            () -> view().running().stream().map(GroupMember::clientUrl).toList(),
+            () -> view().clientUrls(),
             nodeFile("program"),
             files()));
   }

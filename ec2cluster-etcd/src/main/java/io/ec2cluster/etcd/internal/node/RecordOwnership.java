@@ -5,9 +5,8 @@ import io.ec2cluster.Time;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.cluster.StampedRecord;
-import io.ec2cluster.etcd.internal.group.GroupMember;
+import io.ec2cluster.etcd.internal.group.GroupView;
 import io.ec2cluster.etcd.internal.server.EtcdDirectory;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,13 +34,9 @@ public final class RecordOwnership {
         || ownData().equals(Optional.of(record.cluster()))) {
       return true;
     }
-    List<GroupMember> nodes = factory.view().running();
-    return nodes.stream().anyMatch(node -> record.founders().containsKey(node.name()))
-        || factory
-            .access()
-            .statuses(nodes.stream().map(GroupMember::clientUrl).toList())
-            .values()
-            .stream()
+    GroupView group = factory.view();
+    return group.running().stream().anyMatch(node -> record.founders().containsKey(node.name()))
+        || factory.access().statuses(group.clientUrls()).values().stream()
             .anyMatch(status -> status.clusterId().equals(record.cluster()));
   }
 

@@ -102,15 +102,7 @@ public record RunningRules(Duration formingTimeout, long largestLag) {
 
   /** A cluster belongs to the group if most of its members are in the group. */
   private static RunningAction adoption(Inputs inputs, ClusterView cluster) {
-    long ours =
-        inputs
-            .group()
-            .map(
-                group ->
-                    cluster.members().stream()
-                        .filter(member -> group.find(member).isPresent())
-                        .count())
-            .orElse(0L);
+    long ours = inputs.group().map(cluster::countIn).orElse(0L);
     return ours * 2 > cluster.members().size()
         ? new RunningAction.Adopt(cluster.clusterId())
         : new RunningAction.Keep();

@@ -129,8 +129,7 @@ public record StartRules(Duration foundingTimeout, Duration formingTimeout) {
     if (group.isEmpty()) {
       return new StartAction.Wait("the group cannot be read");
     }
-    long ours =
-        cluster.members().stream().filter(member -> group.get().find(member).isPresent()).count();
+    long ours = cluster.countIn(group.get());
     if (ours * 2 > cluster.members().size()) {
       return new StartAction.Adopt(cluster.clusterId());
     }

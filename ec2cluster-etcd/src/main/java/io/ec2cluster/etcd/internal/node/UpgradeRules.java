@@ -26,9 +26,7 @@ public final class UpgradeRules {
     /** The members of a cluster with their versions. */
     public static List<MemberVersion> all(EtcdApi.Access access, ClusterView cluster)
         throws InterruptedException {
-      List<String> urls =
-          cluster.members().stream().flatMap(member -> member.clientUrls().stream()).toList();
-      Collection<EtcdStatus> answers = access.statuses(urls).values();
+      Collection<EtcdStatus> answers = access.statuses(cluster.clientUrls()).values();
       return cluster.members().stream()
           .map(member -> of(member, cluster.isLive(member), answers))
           .toList();

@@ -29,7 +29,7 @@ record NodeInventory(Node node, EtcdDirectory data) {
   Optional<NodeReport> findQuorum(EtcdId cluster) throws InterruptedException {
     Set<String> urls = new TreeSet<>(node.data().notedMembers());
     Set<String> ofGroup = new TreeSet<>(Set.of(node.server().clientUrl()));
-    node.group().read().running().forEach(member -> ofGroup.add(member.clientUrl()));
+    ofGroup.addAll(node.group().read().clientUrls());
     urls.addAll(ofGroup);
     ProbeResults seen = new ClusterProbe(node.access()).probeWhileStopping(urls);
     // The address of a former member may be a stranger's by now.

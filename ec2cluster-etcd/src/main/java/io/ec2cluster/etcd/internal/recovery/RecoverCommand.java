@@ -72,18 +72,16 @@ public final class RecoverCommand {
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
     NodeFactory factory = new NodeFactory(context);
-    FoundingRecord record =
+    EtcdId lost =
         factory
             .foundingStore()
-            .read()
-            .filter(FoundingRecord::isFormed)
+            .formedCluster()
             .orElseThrow(
                 () ->
                     new RefusedException(
                         "cluster '%s' has not been created, so there is nothing to recover: check its name, or run 'ec2cluster etcd run' on the nodes"
                             .formatted(factory.cluster())));
-    Plan plan =
-        new RecoverCommand(context, factory, record.cluster(), options).steps(record.cluster());
+    Plan plan = new RecoverCommand(context, factory, lost, options).steps(lost);
     if (!options.acceptDataLoss()
         && factory.settings().extraArgs().stream().anyMatch(RecoverCommand::enablesV2)) {
       throw new RefusedException(
@@ -126,9 +124,7 @@ public final class RecoverCommand {
   }
 
   private Optional<ClusterView> findCluster(EtcdId id) throws InterruptedException {
-    return probe
-        .probe(group.read().running().stream().map(GroupMember::clientUrl).toList())
-        .find(id);
+    return probe.probe(group.read().clientUrls()).find(id);
   }
 
   private void rebuild(StepContext step) throws InterruptedException {

@@ -3,7 +3,7 @@ package io.ec2cluster.etcd.internal.settings;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.etcd.internal.records.Publication;
-import io.ec2cluster.etcd.internal.records.PublicationThread;
+import io.ec2cluster.etcd.internal.records.PublicationLoop;
 import io.ec2cluster.etcd.internal.records.Published;
 import io.ec2cluster.etcd.internal.records.RecordNames;
 import io.ec2cluster.etcd.internal.records.RecordsOwner;
@@ -21,12 +21,15 @@ public final class DnsRecords {
   private final RecordsOwner owner;
   private final RecordsZone zone;
 
-  private DnsRecords(
-      OperationContext context, RecordNames names, RecordsOwner owner, RecordsZone zone) {
+  private DnsRecords(OperationContext context, EtcdSettings settings, String cluster, DnsName top) {
+    Optional<String> region =
+        settings.regions().stream()
+            .findFirst()
+            .or(() -> context.cloud().as(AwsCloud.class).map(aws -> aws.clients().region()));
     this.context = context;
-    this.names = names;
-    this.owner = owner;
-    this.zone = zone;
+    this.names = RecordNames.of(settings.name().map(context::render).orElse(cluster), top);
+    this.owner = new RecordsOwner(cluster, region);
+    this.zone = new RecordsZone(context, top);
   }
 
   /**
@@ -36,21 +39,10 @@ public final class DnsRecords {
    */
   public static Optional<DnsRecords> of(
       OperationContext context, EtcdSettings settings, String cluster) {
-    if (settings.zone().isEmpty()) {
-      return Optional.empty();
-    }
-    DnsName zone = RecordsZone.name(settings.zone().get());
-    String name = settings.name().map(context::render).orElse(cluster);
-    Optional<String> region =
-        settings.regions().stream()
-            .findFirst()
-            .or(() -> context.cloud().as(AwsCloud.class).map(aws -> aws.clients().region()));
-    return Optional.of(
-        new DnsRecords(
-            context,
-            RecordNames.of(name, zone),
-            new RecordsOwner(cluster, region),
-            new RecordsZone(context, zone)));
+    return settings
+        .zone()
+        .map(RecordsZone::name)
+        .map(zone -> new DnsRecords(context, settings, cluster, zone));
   }
 
   /**
@@ -62,12 +54,12 @@ public final class DnsRecords {
         .ifPresent(why -> reporter.accept("the records' zone does not answer, going on: " + why));
   }
 
-  /** Keeps the records up to date, on a thread of its own. */
-  public PublicationThread keep(Consumer<String> reporter) {
+  /** What keeps the records up to date. */
+  public PublicationLoop loop(Consumer<String> reporter) {
     Publication publication =
         new Publication(
             names, owner, zone, context.time(), context.random(), new DeduplicatingLog(reporter));
-    return PublicationThread.start(publication, context.time());
+    return new PublicationLoop(publication, context.time());
   }
 
   /** The present state of the records. */

@@ -50,7 +50,7 @@ public final class MemberAccess {
             : certificate.tls().map(tls -> link(tls, self)).orElseGet(this::plain);
     Optional<GatewayLogin.User> user =
         settings.auth().map(auth -> new GatewayLogin.User(auth.user(), auth.password()));
-    GatewayLogin login = GatewayLogin.of(user, time, reporter);
+    GatewayLogin login = new GatewayLogin(user, time, reporter);
     return new Clients(
         EtcdGateway.access(time, link, login), new GatewaySnapshots(link, login, time));
   }
@@ -71,7 +71,7 @@ public final class MemberAccess {
             Optional.empty(),
             Optional.of(true));
     // The context for clients reports what is wrong with any of the files.
-    TlsContext context = TlsContext.open(peer, Optional.empty(), time, message -> {});
+    TlsContext context = new TlsContext(peer, Optional.empty(), time, message -> {});
     return () -> Optional.of(context.current());
   }
 
@@ -83,7 +83,7 @@ public final class MemberAccess {
   }
 
   private GatewayLink link(TlsSettings tls, Optional<String> self) {
-    TlsContext context = TlsContext.open(tls, self, time, reporter);
+    TlsContext context = new TlsContext(tls, self, time, reporter);
     // etcd, embed: once etcd requires a login, the gateway answers 401 to a certificate with a
     // common name.
     if (tls.demandsCertificates() && settings.auth().isPresent() && context.namesSomebody()) {

@@ -122,14 +122,12 @@ public final class Regions {
               Suppliers.memoize(
                   () -> aws.clients().regional("Auto Scaling", AutoScalingClient.builder())),
               () -> aws.clients().ec2(),
-              aws.retry()),
-          aws);
+              aws.retry()));
     }
     Map<String, ScalingApi> apis = new LinkedHashMap<>();
     settings.regions().forEach(region -> apis.put(region, api(aws, region)));
     if (!areSeveral()) {
-      ScalingApi only = apis.values().iterator().next();
-      return new OneRegion(query, only, only::states);
+      return new OneRegion(query, apis.values().iterator().next());
     }
     return new RegionalInstances(
         query, apis, member ? Optional.of(access(aws, cluster)) : Optional.empty());

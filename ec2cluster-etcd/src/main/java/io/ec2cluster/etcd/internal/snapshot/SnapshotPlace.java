@@ -3,9 +3,7 @@ package io.ec2cluster.etcd.internal.snapshot;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.os.snapshots.SnapshotStore;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Where snapshots are kept, each with the facts about it: a directory, or a prefix in a bucket. */
@@ -35,7 +33,7 @@ public final class SnapshotPlace {
    * @throws io.ec2cluster.RefusedException if another snapshot has the name
    * @throws EnvironmentException if it cannot be kept
    */
-  public void keep(String name, Path file, SnapshotFacts facts) {
+  public void keep(String name, Path file, SnapshotMetadata facts) {
     if (facts.size() > largest) {
       throw new EnvironmentException(
           "the snapshot %s has %d bytes, and S3 takes 5 GiB in one piece: keep it in a directory (etcd's own advice is 8 GiB at most; compaction and defragmentation make it smaller)"
@@ -53,18 +51,11 @@ public final class SnapshotPlace {
    * Copies a snapshot to this machine.
    *
    * @param to a file that does not exist
-   * @return the facts that were kept with it
+   * @return the SHA-256 that was kept with it
    * @throws io.ec2cluster.UsageException if there is none with this name
    */
-  public Optional<SnapshotFacts> fetch(String name, Path to) {
-    Map<String, String> facts = store.fetch(name, to);
-    try {
-      return facts.containsKey("sha256") ? Optional.of(SnapshotFacts.of(facts)) : Optional.empty();
-    } catch (NumberFormatException | DateTimeException damaged) {
-      throw new EnvironmentException(
-          "the facts that were kept with " + name + " are damaged: " + damaged.getMessage(),
-          damaged);
-    }
+  public Optional<String> fetch(String name, Path to) {
+    return Optional.ofNullable(store.fetch(name, to).get("sha256"));
   }
 
   /** Deletes a snapshot; a missing one is not an error. */

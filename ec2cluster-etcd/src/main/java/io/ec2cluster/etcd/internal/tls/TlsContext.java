@@ -36,17 +36,6 @@ public final class TlsContext {
   private SSLContext context;
   private long lastWarned;
 
-  private TlsContext(
-      TlsSettings settings, Optional<String> self, Time time, Consumer<String> reporter) {
-    this.settings = settings;
-    this.self = self;
-    this.time = time;
-    this.reporter = reporter;
-    this.fingerprints = fingerprints();
-    this.context = read();
-    warnOfExpiry();
-  }
-
   /**
    * Reads the files.
    *
@@ -56,9 +45,15 @@ public final class TlsContext {
    *     cannot be used
    * @throws UsageException if a file cannot be used; the message has all problems
    */
-  public static TlsContext open(
+  public TlsContext(
       TlsSettings settings, Optional<String> self, Time time, Consumer<String> reporter) {
-    return new TlsContext(settings, self, time, reporter);
+    this.settings = settings;
+    this.self = self;
+    this.time = time;
+    this.reporter = reporter;
+    this.fingerprints = fingerprints();
+    this.context = read();
+    warnOfExpiry();
   }
 
   /** The present context; another object after a file has changed. */

@@ -149,7 +149,7 @@ class RegionsIT {
     create(HOME, stack + "-c", 1, ofStack(stack + "-other"));
     ScalingGroup group =
         new ScalingGroup(
-            new OneRegion(new ScalingQuery.OfStack(stack), api(HOME), cloud),
+            new OneRegion(new ScalingQuery.OfStack(stack), api(HOME)),
             Optional.empty(),
             time,
             () -> member("i-self", "self"),
@@ -169,7 +169,7 @@ class RegionsIT {
   void aStackThatIsNotThereIsAMistake() {
     ScalingGroup group =
         new ScalingGroup(
-            new OneRegion(new ScalingQuery.OfStack(stack), api(HOME), cloud),
+            new OneRegion(new ScalingQuery.OfStack(stack), api(HOME)),
             Optional.empty(),
             time,
             () -> member("i-self", "self"),

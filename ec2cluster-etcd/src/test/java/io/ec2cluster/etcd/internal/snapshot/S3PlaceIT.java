@@ -45,7 +45,7 @@ class S3PlaceIT {
   private final String bucket = "bucket-" + UUID.randomUUID();
   private final Path directory;
   private final Path file;
-  private final SnapshotFacts facts;
+  private final SnapshotMetadata facts;
   private final MotoServer moto;
   private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -54,7 +54,7 @@ class S3PlaceIT {
     this.directory = directory;
     file = Files.writeString(directory.resolve("snapshot"), CONTENT);
     facts =
-        new SnapshotFacts(
+        new SnapshotMetadata(
             Hashing.sha256().hashString(CONTENT, StandardCharsets.UTF_8).toString(),
             CONTENT.length(),
             42,
@@ -105,7 +105,7 @@ class S3PlaceIT {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("s3://" + bucket + "/etcd/prod/one exists");
     Path copy = directory.resolve("copy");
-    assertThat(place.fetch("one", copy)).contains(facts);
+    assertThat(place.fetch("one", copy)).contains(facts.sha256());
     assertThat(copy).hasContent(CONTENT);
     assertThatThrownBy(() -> place.fetch("none", directory.resolve("other")))
         .isInstanceOf(UsageException.class)
@@ -119,8 +119,8 @@ class S3PlaceIT {
   @Test
   void fileTooLargeForOneUploadIsRefusedBeforeItIsSent() {
     SnapshotPlace place = place(cloud(moto.environment("eu-west-1")), "");
-    SnapshotFacts large =
-        new SnapshotFacts(facts.sha256(), (5L << 30) + 1, 1, 1, "cafe", "3.4.23", facts.time());
+    SnapshotMetadata large =
+        new SnapshotMetadata(facts.sha256(), (5L << 30) + 1, 1, 1, "cafe", "3.4.23", facts.time());
 
     assertThatThrownBy(() -> place.keep("large", file, large))
         .isInstanceOf(EnvironmentException.class)

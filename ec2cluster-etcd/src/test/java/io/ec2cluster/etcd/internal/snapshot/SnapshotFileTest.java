@@ -129,25 +129,27 @@ class SnapshotFileTest {
   }
 
   @Test
-  void factsAreReadAsTheyWereWritten() {
-    SnapshotFacts facts =
-        new SnapshotFacts("ab", 1, 2, 3, "cd", "3.4.23", Instant.parse("2026-11-22T04:05:00Z"));
+  void metadataKeepsItsStoredForm() {
+    SnapshotMetadata facts =
+        new SnapshotMetadata("ab", 1, 2, 3, "cd", "3.4.23", Instant.parse("2026-11-22T04:05:00Z"));
 
-    assertThat(SnapshotFacts.of(facts.toMap())).isEqualTo(facts);
+    assertThat(facts.toMap())
+        .hasToString(
+            "{sha256=ab, size=1, revision=2, keys=3, cluster-id=cd, version=3.4.23, time=2026-11-22T04:05:00Z}");
   }
 
   @Test
   void aDirectoryKeepsWholeFilesAndOverwritesNothing(@TempDir Path directory) throws IOException {
     Files.write(file, snapshot());
     SnapshotPlace place = SnapshotPlace.inDirectory(directory.resolve("new"));
-    SnapshotFacts facts = new SnapshotFacts("ab", 1, 2, 3, "cd", "3.4.23", Instant.EPOCH);
+    SnapshotMetadata facts = new SnapshotMetadata("ab", 1, 2, 3, "cd", "3.4.23", Instant.EPOCH);
 
     place.keep("one", file, facts);
 
     assertThat(place.names()).containsExactlyInAnyOrder("one", "one.json");
     assertThatThrownBy(() -> place.keep("one", file, facts)).isInstanceOf(RefusedException.class);
     Path copy = directory.resolve("copy");
-    assertThat(place.fetch("one", copy)).contains(facts);
+    assertThat(place.fetch("one", copy)).contains(facts.sha256());
     assertThat(copy).hasSameBinaryContentAs(file);
     assertThatThrownBy(() -> place.fetch("two", directory.resolve("none")))
         .isInstanceOf(UsageException.class)

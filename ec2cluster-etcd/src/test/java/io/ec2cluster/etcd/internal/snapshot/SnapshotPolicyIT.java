@@ -82,7 +82,7 @@ class SnapshotPolicyIT {
     place.keep(
         "one",
         file,
-        new SnapshotFacts(
+        new SnapshotMetadata(
             Hashing.sha256().hashString(CONTENT, StandardCharsets.UTF_8).toString(),
             CONTENT.length(),
             42,

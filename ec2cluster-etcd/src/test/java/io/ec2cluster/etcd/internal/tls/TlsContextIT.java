@@ -75,7 +75,7 @@ class TlsContextIT {
   }
 
   private TlsContext open(TlsSettings settings, String host, FakeTime time) {
-    return TlsContext.open(settings, Optional.of(host), time, messages::add);
+    return new TlsContext(settings, Optional.of(host), time, messages::add);
   }
 
   private AbstractThrowableAssert<?, ?> refusal(String cert, String key, String ca) {
@@ -281,7 +281,7 @@ class TlsContextIT {
         HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(
-            TlsContext.open(settings, Optional.empty(), time, messages::add).current()));
+            new TlsContext(settings, Optional.empty(), time, messages::add).current()));
     server.createContext(
         "/",
         exchange -> {
@@ -295,8 +295,8 @@ class TlsContextIT {
         self ->
             EtcdGateway.access(
                     time,
-                    GatewayLink.over(TlsContext.open(settings, self, time, messages::add)::current),
-                    GatewayLogin.of(Optional.empty(), time, messages::add))
+                    GatewayLink.over(new TlsContext(settings, self, time, messages::add)::current),
+                    new GatewayLogin(Optional.empty(), time, messages::add))
                 .at("https://127.0.0.1:" + server.getAddress().getPort());
     server.start();
     try {
@@ -312,7 +312,7 @@ class TlsContextIT {
   @Test
   void nonMemberOnlyNeedsReadableFiles() {
     TlsContext context =
-        TlsContext.open(
+        new TlsContext(
             settings("strange.pem", "strange.key", "authority.pem"),
             Optional.empty(),
             new FakeTime(Instant.now()),

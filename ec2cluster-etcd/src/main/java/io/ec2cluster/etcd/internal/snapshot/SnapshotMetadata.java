@@ -15,7 +15,7 @@ import java.util.Map;
  * @param version the version of the etcd that made it
  * @param time when it was taken
  */
-public record SnapshotFacts(
+public record SnapshotMetadata(
     String sha256,
     long size,
     long revision,
@@ -33,16 +33,5 @@ public record SnapshotFacts(
         "cluster-id", clusterId,
         "version", version,
         "time", time.toString());
-  }
-
-  static SnapshotFacts of(Map<String, String> map) {
-    return new SnapshotFacts(
-        map.getOrDefault("sha256", ""),
-        Long.parseLong(map.getOrDefault("size", "0")),
-        Long.parseLong(map.getOrDefault("revision", "0")),
-        Long.parseLong(map.getOrDefault("keys", "0")),
-        map.getOrDefault("cluster-id", ""),
-        map.getOrDefault("version", ""),
-        Instant.parse(map.getOrDefault("time", Instant.EPOCH.toString())));
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A learner that answers nobody, as its leader's metrics show it. The grace is 1 min. */
-class LearnerWatchTest {
+class StuckLearnerDetectorTest {
   private static final String SENT = "etcd_network_peer_sent_bytes_total{To=\"a2\"}";
   private static final String SENDING = "etcd_network_snapshot_send_inflights_total{To=\"a2\"}";
   private static final String FAILED = "etcd_network_snapshot_send_failures{To=\"a2\"}";
@@ -34,7 +34,8 @@ class LearnerWatchTest {
 
   private final FakeTime time = new FakeTime();
   private final Map<String, Double> metrics = new HashMap<>();
-  private final LearnerWatch watch = new LearnerWatch(url -> leader(), time, Duration.ofMinutes(1));
+  private final StuckLearnerDetector watch =
+      new StuckLearnerDetector(url -> leader(), time, Duration.ofMinutes(1));
   private long databaseSize;
 
   @ParameterizedTest

@@ -14,7 +14,7 @@ import java.util.Map;
  * until it has loaded its data, so the leader is asked what it sends there (etcd, rafthttp:
  * metrics.go). For use by one thread.
  */
-final class LearnerWatch {
+final class StuckLearnerDetector {
   private static final Duration SHORTEST_PATIENCE = Duration.ofSeconds(30);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -45,7 +45,7 @@ final class LearnerWatch {
   private long leastLag;
   private double sentBytes;
 
-  LearnerWatch(EtcdApi.Access access, Time time, Duration grace) {
+  StuckLearnerDetector(EtcdApi.Access access, Time time, Duration grace) {
     this.access = access;
     this.time = time;
     this.patience = Comparators.max(grace, SHORTEST_PATIENCE);
