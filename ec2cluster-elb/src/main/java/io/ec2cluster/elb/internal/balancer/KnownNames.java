@@ -1,41 +1,27 @@
 package io.ec2cluster.elb.internal.balancer;
 
-import io.ec2cluster.config.ConfigurationProblem;
+import io.ec2cluster.internal.settings.NameSuggestion;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * The existing names, for a message to a user who gave another one.
- *
- * @param names all of them
- */
-public record KnownNames(List<String> names) {
+/** The existing names, for a message to a user who gave another one. */
+public final class KnownNames {
   private static final int SHOWN = 10;
 
-  /** Copies and sorts the names. */
-  public KnownNames {
-    names = names.stream().distinct().sorted().toList();
-  }
-
-  /** Takes names in any order. */
-  public static KnownNames of(Collection<String> names) {
-    return new KnownNames(List.copyOf(names));
-  }
+  private KnownNames() {}
 
   /**
    * The end of a sentence: at most ten names, and a suggestion if one is similar to what was typed.
    */
-  public String behind(String typed) {
-    String meant =
-        ConfigurationProblem.of("", "", "")
-            .suggesting(typed, names)
-            .suggestion()
+  public static String hint(String typed, Collection<String> known) {
+    List<String> names = known.stream().distinct().sorted().toList();
+    return listed(names)
+        + NameSuggestion.find(typed, names)
             .map(name -> "; did you mean '" + name + "'?")
             .orElse("");
-    return listed() + meant;
   }
 
-  private String listed() {
+  private static String listed(List<String> names) {
     if (names.isEmpty()) {
       return "there is none at all";
     }

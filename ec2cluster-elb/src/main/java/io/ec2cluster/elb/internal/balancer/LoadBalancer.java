@@ -79,18 +79,16 @@ public interface LoadBalancer {
    */
   default void disable(List<Membership> memberships) throws InterruptedException {}
 
-  /** A counter of the requests sent to this instance; always 0 if they cannot be seen. */
-  default long requests() throws InterruptedException {
-    return 0;
-  }
-
-  /** {@link #connections} and {@link #requests} at one moment. */
+  /**
+   * The traffic of this instance at one moment.
+   *
+   * @param connections how many it still has from the load balancer; empty if this cannot be seen
+   * @param requests a counter of those sent to it; always 0 if they cannot be seen
+   */
   record Traffic(OptionalLong connections, long requests) {}
 
   /** The traffic of this instance. */
-  default Traffic traffic() throws InterruptedException {
-    return new Traffic(connections(), requests());
-  }
+  Traffic traffic() throws InterruptedException;
 
   /** Whether {@link #disable} is known to end open connections. False by default. */
   default boolean disableEndsSessions() throws InterruptedException {
@@ -98,9 +96,7 @@ public interface LoadBalancer {
   }
 
   /** Whether a member fails its health checks, as opposed to being new, switched off or unknown. */
-  default boolean isFailing(Target target) {
-    return target.state() == Target.State.OUT_OF_SERVICE && serves(target.membership());
-  }
+  boolean isFailing(Target target);
 
   /**
    * The zones of these instances, as far as the load balancer has zones and knows the instances.
@@ -150,12 +146,6 @@ public interface LoadBalancer {
 
   /** How long requests of a removed member may continue, by the load balancer's setting. */
   Duration drainDelay() throws InterruptedException;
-
-  /**
-   * How many connections from the load balancer this instance still has; empty if this cannot be
-   * seen.
-   */
-  OptionalLong connections() throws InterruptedException;
 
   /**
    * How long after a change an answer, or the traffic, may still be as before. No service is

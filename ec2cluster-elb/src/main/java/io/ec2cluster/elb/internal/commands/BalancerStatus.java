@@ -3,7 +3,7 @@ package io.ec2cluster.elb.internal.commands;
 import io.ec2cluster.elb.internal.balancer.Target;
 import io.ec2cluster.elb.internal.ledger.Entry;
 import io.ec2cluster.elb.internal.ledger.Ledger;
-import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.InstancesInService;
 import io.ec2cluster.elb.internal.restart.Post;
 import io.ec2cluster.elb.internal.turn.FleetView;
 import io.ec2cluster.elb.internal.turn.LeaveBalancerRules;
@@ -36,7 +36,7 @@ record BalancerStatus(
   private static BalancerStatus of(Post post, RestartFactory factory, LeaveBalancerRules rules)
       throws InterruptedException {
     Ledger ledger = post.book().read().ledger();
-    FleetReading reading = FleetReading.of(post.balancer());
+    InstancesInService reading = InstancesInService.of(post.balancer());
     FleetView view =
         post.zones().apply(reading.view(ledger, factory.fleet(), factory.now(), false), ledger);
     return new BalancerStatus(

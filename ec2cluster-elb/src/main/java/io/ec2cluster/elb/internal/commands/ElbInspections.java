@@ -58,7 +58,7 @@ public final class ElbInspections {
             this::knownPosts,
             BALANCERS + " and " + COORDINATION,
             posts -> () -> earlier(posts)));
-    all.add(new Inspection("flag file", "give this user access to that folder", this::holdFile));
+    all.add(new Inspection("flag file", "give this user access to that folder", this::flagFile));
     all.add(
         new Inspection(
             "service manager", "start it, or set elb.service-manager", this::serviceManager));
@@ -222,13 +222,13 @@ public final class ElbInspections {
     return String.join(", ", all);
   }
 
-  private Finding holdFile() {
-    Optional<Path> there = factory.holdFile().find();
+  private Finding flagFile() {
+    Optional<Path> there = factory.flagFile().find();
     return there.isPresent()
         ? Finding.warning(
             there.get() + " is there: nothing is restarted here, and nothing registered",
             "remove it once this instance may be touched again")
-        : Finding.ok("none of " + factory.holdFile().files() + " is there");
+        : Finding.ok("none of " + factory.flagFile().files() + " is there");
   }
 
   private Finding serviceManager() throws InterruptedException {

@@ -3,6 +3,7 @@ package io.ec2cluster.elb.internal.commands;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.elb.internal.balancer.BalancerId;
@@ -159,10 +160,8 @@ public record ElbSettings(
       String prefix, Fraction quorum, int minInstances, SettingProblems found) {
     try {
       new Quorum(quorum, minInstances).floor(1);
-    } catch (IllegalArgumentException wrong) {
-      String message = String.valueOf(wrong.getMessage());
-      int colon = message.indexOf(": ");
-      found.add(prefix + message.substring(0, colon), message.substring(colon + 2));
+    } catch (InvalidSettingException wrong) {
+      found.add(prefix + wrong.key(), String.valueOf(wrong.getMessage()));
     }
   }
 

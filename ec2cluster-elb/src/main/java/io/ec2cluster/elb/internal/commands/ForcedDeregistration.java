@@ -2,7 +2,7 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.ledger.LedgerBook;
-import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.InstancesInService;
 import io.ec2cluster.elb.internal.restart.Intent;
 import io.ec2cluster.elb.internal.restart.IntentBook;
 import io.ec2cluster.elb.internal.restart.Post;
@@ -38,7 +38,7 @@ final class ForcedDeregistration {
     LoadBalancer balancer = post.balancer();
     factory.claim(List.of(post));
     IntentBook intents = factory.intents();
-    Intent intent = FleetReading.of(balancer).into(intents.read());
+    Intent intent = InstancesInService.of(balancer).into(intents.read());
     intents.write(intent);
     LedgerBook.Page page = post.book().read();
     while (!post.book()

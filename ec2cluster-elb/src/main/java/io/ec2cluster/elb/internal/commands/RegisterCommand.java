@@ -5,6 +5,7 @@ import io.ec2cluster.config.Setting;
 import io.ec2cluster.elb.internal.balancer.BalancerId;
 import io.ec2cluster.elb.internal.restart.CourseRun;
 import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.restart.RestartCallbacks;
 import io.ec2cluster.elb.internal.turn.Move;
 import io.ec2cluster.elb.internal.turn.RestartCourse;
 import io.ec2cluster.internal.os.threads.TimeLimit;
@@ -37,7 +38,7 @@ public final class RegisterCommand {
   public static Plan register(OperationContext context, Options options)
       throws InterruptedException {
     RestartFactory factory = new RestartFactory(context, options.alone());
-    Optional<Path> flagged = factory.holdFile().find();
+    Optional<Path> flagged = factory.flagFile().find();
     if (flagged.isPresent()) {
       return RestartCommand.nothing(context, flagged.get());
     }
@@ -88,7 +89,7 @@ public final class RegisterCommand {
       String name,
       String description) {
     List<BalancerId> names = posts.stream().map(post -> post.balancer().id()).toList();
-    CourseRun run = new CourseRun(factory.parts(posts, false), beginning, RestartRollback.NOTHING);
+    CourseRun run = new CourseRun(factory.parts(posts, false), beginning, RestartCallbacks.NONE);
     return Plan.builder()
         .step(
             Step.named(name)

@@ -5,8 +5,8 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.restart.CourseRun;
-import io.ec2cluster.elb.internal.restart.Deeds;
 import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.restart.RestartCallbacks;
 import io.ec2cluster.elb.internal.service.ServiceManager;
 import io.ec2cluster.elb.internal.turn.Move;
 import io.ec2cluster.elb.internal.turn.RestartCourse;
@@ -87,10 +87,10 @@ public final class RestartCommand {
         new CourseRun(
             factory.parts(posts, allowZero),
             RestartCourse::restart,
-            new Deeds() {
+            new RestartCallbacks() {
               @Override
               public void beforeLeaving(StepContext step) {
-                requireNoHoldFile();
+                factory.flagFile().requireAbsent("appeared while it waited: nothing was restarted");
               }
 
               @Override
@@ -104,7 +104,7 @@ public final class RestartCommand {
   public static Plan plan(OperationContext context, RestartOptions options)
       throws InterruptedException {
     RestartFactory factory = new RestartFactory(context, options.alone());
-    Optional<Path> flagged = factory.holdFile().find();
+    Optional<Path> flagged = factory.flagFile().find();
     if (flagged.isPresent()) {
       return nothing(context, flagged.get());
     }
@@ -119,15 +119,7 @@ public final class RestartCommand {
   public static Plan by(ServiceManager task, OperationContext context, RestartOptions options)
       throws InterruptedException {
     RestartFactory factory = new RestartFactory(context, options.alone());
-    factory
-        .holdFile()
-        .find()
-        .ifPresent(
-            file ->
-                refuse(
-                    "the flag file "
-                        + file
-                        + " is there, so the task was not run. Remove it to continue"));
+    factory.flagFile().requireAbsent("is there, so the task was not run. Remove it to continue");
     return plan(factory, task, options, posts -> ReleaseChange.NONE);
   }
 
@@ -229,12 +221,12 @@ public final class RestartCommand {
               .action(
                   step -> {
                     runUntil(step, Move.Stop.class);
-                    work.conclude(step);
+                    work.conclude();
                   }));
     }
     return Plan.builder()
         .steps(steps)
-        .finalizer("leave nothing out", new RestartRollback(factory, posts, run, work)::run)
+        .finalizer("leave nothing out", new RestartCleanup(factory, posts, run, work)::run)
         .build();
   }
 
@@ -294,7 +286,7 @@ public final class RestartCommand {
       conclude(stop.outcome());
     } else if (!next.isInstance(move) || work.isCancelled()) {
       // A finalizer has too little time to wait for AWS's health checks.
-      new RestartRollback(factory, posts, run, work).run(step);
+      new RestartCleanup(factory, posts, run, work).run(step);
       refuse("the roll has stopped: nothing was restarted here");
     }
   }
@@ -321,14 +313,6 @@ public final class RestartCommand {
           throw new DeadlineException(
               "it is registered again, and not in service in %s within %s (elb: register-timeout). It stays listed as out; 'ec2cluster elb repair' checks again"
                   .formatted(names(), TimeLimit.rounded(factory.settings().registerTimeout())));
-    }
-  }
-
-  private void requireNoHoldFile() {
-    Optional<Path> flagged = factory.holdFile().find();
-    if (flagged.isPresent()) {
-      throw new RefusedException(
-          "the flag file " + flagged.get() + " appeared while it waited: nothing was restarted");
     }
   }
 
@@ -359,13 +343,13 @@ public final class RestartCommand {
     boolean run(StepContext step) throws InterruptedException;
 
     /** Whether the instance may be put back if the work was interrupted. */
-    boolean isHealthy(StepContext step) throws InterruptedException;
+    boolean isHealthy() throws InterruptedException;
 
     /** Called when the instance is kept out. Throws if that is a failure. */
     void onKeptOut();
 
     /** Called when the instance is back. Throws if the work failed all the same. */
-    void conclude(StepContext step);
+    void conclude();
   }
 
   /** No work: the instance is only taken out. */
@@ -391,7 +375,7 @@ public final class RestartCommand {
     }
 
     @Override
-    public boolean isHealthy(StepContext step) {
+    public boolean isHealthy() {
       return true;
     }
 
@@ -399,6 +383,6 @@ public final class RestartCommand {
     public void onKeptOut() {}
 
     @Override
-    public void conclude(StepContext step) {}
+    public void conclude() {}
   }
 }

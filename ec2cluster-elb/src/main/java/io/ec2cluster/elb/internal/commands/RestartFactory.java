@@ -15,7 +15,7 @@ import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.ledger.LedgerBook;
 import io.ec2cluster.elb.internal.restart.CourseRun;
 import io.ec2cluster.elb.internal.restart.Draining;
-import io.ec2cluster.elb.internal.restart.FleetReading;
+import io.ec2cluster.elb.internal.restart.InstancesInService;
 import io.ec2cluster.elb.internal.restart.IntentBook;
 import io.ec2cluster.elb.internal.restart.Post;
 import io.ec2cluster.elb.internal.roll.RollBook;
@@ -64,10 +64,10 @@ public final class RestartFactory {
   }
 
   /** The file with which users keep this instance from being touched. */
-  HoldFile holdFile() {
-    return new HoldFile(
+  FlagFile flagFile() {
+    return new FlagFile(
         settings.flagFile(),
-        HoldFile.EARLIER,
+        FlagFile.EARLIER,
         ImmutableSet.of("root", Machine.current().user()),
         context.progress()::note);
   }
@@ -86,8 +86,8 @@ public final class RestartFactory {
         context.commands());
   }
 
-  Shutdown shutdown() {
-    return new Shutdown(context.commands());
+  SystemShutdown shutdown() {
+    return new SystemShutdown(context.commands());
   }
 
   /**
@@ -125,7 +125,7 @@ public final class RestartFactory {
   }
 
   private static Set<Integer> servedPorts(LoadBalancer balancer) throws InterruptedException {
-    FleetReading reading = FleetReading.of(balancer);
+    InstancesInService reading = InstancesInService.of(balancer);
     return reading.isServing()
         ? reading.own().stream()
             .flatMap(own -> own.port().stream().boxed())

@@ -109,7 +109,7 @@ final class RollFleet {
     if (canary.isPresent() && !instances.contains(canary.get())) {
       throw new UsageException(
           "--canary: no instance '%s' takes part: %s"
-              .formatted(canary.get(), KnownNames.of(instances).behind(canary.get())));
+              .formatted(canary.get(), KnownNames.hint(canary.get(), instances)));
     }
     Set<String> order = new LinkedHashSet<>(unfinished);
     canary

@@ -118,15 +118,15 @@ final class RollRemote {
     return result;
   }
 
-  private static boolean serviceFailed(CommandResult result) {
+  static boolean serviceFailed(CommandResult result) {
     if (result.exitCode() != Outcome.NOT_REACHED.exitCode()
         && result.exitCode() != Outcome.ENVIRONMENT_FAILED.exitCode()) {
       return false;
     }
-    // If the report is cut off, as by SSM, the exit code has to do.
+    // If the report is cut off, as by SSM, the exit code has to do. Without one, it is not ours.
     return steps(result)
         .map(steps -> steps.stream().anyMatch(RollRemote::isBadVerdict))
-        .orElse(result.output().contains("{"));
+        .orElse(!report(result).isEmpty());
   }
 
   private static boolean isBadVerdict(JsonTree step) {
@@ -138,14 +138,22 @@ final class RollRemote {
     return OtherNode.of(context, Optional.ofNullable(members.get(instance)).orElseThrow());
   }
 
-  /** The steps in the command's report, if it can be read. A login shell may print before it. */
+  /** The steps in the command's report, if it can be read. */
   private static Optional<List<JsonTree>> steps(CommandResult result) {
-    String report =
-        result.output().lines().dropWhile(line -> !line.equals("{")).collect(Collectors.joining());
+
     try {
-      return JsonTree.parseObject(report).find("steps").map(JsonTree::items);
+      return JsonTree.parseObject(report(result)).find("steps").map(JsonTree::items);
     } catch (IOException unreadable) {
       return Optional.empty();
     }
+  }
+
+  /** The command's report in JSON; empty if none was begun. A login shell may print before it. */
+  private static String report(CommandResult result) {
+    return result
+        .output()
+        .lines()
+        .dropWhile(line -> !line.equals("{"))
+        .collect(Collectors.joining());
   }
 }

@@ -1,7 +1,6 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.doctor.Finding;
@@ -16,7 +15,6 @@ import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,13 +50,7 @@ public final class RollbackCommand {
       return RegisterCommand.repair(context, new LedgerOptions(false));
     }
     requireCommand(factory.settings());
-    Optional<Path> flagged = factory.holdFile().find();
-    if (flagged.isPresent()) {
-      throw new RefusedException(
-          "the flag file "
-              + flagged.get()
-              + " is there, so nothing was rolled back. Remove it to continue");
-    }
+    factory.flagFile().requireAbsent("is there, so nothing was rolled back. Remove it to continue");
     List<String> command =
         factory.settings().rollback().stream()
             .map(word -> word.replace("{{service}}", options.service()))

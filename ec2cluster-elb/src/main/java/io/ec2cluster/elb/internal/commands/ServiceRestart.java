@@ -11,7 +11,7 @@ final class ServiceRestart implements RestartCommand.Work {
 
   private final ServiceManager manager;
   private final HealthCheck health;
-  private final Shutdown shutdown;
+  private final SystemShutdown shutdown;
   private final ReleaseChange release;
   private final RestartCommand.RestartOptions options;
   private Optional<EnvironmentException> failure = Optional.empty();
@@ -20,7 +20,7 @@ final class ServiceRestart implements RestartCommand.Work {
   ServiceRestart(
       ServiceManager manager,
       HealthCheck health,
-      Shutdown shutdown,
+      SystemShutdown shutdown,
       RestartCommand.RestartOptions options,
       ReleaseChange release) {
     this.release = release;
@@ -108,7 +108,7 @@ final class ServiceRestart implements RestartCommand.Work {
   }
 
   @Override
-  public boolean isHealthy(StepContext step) throws InterruptedException {
+  public boolean isHealthy() throws InterruptedException {
     return !cutShort
         && manager.isRunning(options.service())
         && (!health.isConfigured() || health.isHealthy());
@@ -126,7 +126,7 @@ final class ServiceRestart implements RestartCommand.Work {
   }
 
   @Override
-  public void conclude(StepContext step) {
+  public void conclude() {
     if (failure.isPresent()) {
       throw new EnvironmentException(
           failure.get().getMessage() + ". This instance is back in its load balancers anyway",

@@ -36,11 +36,11 @@ public final class CourseRun {
   private final Standby standby;
   private final boolean entersStandby;
   private final Draining draining;
-  private final Deeds callbacks;
+  private final RestartCallbacks callbacks;
   private final Time time;
   private final RandomGenerator random;
   private final List<Optional<LedgerBook.Page>> pages;
-  private final List<Optional<FleetReading>> seen;
+  private final List<Optional<InstancesInService>> seen;
   private final TimeLimit turn;
 
   private RestartCourse course;
@@ -87,7 +87,7 @@ public final class CourseRun {
   }
 
   /** Prepares a course, from its beginning. */
-  public CourseRun(Parts parts, Beginning beginning, Deeds callbacks) {
+  public CourseRun(Parts parts, Beginning beginning, RestartCallbacks callbacks) {
     this.posts = parts.posts();
     this.terms = parts.terms();
     this.intents = parts.intents();
@@ -100,7 +100,8 @@ public final class CourseRun {
     this.callbacks = callbacks;
     this.pages =
         new ArrayList<>(posts.stream().map(p -> Optional.<LedgerBook.Page>empty()).toList());
-    this.seen = new ArrayList<>(posts.stream().map(p -> Optional.<FleetReading>empty()).toList());
+    this.seen =
+        new ArrayList<>(posts.stream().map(p -> Optional.<InstancesInService>empty()).toList());
     this.turn = TimeLimit.of(time, terms.patience(), "elb.waiting");
     this.returning = returnsFromNow();
     this.course = beginning.begin(terms, now());
@@ -216,7 +217,7 @@ public final class CourseRun {
 
   private Answer health(int at, StepContext step) throws InterruptedException {
     long began = time.nanos();
-    FleetReading reading = FleetReading.of(balancer(at));
+    InstancesInService reading = InstancesInService.of(balancer(at));
     seen.set(at, Optional.of(reading));
     LedgerBook.Page page = pages.get(at).orElseThrow();
     // Only an instance that leaves needs the fleet's size, which EC2 may not report while a zone is
@@ -258,7 +259,7 @@ public final class CourseRun {
 
   private void saveIntent() throws InterruptedException {
     Intent all = intents.read();
-    for (Optional<FleetReading> reading : seen) {
+    for (Optional<InstancesInService> reading : seen) {
       all = reading.orElseThrow().into(all);
     }
     if (entersStandby && all.standby().isEmpty()) {

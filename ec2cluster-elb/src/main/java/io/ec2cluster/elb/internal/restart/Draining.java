@@ -236,7 +236,7 @@ public final class Draining {
       this.balancer = balancer;
       this.memberships = memberships;
       this.delay = balancer.drainDelay();
-      this.requests = balancer.requests();
+      this.requests = balancer.traffic().requests();
     }
 
     /** Counts the connections, and notices new requests. */

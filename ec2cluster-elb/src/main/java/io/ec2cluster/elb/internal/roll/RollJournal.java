@@ -14,9 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a roll is doing now. This is a record beside the one of what is done, whose format earlier
- * versions must still read. Each write is conditional on what this object last read or wrote. For
- * use by one thread.
+ * What a roll is doing now. This is a record beside the one of what is done. Each write is
+ * conditional on what this object last read or wrote. For use by one thread.
  */
 public final class RollJournal {
   private static final String FORMAT = "1";

@@ -2,6 +2,7 @@ package io.ec2cluster.elb.internal.service;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.os.process.ExitText;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
@@ -68,16 +69,9 @@ final class ProgramVector implements ServiceManager {
         vector.stream().map(argument -> argument.replace(SERVICE, name.text())).toList();
     CommandResult result = commands.run(Command.of(filled).within(timeout));
     if (!result.succeeded()) {
-      String output = result.lastWords(LAST_LINES);
       throw new EnvironmentException(
-          filled
-              + (result.timedOut()
-                  ? " did not end within " + timeout.toSeconds() + " s, and was ended"
-                  : " exited with code " + result.exitCode())
-              + ", expected exit code 0 once '"
-              + name
-              + "' runs; "
-              + (output.isBlank() ? "it said nothing" : "its last output: " + output));
+          "%s was expected to exit with code 0 within %d s, once '%s' runs, but %s"
+              .formatted(filled, timeout.toSeconds(), name, ExitText.of(result, LAST_LINES)));
     }
   }
 

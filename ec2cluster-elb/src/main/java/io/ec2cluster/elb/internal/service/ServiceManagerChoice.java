@@ -46,7 +46,7 @@ public final class ServiceManagerChoice {
           "found '"
               + String.join(" ", setting)
               + "' as elb.service-manager, expected a keyword, or a program with its arguments, or its path; of the keywords "
-              + KnownNames.of(KEYWORDS).behind(first));
+              + KnownNames.hint(first, KEYWORDS));
     }
     return new ProgramVector(commands, setting, TIMEOUT);
   }

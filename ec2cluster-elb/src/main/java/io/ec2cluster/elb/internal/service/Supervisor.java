@@ -115,16 +115,15 @@ final class Supervisor implements ServiceManager {
           "supervisor has no program '"
               + name
               + "' (a program, group:name, group:*, ALL or NONE was expected): "
-              + known(all).behind(name.text()));
+              + KnownNames.hint(name.text(), known(all)));
     }
     return found;
   }
 
-  private static KnownNames known(List<ProgramState> all) {
+  private static List<String> known(List<ProgramState> all) {
     Stream<String> groups =
         all.stream().filter(state -> state.name().contains(":")).map(ProgramState::group);
-    return KnownNames.of(
-        Stream.concat(all.stream().map(ProgramState::name), groups).distinct().toList());
+    return Stream.concat(all.stream().map(ProgramState::name), groups).toList();
   }
 
   private EnvironmentException failed(

@@ -57,7 +57,7 @@ final class SystemdUnit implements ServiceManager {
     String load = properties(unit).getOrDefault("LoadState", "unknown");
     if (load.equals("not-found")) {
       throw new UsageException(
-          "systemd has no unit '" + unit + "': " + known().behind(unit.text()));
+          "systemd has no unit '" + unit + "': " + KnownNames.hint(unit.text(), known()));
     }
     if (!load.equals("loaded")) {
       throw new UsageException(
@@ -140,17 +140,16 @@ final class SystemdUnit implements ServiceManager {
   }
 
   /** The names of the service units without their ending, as people type them. */
-  private KnownNames known() throws InterruptedException {
+  private List<String> known() throws InterruptedException {
     CommandResult result =
         control.ask("list-unit-files", "--type=service", "--no-legend", "--no-pager", "--plain");
-    return KnownNames.of(
-        result
-            .output()
-            .lines()
-            .map(line -> line.strip().split("\\s+", 2)[0])
-            .filter(name -> name.endsWith(".service"))
-            .map(name -> name.substring(0, name.length() - ".service".length()))
-            .toList());
+    return result
+        .output()
+        .lines()
+        .map(line -> line.strip().split("\\s+", 2)[0])
+        .filter(name -> name.endsWith(".service"))
+        .map(name -> name.substring(0, name.length() - ".service".length()))
+        .toList();
   }
 
   private EnvironmentException failed(ServiceName unit, String what) throws InterruptedException {

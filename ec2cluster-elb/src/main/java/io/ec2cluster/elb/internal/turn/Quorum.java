@@ -1,5 +1,6 @@
 package io.ec2cluster.elb.internal.turn;
 
+import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.internal.os.text.Fraction;
 import java.util.Optional;
 
@@ -20,15 +21,17 @@ public record Quorum(Fraction share, int minInstances) {
   /** Refuses a share that has no meaning, or with which nobody could leave any fleet. */
   public Quorum {
     if (share.compareTo(NONE) <= 0 || share.compareTo(ALL) >= 0) {
-      throw new IllegalArgumentException(
-          "quorum: found "
+      throw new InvalidSettingException(
+          "quorum",
+          "found "
               + share
               + ", expected a part above 0 and below 1, such as 2/3, 67% or 0.67"
               + (share.equals(ALL) ? "; 1 would let nobody leave" : ""));
     }
     if (minInstances < 1) {
-      throw new IllegalArgumentException(
-          "min-instances: found "
+      throw new InvalidSettingException(
+          "min-instances",
+          "found "
               + minInstances
               + ", expected 1 or more; a fleet of one goes to zero by --allow-zero only");
     }

@@ -171,10 +171,6 @@ public final class RestartCourse {
     return CONTENTION_BACKOFF_UNIT.multipliedBy(writers << balancer.conflicts());
   }
 
-  boolean isRepair() {
-    return aim == Aim.REPAIR;
-  }
-
   // --- what follows ---------------------------------------------------------------------------
 
   /** The state after an answer to {@link #move}. */

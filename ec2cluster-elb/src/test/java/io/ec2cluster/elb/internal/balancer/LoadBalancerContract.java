@@ -155,6 +155,7 @@ public abstract class LoadBalancerContract {
     assertThat(balancer().drainDelay()).isBetween(Duration.ZERO, Duration.ofHours(1));
     assertThat(balancer().propagation()).isBetween(Duration.ZERO, Duration.ofMinutes(1));
     balancer()
+        .traffic()
         .connections()
         .ifPresent(connections -> assertThat(connections).isGreaterThanOrEqualTo(0));
   }

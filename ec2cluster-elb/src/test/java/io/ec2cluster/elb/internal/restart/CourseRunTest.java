@@ -459,7 +459,7 @@ class CourseRunTest {
             time,
             new Random(7)),
         beginning,
-        new Deeds() {
+        new RestartCallbacks() {
           @Override
           public void beforeLeaving(StepContext running) {
             if (flagged) {

@@ -141,8 +141,13 @@ final class FakeBalancer implements LoadBalancer {
   }
 
   @Override
-  public OptionalLong connections() {
-    return connections;
+  public Traffic traffic() {
+    return new Traffic(connections, 0);
+  }
+
+  @Override
+  public boolean isFailing(Target target) {
+    return target.state() == Target.State.OUT_OF_SERVICE && serves(target.membership());
   }
 
   @Override

@@ -61,7 +61,8 @@ class ServiceManagerChoiceTest {
                     .of(List.of("deploy", "{{service}}"))
                     .restart("web"))
         .isInstanceOf(EnvironmentException.class)
-        .hasMessageContaining("[deploy, web] exited with code 3")
+        .hasMessageContaining("[deploy, web] was expected to exit with code 0")
+        .hasMessageContaining("but exited with code 3")
         .hasMessageContaining("no such app");
     assertThatThrownBy(
             () ->
@@ -69,7 +70,7 @@ class ServiceManagerChoiceTest {
                     .of(List.of("deploy", "{{service}}"))
                     .restart("web"))
         .isInstanceOf(EnvironmentException.class)
-        .hasMessageContaining("did not end within 600 s");
+        .hasMessageContaining("within 600 s, once 'web' runs, but did not end in time");
   }
 
   @Test

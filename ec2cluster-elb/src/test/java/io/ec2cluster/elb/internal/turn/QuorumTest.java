@@ -48,7 +48,8 @@ class QuorumTest {
   void aShareThatMeansNothingIsRefused(String share) {
     assertThatThrownBy(() -> quorum(share, 1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("quorum: found " + Fraction.parse(share))
+        .hasFieldOrPropertyWithValue("key", "quorum")
+        .hasMessageContaining("found " + Fraction.parse(share))
         .hasMessageContaining("above 0 and below 1");
   }
 
@@ -65,7 +66,8 @@ class QuorumTest {
   void aMinimumBelowOneIsRefused(int minimum) {
     assertThatThrownBy(() -> quorum("1/2", minimum))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("min-instances: found " + minimum)
+        .hasFieldOrPropertyWithValue("key", "min-instances")
+        .hasMessageContaining("found " + minimum)
         .hasMessageContaining("--allow-zero");
   }
 

@@ -66,31 +66,38 @@ record SmallWorld(
    * @param current whether the ledger is still what it read
    * @param unknown who has failed from outside since it asked
    * @param uncounted whether it was out of service since it was listed: nobody counts on it
+   * @param repairs whether its course is a repair
    */
   record Tool(
       Optional<RestartCourse> course,
       boolean current,
       Set<String> unknown,
       boolean uncounted,
-      boolean finished) {
+      boolean finished,
+      boolean repairs) {
+    Tool begins(RestartCourse first, boolean repair) {
+      return new Tool(Optional.of(first), current, unknown, uncounted, finished, repair);
+    }
+
     Tool on(RestartCourse next) {
-      return new Tool(Optional.of(next), current, unknown, uncounted, finished);
+      return new Tool(Optional.of(next), current, unknown, uncounted, finished, repairs);
     }
 
     Tool ended(boolean done) {
-      return new Tool(Optional.empty(), false, Set.of(), uncounted, finished || done);
+      return new Tool(
+          Optional.empty(), false, Set.of(), uncounted, finished || (done && !repairs), false);
     }
 
     Tool reading(boolean isCurrent) {
-      return new Tool(course, isCurrent, unknown, uncounted, finished);
+      return new Tool(course, isCurrent, unknown, uncounted, finished, repairs);
     }
 
     Tool knows(Set<String> failed) {
-      return new Tool(course, current, Set.copyOf(failed), uncounted, finished);
+      return new Tool(course, current, Set.copyOf(failed), uncounted, finished, repairs);
     }
 
     Tool counted(boolean not) {
-      return new Tool(course, current, unknown, not, finished);
+      return new Tool(course, current, unknown, not, finished, repairs);
     }
   }
 
@@ -109,6 +116,7 @@ record SmallWorld(
                         Optional.of(RestartCourse.restart(terms, NOW)),
                         false,
                         Set.of(),
+                        false,
                         false,
                         false))
             .toList();
@@ -131,8 +139,8 @@ record SmallWorld(
       if (tool.course().isPresent()) {
         next.add(step(i, tool.course().get()));
       } else if (!tool.finished() || ledger.find(id(i)).isPresent()) {
-        next.add(with(i, tool.on(RestartCourse.restart(fleet.terms().get(i), NOW))));
-        next.add(with(i, tool.on(RestartCourse.repair(fleet.terms().get(i), NOW))));
+        next.add(with(i, tool.begins(RestartCourse.restart(fleet.terms().get(i), NOW), false)));
+        next.add(with(i, tool.begins(RestartCourse.repair(fleet.terms().get(i), NOW), true)));
       }
     }
     for (String id : fleet.all()) {
@@ -203,7 +211,7 @@ record SmallWorld(
       return write(i, course, write.next());
     }
     if (move instanceof Move.Stop stop) {
-      return with(i, tool.ended(stop.outcome() == Move.Outcome.BACK && !course.isRepair()));
+      return with(i, tool.ended(stop.outcome() == Move.Outcome.BACK));
     }
     SmallWorld after = with(i, tool.on(course.on(new Done(true), NOW)));
     if (move instanceof Move.Deregister) {

@@ -105,8 +105,8 @@ abstract class AwsBalancer implements LoadBalancer {
   }
 
   @Override
-  public final OptionalLong connections() {
-    return OptionalLong.empty();
+  public final Traffic traffic() {
+    return new Traffic(OptionalLong.empty(), 0);
   }
 
   @Override

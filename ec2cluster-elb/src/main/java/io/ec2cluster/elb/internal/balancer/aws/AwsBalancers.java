@@ -113,7 +113,7 @@ public final class AwsBalancers {
     List<String> names = classic.all().stream().map(ClassicApi.Description::name).toList();
     return new UsageException(
         "there is no classic load balancer '%s' in %s and this account; %s"
-            .formatted(name, cloud.clients().region(), KnownNames.of(names).behind(name)));
+            .formatted(name, cloud.clients().region(), KnownNames.hint(name, names)));
   }
 
   private UsageException noGroup(String name) {
@@ -122,7 +122,7 @@ public final class AwsBalancers {
         GroupArn.isIntendedArn(name) ? GroupArn.parse(name, cloud.clients().region()).name() : name;
     return new UsageException(
         "there is no target group '%s' in %s and this account; %s"
-            .formatted(name, cloud.clients().region(), KnownNames.of(names).behind(typed)));
+            .formatted(name, cloud.clients().region(), KnownNames.hint(typed, names)));
   }
 
   /**
@@ -178,7 +178,7 @@ public final class AwsBalancers {
     groups.all().forEach(one -> names.add(one.name()));
     return new UsageException(
         "the host name '%s' stands for the load balancer '%s', and there is neither a classic one nor a target group of that name in %s and this account; %s"
-            .formatted(host, name, cloud.clients().region(), KnownNames.of(names).behind(name)));
+            .formatted(host, name, cloud.clients().region(), KnownNames.hint(name, names)));
   }
 
   /**

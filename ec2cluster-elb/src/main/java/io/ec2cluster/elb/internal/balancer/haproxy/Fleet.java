@@ -54,12 +54,11 @@ record Fleet(List<BackendServer> servers, OwnServers rule, Optional<String> self
                         + "' is not one of this instance's, which is "
                         + rule
                         + "; of this instance, "
-                        + KnownNames.of(own().stream().map(BackendServer::name).toList())
-                            .behind(name)));
+                        + KnownNames.hint(name, own().stream().map(BackendServer::name).toList())));
   }
 
-  KnownNames known() {
-    return KnownNames.of(servers.stream().map(BackendServer::name).toList());
+  List<String> names() {
+    return servers.stream().map(BackendServer::name).toList();
   }
 
   List<Target> targets() {

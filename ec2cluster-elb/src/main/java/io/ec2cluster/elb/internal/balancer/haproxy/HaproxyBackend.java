@@ -164,11 +164,6 @@ public final class HaproxyBackend implements LoadBalancer {
   }
 
   @Override
-  public long requests() throws InterruptedException {
-    return traffic().requests();
-  }
-
-  @Override
   public boolean disableEndsSessions() throws InterruptedException {
     ResponseTable table = allStatistics();
     Set<String> backends = new TreeSet<>(Set.of(backend));
@@ -229,7 +224,8 @@ public final class HaproxyBackend implements LoadBalancer {
     if (servers.isEmpty()) {
       throw new UsageException(
           "backend %s at %s has no server %s, and servers are HAProxy's configuration: %s"
-              .formatted(backend, socket.place(), own, fleet.known().behind(own.idOfNobody())));
+              .formatted(
+                  backend, socket.place(), own, KnownNames.hint(own.idOfNobody(), fleet.names())));
     }
     return servers.stream()
         .map(
@@ -265,11 +261,6 @@ public final class HaproxyBackend implements LoadBalancer {
    * other backends that track one are drained with it, so theirs count too. Once these have ended,
    * the connections from before a reload are counted.
    */
-  @Override
-  public OptionalLong connections() throws InterruptedException {
-    return traffic().connections();
-  }
-
   @Override
   public Traffic traffic() throws InterruptedException {
     ResponseTable table = allStatistics();
@@ -454,7 +445,7 @@ public final class HaproxyBackend implements LoadBalancer {
     if (!names.isEmpty() && !names.contains(backend)) {
       throw new UsageException(
           "HAProxy at %s has no backend '%s', which %s names: %s"
-              .formatted(socket.place(), backend, id, KnownNames.of(names).behind(backend)));
+              .formatted(socket.place(), backend, id, KnownNames.hint(backend, names)));
     }
   }
 }

@@ -70,7 +70,7 @@ class ClassicBalancerIT extends StandInContract {
     assertThat(seenBy("i-01", BalancerId.parse("classic/hard")).drainDelay())
         .isEqualTo(Duration.ZERO);
     assertThat(balancer().propagation()).isEqualTo(Duration.ofSeconds(20));
-    assertThat(balancer().connections()).isEmpty();
+    assertThat(balancer().traffic().connections()).isEmpty();
   }
 
   @Test

@@ -368,7 +368,7 @@ class HaproxyBackendIT {
   }
 
   private static long connections(LoadBalancer balancer) {
-    return Interruptible.ask(() -> balancer.connections().orElseThrow());
+    return Interruptible.ask(() -> balancer.traffic().connections().orElseThrow());
   }
 
   private CompletableFuture<String> get(String path) {

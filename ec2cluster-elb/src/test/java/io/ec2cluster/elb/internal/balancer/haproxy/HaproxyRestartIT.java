@@ -181,13 +181,13 @@ class HaproxyRestartIT {
 
     haproxy.reload();
 
-    assertThat(balancer.connections()).hasValue(1);
-    await(() -> sticky("/").get().equals("web1") && balancer.requests() > 0);
-    await(() -> balancer.connections().orElseThrow() == 1);
+    assertThat(balancer.traffic().connections()).hasValue(1);
+    await(() -> sticky("/").get().equals("web1") && balancer.traffic().requests() > 0);
+    await(() -> balancer.traffic().connections().orElseThrow() == 1);
     started.add(new Socket(InetAddress.getLoopbackAddress(), first.port()));
     first.letGo();
     assertThat(slow.get()).isEqualTo("web1");
-    await(() -> balancer.connections().orElseThrow() == 0);
+    await(() -> balancer.traffic().connections().orElseThrow() == 0);
   }
 
   private void assertNotBack(Report report) throws Exception {

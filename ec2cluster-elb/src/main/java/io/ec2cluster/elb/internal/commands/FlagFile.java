@@ -1,6 +1,7 @@
 package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -12,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A file with which users say that this instance must not be touched. */
-final class HoldFile {
+final class FlagFile {
   /** The file of ec2cluster's predecessor, which every local user can create. */
   static final Path EARLIER = Path.of("/tmp/no_register_elb");
 
@@ -26,7 +27,7 @@ final class HoldFile {
    *
    * @param trusted the users whose {@code earlier} file counts
    */
-  HoldFile(Path configured, Path earlier, Set<String> trusted, Consumer<String> reporter) {
+  FlagFile(Path configured, Path earlier, Set<String> trusted, Consumer<String> reporter) {
     this.configured = configured;
     this.earlier = earlier;
     this.trusted = Set.copyOf(trusted);
@@ -55,6 +56,14 @@ final class HoldFile {
       return Optional.empty();
     }
     return owner.map(any -> earlier);
+  }
+
+  /** Refuses if there is such a file, with words that follow its name. */
+  void requireAbsent(String words) {
+    Optional<Path> found = find();
+    if (found.isPresent()) {
+      throw new RefusedException("the flag file " + found.get() + " " + words);
+    }
   }
 
   private static Optional<String> findOwner(Path file) {

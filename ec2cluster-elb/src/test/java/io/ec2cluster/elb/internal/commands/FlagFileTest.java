@@ -11,16 +11,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HoldFileTest {
+class FlagFileTest {
   @Test
   void theFileThatAnybodyCanCreateCountsOnlyFromATrustedUser(@TempDir Path folder)
       throws IOException {
     Path configured = folder.resolve("configured");
     Path earlier = Files.createFile(folder.resolve("earlier"));
     List<String> notes = new ArrayList<>();
-    HoldFile trusting =
-        new HoldFile(configured, earlier, Set.of(Files.getOwner(earlier).getName()), notes::add);
-    HoldFile wary = new HoldFile(configured, earlier, Set.of("another"), notes::add);
+    FlagFile trusting =
+        new FlagFile(configured, earlier, Set.of(Files.getOwner(earlier).getName()), notes::add);
+    FlagFile wary = new FlagFile(configured, earlier, Set.of("another"), notes::add);
 
     assertThat(trusting.find()).contains(earlier);
     assertThat(wary.find()).isEmpty();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Tells a restart that a shutdown has cut short from one in which the service has failed. */
-record Shutdown(Commands commands) {
+record SystemShutdown(Commands commands) {
   private static final Command SYSTEM_STATE =
       Command.of(List.of("systemctl", "is-system-running")).within(Duration.ofSeconds(10));
 

@@ -4,10 +4,8 @@ import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.balancer.Membership;
 import io.ec2cluster.elb.internal.balancer.Target;
 import io.ec2cluster.elb.internal.balancer.Target.State;
-import io.ec2cluster.elb.internal.ledger.Entry;
 import io.ec2cluster.elb.internal.ledger.Ledger;
 import io.ec2cluster.elb.internal.turn.FleetView;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,26 +18,21 @@ import java.util.stream.Collectors;
  * service only if all of them are. There is one exception: when this instance asks whether it may
  * leave, one port in service is enough, because its traffic would be taken away.
  */
-public final class FleetReading {
-  /**
-   * Much longer than the hour for which EC2 knows a terminated instance, and than clocks may
-   * differ.
-   */
-  private static final Duration FORGOTTEN_AFTER = Duration.ofHours(3);
+public final class InstancesInService {
 
   private final LoadBalancer balancer;
   private final String self;
   private final List<Target> targets;
 
-  private FleetReading(LoadBalancer balancer, List<Target> targets) {
+  private InstancesInService(LoadBalancer balancer, List<Target> targets) {
     this.balancer = balancer;
     this.self = balancer.self();
     this.targets = targets;
   }
 
   /** Asks a load balancer. */
-  public static FleetReading of(LoadBalancer balancer) throws InterruptedException {
-    return new FleetReading(balancer, balancer.targets());
+  public static InstancesInService of(LoadBalancer balancer) throws InterruptedException {
+    return new InstancesInService(balancer, balancer.targets());
   }
 
   /** The memberships of this instance. */
@@ -93,30 +86,11 @@ public final class FleetReading {
             .filter(entry -> isInService(entry.getKey(), entry.getValue(), whole))
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
-    return new FleetView(states.keySet(), inService, gone(ledger, states.keySet(), now), atLeast);
-  }
-
-  /** Instances that are listed, are not in the answer, and are proven to be gone. */
-  private Set<String> gone(Ledger ledger, Set<String> here, long now) throws InterruptedException {
-    Set<String> missing = new HashSet<>();
-    Set<String> listedLong = new HashSet<>();
-    for (Entry entry : ledger.entries()) {
-      if (!here.contains(entry.id())) {
-        missing.add(entry.id());
-        if (now - entry.since() > FORGOTTEN_AFTER.toSeconds()) {
-          listedLong.add(entry.id());
-        }
-      }
-    }
-    if (missing.isEmpty()) {
-      return Set.of();
-    }
-    Set<String> gone = new HashSet<>(balancer.terminated(missing));
-    listedLong.removeAll(gone);
-    if (!listedLong.isEmpty()) {
-      gone.addAll(balancer.forgotten(listedLong));
-    }
-    return gone;
+    return new FleetView(
+        states.keySet(),
+        inService,
+        TerminatedInstances.among(ledger, balancer, states.keySet(), now),
+        atLeast);
   }
 
   private boolean isInService(String instance, Set<State> states, boolean whole) {

@@ -2,8 +2,8 @@ package io.ec2cluster.elb.internal.commands;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.elb.internal.restart.CourseRun;
-import io.ec2cluster.elb.internal.restart.Deeds;
 import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.restart.RestartCallbacks;
 import io.ec2cluster.elb.internal.turn.Move;
 import io.ec2cluster.elb.internal.turn.RestartCourse;
 import io.ec2cluster.spi.StepContext;
@@ -13,7 +13,7 @@ import java.util.List;
  * Puts back what a restart that ends early leaves behind: the turn, the place in the queue, the
  * memberships. If the service may be down, the instance stays out, and a note says so.
  */
-final class RestartRollback {
+final class RestartCleanup {
   private static final String AGAIN =
       ". It stays listed as out; when the service is healthy, run 'ec2cluster elb repair'";
 
@@ -22,7 +22,7 @@ final class RestartRollback {
   private final CourseRun run;
   private final RestartCommand.Work work;
 
-  RestartRollback(
+  RestartCleanup(
       RestartFactory factory, List<Post> posts, CourseRun run, RestartCommand.Work work) {
     this.factory = factory;
     this.posts = posts;
@@ -35,11 +35,12 @@ final class RestartRollback {
       return;
     }
     try {
-      if (run.isServiceInDoubt() && !work.isHealthy(step)) {
+      if (run.isServiceInDoubt() && !work.isHealthy()) {
         step.notDone("NOT put back: the restart did not end, and the service does not run" + AGAIN);
         return;
       }
-      CourseRun repair = new CourseRun(factory.parts(posts, false), RestartCourse::repair, NOTHING);
+      CourseRun repair =
+          new CourseRun(factory.parts(posts, false), RestartCourse::repair, RestartCallbacks.NONE);
       step.note(
           repair.finish(step) == Move.Outcome.BACK
               ? "nothing of this restart is left: this instance is where it was"
@@ -49,16 +50,4 @@ final class RestartRollback {
       throw failed;
     }
   }
-
-  /** For courses that restart nothing. */
-  static final Deeds NOTHING =
-      new Deeds() {
-        @Override
-        public void beforeLeaving(StepContext step) {}
-
-        @Override
-        public boolean restart(StepContext step) {
-          return true;
-        }
-      };
 }

@@ -3,9 +3,12 @@ package io.ec2cluster.elb.internal.restart;
 import io.ec2cluster.spi.StepContext;
 
 /** The callbacks of a restart: what is done while the instance is out of its load balancers. */
-public interface Deeds {
+public interface RestartCallbacks {
+  /** For courses that restart nothing. */
+  RestartCallbacks NONE = step -> true;
+
   /** Called right before the instance is taken out. Throws if it must not leave any more. */
-  void beforeLeaving(StepContext step) throws InterruptedException;
+  default void beforeLeaving(StepContext step) throws InterruptedException {}
 
   /**
    * Restarts the service.
