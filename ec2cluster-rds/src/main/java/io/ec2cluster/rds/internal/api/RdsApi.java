@@ -140,13 +140,13 @@ public final class RdsApi {
 
   /** Creates a replica that is reached like its source, unless it names security groups. */
   public RequestOutcome create(
-      ReplicaSettings replica, String source, Exposure ofSource, Map<String, String> marks) {
+      ReplicaSettings replica, DbInstance source, Map<String, String> marks) {
     return change(
         "create the replica " + replica.id(),
         "rds:CreateDBInstanceReadReplica",
         rds ->
             rds.createDBInstanceReadReplica(
-                RdsRequests.create(replica, source, ofSource, allTags(replica.tags(), marks))));
+                RdsRequests.create(replica, source, allTags(replica.tags(), marks))));
   }
 
   /** Gives an instance another class. */

@@ -45,14 +45,14 @@ final class RdsRequests {
    * parameter group is the source's by default (API reference, CreateDBInstanceReadReplica).
    */
   static CreateDbInstanceReadReplicaRequest create(
-      ReplicaSettings replica, String source, Exposure ofSource, Map<String, String> tags) {
+      ReplicaSettings replica, DbInstance source, Map<String, String> tags) {
     List<String> groups =
-        replica.securityGroups().isEmpty() ? ofSource.securityGroups() : replica.securityGroups();
+        replica.securityGroups().isEmpty() ? source.securityGroups() : replica.securityGroups();
     CreateDbInstanceReadReplicaRequest.Builder request =
         CreateDbInstanceReadReplicaRequest.builder()
             .dbInstanceIdentifier(replica.id())
-            .sourceDBInstanceIdentifier(source)
-            .publiclyAccessible(ofSource.isPublic())
+            .sourceDBInstanceIdentifier(source.id())
+            .publiclyAccessible(source.isPublic())
             .tags(tags(tags));
     replica.instanceClass().ifPresent(request::dbInstanceClass);
     replica.zone().ifPresent(request::availabilityZone);

@@ -52,6 +52,6 @@ public final class CreateClusterCommand {
             context,
             new Ownership(options.cluster(), cluster),
             new Goal.Replicas(options.demand()));
-    return run.isReached() ? Plan.empty() : new Stages(run, cluster, options.when()).all();
+    return run.isReached() ? Plan.empty() : new GoalSteps(run, cluster, options.when()).all();
   }
 }

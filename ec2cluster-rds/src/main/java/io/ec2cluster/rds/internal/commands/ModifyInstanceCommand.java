@@ -1,8 +1,8 @@
 package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.UsageException;
-import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.internal.settings.SettingProblems;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.ClassChangeTime;
 import io.ec2cluster.rds.internal.api.DbInstance;
@@ -46,19 +46,17 @@ public final class ModifyInstanceCommand {
      * given.
      */
     public Options {
-      InvalidSettingException.throwAll(InstanceNaming.checkId("id", id).stream().toList());
-      InvalidSettingException.throwAll(
-          instanceClass
-              .flatMap(given -> InstanceNaming.checkClass("instance-class", given))
-              .stream()
-              .toList());
+      SettingProblems found = new SettingProblems();
+      InstanceNaming.checkId("id", id, found);
+      InstanceNaming.checkClass("instance-class", instanceClass, found);
       if (instanceClass.isPresent() == asConfigured) {
-        throw new InvalidSettingException(
+        found.add(
             "instance-class",
             asConfigured
                 ? "found beside --as-configured, expected one of them"
                 : "found nothing, expected a class such as db.r6g.large, or --as-configured");
       }
+      found.throwIfAny();
       id = InstanceNaming.canonical(id);
     }
   }
@@ -86,7 +84,7 @@ public final class ModifyInstanceCommand {
     Plan.Builder plan = Plan.builder();
     plan.step(options.asConfigured() ? unmark(instance) : mark(instance, wanted));
     if (!run.isReached()) {
-      plan.add(new Stages(run, cluster.settings(), options.when()).all());
+      plan.add(new GoalSteps(run, cluster.settings(), options.when()).all());
     }
     return plan.build();
   }

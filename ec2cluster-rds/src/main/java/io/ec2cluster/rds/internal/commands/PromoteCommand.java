@@ -1,8 +1,8 @@
 package io.ec2cluster.rds.internal.commands;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.internal.settings.SettingProblems;
 import io.ec2cluster.rds.internal.api.AwsClientFactory;
 import io.ec2cluster.rds.internal.api.DbInstance;
 import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
@@ -35,7 +35,9 @@ public final class PromoteCommand {
       @Setting("file of clusters, instead of the configuration's") Optional<Path> clusters) {
     /** Refuses an invalid id. */
     public Options {
-      InvalidSettingException.throwAll(InstanceNaming.checkId("id", id).stream().toList());
+      SettingProblems found = new SettingProblems();
+      InstanceNaming.checkId("id", id, found);
+      found.throwIfAny();
       id = InstanceNaming.canonical(id);
     }
   }

@@ -31,7 +31,6 @@ import java.util.Set;
  */
 public final class HaproxyFile {
   private static final String PROGRAM = "haproxy";
-  private static final List<String> FOLDERS = List.of("/usr/local/sbin", "/usr/sbin");
   private static final int LAST_LINES = 5;
 
   private final HaproxySettings settings;
@@ -197,13 +196,10 @@ public final class HaproxyFile {
 
   /** cron's search path lacks the folders of administrators' programs. */
   private Optional<Path> program() {
-    return machine
-        .find(PROGRAM)
-        .or(
-            () ->
-                FOLDERS.stream()
-                    .map(folder -> machine.at(folder).resolve(PROGRAM))
-                    .filter(Files::isExecutable)
-                    .findFirst());
+    return machine.searchPathAnd("/usr/local/sbin", "/usr/sbin").stream()
+        .map(folder -> folder.resolve(PROGRAM))
+        .filter(Files::isRegularFile)
+        .filter(Files::isExecutable)
+        .findFirst();
   }
 }

@@ -1,6 +1,5 @@
 package io.ec2cluster.rds.internal.haproxy;
 
-import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.internal.settings.SettingProblems;
 import java.nio.file.Path;
@@ -57,29 +56,29 @@ public record HaproxySettings(
     reload = List.copyOf(reload);
     SettingProblems found = new SettingProblems();
     if (!file.isAbsolute()) {
-      found.add(refused("file", "'" + file + "'", "an absolute path"));
+      found.add("file", "found '" + file + "', expected an absolute path");
     }
     if (main.isPresent() && main.get().equals(file)) {
-      found.add(refused("main", "the file itself", "the one that HAProxy reads before it"));
+      found.add("main", "found the file itself, expected the one that HAProxy reads before it");
     }
     if (!reload.isEmpty() && reload.get(0).isBlank()) {
       found.add(
-          refused(
-              "reload", "no program", "an argument vector such as [systemctl, reload, haproxy]"));
+          "reload",
+          "found no program, expected an argument vector such as [systemctl, reload, haproxy]");
     }
     if (bind.isPresent() && !isPlace(bind.get())) {
       found.add(
-          refused(
-              "bind", "no address and port", "both, such as 127.0.0.1:3306, [::1]:3306 or *:3306"));
+          "bind",
+          "found no address and port, expected both, such as 127.0.0.1:3306, [::1]:3306 or *:3306");
     }
     if (checkUser.isPresent() && !USER.matcher(checkUser.get()).matches()) {
       found.add(
-          refused("check-user", "no user's name", "1 to 63 letters, digits, '_', '-' and '.'"));
+          "check-user", "found no user's name, expected 1 to 63 letters, digits, '_', '-' and '.'");
     }
-    checkRange("check-interval", checkInterval).ifPresent(found::add);
-    checkRange("idle-timeout", idleTimeout).ifPresent(found::add);
+    checkRange("check-interval", checkInterval, found);
+    checkRange("idle-timeout", idleTimeout, found);
     if (settle.isNegative() || settle.compareTo(MAX_DURATION) > 0) {
-      found.add(refused("settle", settle.toMillis() + "ms", "0s to 24d"));
+      found.add("settle", "found " + settle.toMillis() + "ms, expected 0s to 24d");
     }
     found.throwIfAny();
   }
@@ -99,13 +98,9 @@ public record HaproxySettings(
         && Integer.parseInt(matcher.group(1)) <= HIGHEST_PORT;
   }
 
-  private static Optional<InvalidSettingException> checkRange(String key, Duration given) {
-    return given.compareTo(MIN_DURATION) < 0 || given.compareTo(MAX_DURATION) > 0
-        ? Optional.of(refused(key, given.toMillis() + "ms", "100ms to 24d"))
-        : Optional.empty();
-  }
-
-  private static InvalidSettingException refused(String key, String found, String expected) {
-    return new InvalidSettingException(key, "found " + found + ", expected " + expected);
+  private static void checkRange(String key, Duration given, SettingProblems found) {
+    if (given.compareTo(MIN_DURATION) < 0 || given.compareTo(MAX_DURATION) > 0) {
+      found.add(key, "found " + given.toMillis() + "ms, expected 100ms to 24d");
+    }
   }
 }

@@ -32,11 +32,18 @@ public final class ReaderPool {
   private final Duration settle;
 
   private ReaderPool(
-      Ownership ownership, PoolSettings settings, ReplicaPool records, Duration settle) {
+      OperationContext context, Ownership ownership, PoolSettings settings, HostedZone zone) {
     this.ownership = ownership;
     this.settings = settings;
-    this.records = records;
-    this.settle = settle;
+    this.records =
+        new ReplicaPool(
+            zone,
+            settings.name(),
+            settings.ttl(),
+            settings.weight(),
+            context.time(),
+            context.random());
+    this.settle = context.settings().dns().settle();
   }
 
   /**
@@ -54,20 +61,10 @@ public final class ReaderPool {
     return ownership
         .settings()
         .pool()
-        .map(pool -> open(context, ownership, pool, limited.apply(zone(context, ownership, pool))));
-  }
-
-  private static ReaderPool open(
-      OperationContext context, Ownership ownership, PoolSettings settings, HostedZone zone) {
-    ReplicaPool records =
-        new ReplicaPool(
-            zone,
-            settings.name(),
-            settings.ttl(),
-            settings.weight(),
-            context.time(),
-            context.random());
-    return new ReaderPool(ownership, settings, records, context.settings().dns().settle());
+        .map(
+            pool ->
+                new ReaderPool(
+                    context, ownership, pool, limited.apply(zone(context, ownership, pool))));
   }
 
   private static HostedZone zone(

@@ -9,7 +9,6 @@ import io.ec2cluster.rds.internal.api.CloudWatchApi;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Datapoint;
 import io.ec2cluster.rds.internal.api.CloudWatchApi.Metric;
 import io.ec2cluster.rds.internal.api.DbInstance;
-import io.ec2cluster.rds.internal.api.Exposure;
 import io.ec2cluster.rds.internal.api.RdsApi;
 import io.ec2cluster.rds.internal.api.RequestOutcome;
 import io.ec2cluster.rds.internal.fleet.Fleet;
@@ -18,9 +17,9 @@ import io.ec2cluster.rds.internal.fleet.Ownership;
 import io.ec2cluster.rds.internal.haproxy.Proxy;
 import io.ec2cluster.rds.internal.plan.ConnectionCount;
 import io.ec2cluster.rds.internal.plan.SqlConnectionCounter;
-import io.ec2cluster.rds.internal.readers.HaproxyReconciler;
 import io.ec2cluster.rds.internal.readers.PoolView;
 import io.ec2cluster.rds.internal.readers.ReaderPool;
+import io.ec2cluster.rds.internal.readers.ReaderProxy;
 import io.ec2cluster.rds.internal.run.Snapshot.Route;
 import io.ec2cluster.rds.internal.settings.DrainSettings;
 import io.ec2cluster.rds.internal.settings.RdsClusterSettings;
@@ -68,7 +67,7 @@ public final class AwsFleet implements FleetAccess {
   private final Throttle dnsCalls;
   private final FleetReader reader;
   private final Optional<ReaderPool> pool;
-  private final Optional<HaproxyReconciler> proxy;
+  private final Optional<ReaderProxy> proxy;
   private Instant readAt = Instant.EPOCH;
   private Fleet fleet = new Fleet(Optional.empty(), Map.of());
   private Optional<PoolView> view = Optional.empty();
@@ -90,7 +89,7 @@ public final class AwsFleet implements FleetAccess {
     this.dnsCalls = dnsCalls;
     this.reader = new FleetReader(region.rds, settings);
     this.pool = ReaderPool.find(context, ownership, policy::limited);
-    this.proxy = HaproxyReconciler.find(context, ownership, reader::read);
+    this.proxy = ReaderProxy.find(context, ownership);
   }
 
   /** Opens clusters, which share their clients and the account's request limits. */
@@ -214,7 +213,7 @@ public final class AwsFleet implements FleetAccess {
   }
 
   /** The master is always in the file, but gets readers only while no replica is. */
-  private Route readProxy(HaproxyReconciler found) {
+  private Route readProxy(ReaderProxy found) {
     Set<String> members = new TreeSet<>(found.file().servers());
     if (members.size() > 1) {
       members.remove(settings.master().instanceId());
@@ -234,7 +233,7 @@ public final class AwsFleet implements FleetAccess {
     if (!name.equals(HAPROXY)) {
       return dnsCalls.call(() -> routePool(members, leftOut));
     }
-    HaproxyReconciler found = proxy.orElseThrow();
+    ReaderProxy found = proxy.orElseThrow();
     Optional<Proxy> content = found.proxyOf(fleet, members, leftOut);
     if (content.isPresent()) {
       found.file().put(context.progress(), content.get());
@@ -282,9 +281,7 @@ public final class AwsFleet implements FleetAccess {
   public boolean create(ReplicaSettings replica, Map<String, String> tags)
       throws InterruptedException {
     DbInstance master = fleet.master().orElseThrow();
-    return isUnderWay(
-        region.rdsCalls.call(
-            () -> region.rds.create(replica, master.id(), Exposure.of(master), tags)));
+    return isUnderWay(region.rdsCalls.call(() -> region.rds.create(replica, master, tags)));
   }
 
   @Override

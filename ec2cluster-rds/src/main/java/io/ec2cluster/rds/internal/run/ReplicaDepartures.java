@@ -34,9 +34,6 @@ final class ReplicaDepartures {
   private static final DrainSettings USUAL_DRAIN =
       new DrainSettings(Duration.ofMinutes(10), Optional.empty(), true);
 
-  /** How long a person has for looking at a replica that is beyond repair, or for protecting it. */
-  private static final Duration GRACE = Duration.ofMinutes(30);
-
   /** The replicas that must get no readers. */
   final Set<String> out = new TreeSet<>();
 
@@ -77,11 +74,7 @@ final class ReplicaDepartures {
         next(plan.get(), size);
       }
       replicas.stream()
-          .filter(
-              replica ->
-                  conditions.of(replica.id()) == Condition.BEYOND_REPAIR
-                      && replica.isRemovable()
-                      && snapshot.ownership().isListed(replica.id()))
+          .filter(replica -> FailedReplicaDeletion.applies(replica, snapshot, conditions))
           .forEach(this::discard);
     }
     callBackOthers();
@@ -183,8 +176,8 @@ final class ReplicaDepartures {
             replica,
             Stamp.REMOVE,
             "it is beyond repair, and is deleted in %s unless it gets deletion protection"
-                .formatted(TimeLimit.rounded(GRACE)));
-    if (quiet.isPresent() && !snapshot.isWithin(GRACE, quiet.get())) {
+                .formatted(TimeLimit.rounded(FailedReplicaDeletion.GRACE)));
+    if (quiet.isPresent() && !snapshot.isWithin(FailedReplicaDeletion.GRACE, quiet.get())) {
       delete(replica, "it is beyond repair");
     }
   }

@@ -2,7 +2,6 @@ package io.ec2cluster.rds.internal.settings;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.internal.settings.SettingProblems;
 import java.util.List;
 import java.util.Map;
@@ -44,66 +43,62 @@ public final class InstanceNaming {
       Map<String, String> tags,
       List<String> securityGroups) {
     SettingProblems found = new SettingProblems();
-    checkId(idKey, id).ifPresent(found::add);
-    instanceClass.flatMap(given -> checkClass("instance-class", given)).ifPresent(found::add);
-    port.flatMap(InstanceNaming::checkPort).ifPresent(found::add);
-    checkTags(tags).ifPresent(found::add);
-    checkSecurityGroups(securityGroups).ifPresent(found::add);
+    checkId(idKey, id, found);
+    checkClass("instance-class", instanceClass, found);
+    port.ifPresent(given -> checkPort(given, found));
+    checkTags(tags, found);
+    checkSecurityGroups(securityGroups, found);
     return found;
   }
 
-  /** What is wrong with an id. */
-  public static Optional<InvalidSettingException> checkId(String key, String id) {
-    return id.length() <= LONGEST && ID.matcher(id).matches()
-        ? Optional.empty()
-        : Optional.of(
-            new InvalidSettingException(
-                key,
-                "found %s, expected the id of an instance: 1 to 63 letters, digits and '-', a letter first, no '-' at the end and no two in a row"
-                    .formatted(shown(id))));
+  /** Adds what is wrong with an id. */
+  public static void checkId(String key, String id, SettingProblems found) {
+    if (id.length() > LONGEST || !ID.matcher(id).matches()) {
+      found.add(
+          key,
+          "found %s, expected the id of an instance: 1 to 63 letters, digits and '-', a letter first, no '-' at the end and no two in a row"
+              .formatted(shown(id)));
+    }
   }
 
-  /** What is wrong with a class. */
-  public static Optional<InvalidSettingException> checkClass(String key, String instanceClass) {
-    return CLASS.matcher(instanceClass).matches()
-        ? Optional.empty()
-        : Optional.of(
-            new InvalidSettingException(
-                key,
-                "found %s, expected the class of an instance such as db.r6g.large"
-                    .formatted(shown(instanceClass))));
+  /** Adds what is wrong with a class. */
+  public static void checkClass(String key, Optional<String> given, SettingProblems found) {
+    if (given.isPresent() && !CLASS.matcher(given.get()).matches()) {
+      found.add(
+          key,
+          "found %s, expected the class of an instance such as db.r6g.large"
+              .formatted(shown(given.get())));
+    }
   }
 
-  /** What is wrong with a port. */
-  private static Optional<InvalidSettingException> checkPort(int port) {
-    return port >= LOWEST_PORT && port <= HIGHEST_PORT
-        ? Optional.empty()
-        : Optional.of(
-            new InvalidSettingException(
-                "port", "found %d, expected %d to %d".formatted(port, LOWEST_PORT, HIGHEST_PORT)));
+  /** Adds what is wrong with a port. */
+  private static void checkPort(int port, SettingProblems found) {
+    if (port < LOWEST_PORT || port > HIGHEST_PORT) {
+      found.add("port", "found %d, expected %d to %d".formatted(port, LOWEST_PORT, HIGHEST_PORT));
+    }
   }
 
-  /** What is wrong with the ids of security groups. RDS does not accept names. */
-  private static Optional<InvalidSettingException> checkSecurityGroups(List<String> ids) {
-    return ids.stream()
+  /** Adds what is wrong with the ids of security groups. RDS does not accept names. */
+  private static void checkSecurityGroups(List<String> ids, SettingProblems found) {
+    ids.stream()
         .filter(id -> !SECURITY_GROUP.matcher(id).matches())
         .findFirst()
-        .map(
+        .ifPresent(
             id ->
-                new InvalidSettingException(
+                found.add(
                     "security-groups",
                     "found %s, expected the id of a security group such as sg-0123456789abcdef0"
                         .formatted(shown(id))));
   }
 
-  /** What is wrong with tags. */
-  private static Optional<InvalidSettingException> checkTags(Map<String, String> tags) {
-    return tags.keySet().stream()
+  /** Adds what is wrong with tags. */
+  private static void checkTags(Map<String, String> tags, SettingProblems found) {
+    tags.keySet().stream()
         .filter(tag -> tag.isEmpty() || RESERVED.stream().anyMatch(tag::startsWith))
         .findFirst()
-        .map(
+        .ifPresent(
             tag ->
-                new InvalidSettingException(
+                found.add(
                     "tags",
                     "found the tag %s, expected names that do not begin with %s"
                         .formatted(shown(tag), String.join(" or ", RESERVED))));

@@ -1,6 +1,5 @@
 package io.ec2cluster.rds.internal.settings;
 
-import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.internal.os.calendar.CronCalendar;
 import io.ec2cluster.internal.settings.SettingProblems;
@@ -28,16 +27,12 @@ public record ScheduleEntry(
   /** Refuses an invalid time, and an entry that asks for nothing. */
   public ScheduleEntry {
     SettingProblems found = new SettingProblems();
-    checkCalendar(calendar).ifPresent(found::add);
+    checkCalendar(calendar, found);
     if (maxReplicas.isPresent() && maxReplicas.get() < 0) {
       found.add("max-replicas", "found " + maxReplicas.get() + ", expected 0 or more");
     }
-    masterClass
-        .flatMap(given -> InstanceNaming.checkClass("master-class", given))
-        .ifPresent(found::add);
-    replicaClass
-        .flatMap(given -> InstanceNaming.checkClass("replica-class", given))
-        .ifPresent(found::add);
+    InstanceNaming.checkClass("master-class", masterClass, found);
+    InstanceNaming.checkClass("replica-class", replicaClass, found);
     if (maxReplicas.isEmpty() && masterClass.isEmpty() && replicaClass.isEmpty()) {
       found.add(
           "max-replicas",
@@ -46,19 +41,17 @@ public record ScheduleEntry(
     found.throwIfAny();
   }
 
-  private static Optional<InvalidSettingException> checkCalendar(String calendar) {
-    String problem;
+  private static void checkCalendar(String calendar, SettingProblems found) {
     try {
-      if (CronCalendar.find(calendar).isPresent()) {
-        return Optional.empty();
+      if (CronCalendar.find(calendar).isEmpty()) {
+        found.add(
+            "calendar",
+            "found %s, expected cron's five fields: minute, hour, day of the month, month, day of the week, such as '0 8 * * *'"
+                .formatted(InstanceNaming.shown(calendar)));
       }
-      problem =
-          "found %s, expected cron's five fields: minute, hour, day of the month, month, day of the week, such as '0 8 * * *'"
-              .formatted(InstanceNaming.shown(calendar));
     } catch (IllegalArgumentException wrong) {
-      problem = wrong.getMessage() + ", in " + InstanceNaming.shown(calendar);
+      found.add("calendar", wrong.getMessage() + ", in " + InstanceNaming.shown(calendar));
     }
-    return Optional.of(new InvalidSettingException("calendar", problem));
   }
 
   /** The moments when it begins. */

@@ -20,7 +20,7 @@ import java.util.List;
  * Names the stages of a run as steps, so that a dry run shows all of them. The controller decides
  * anew in each pass; a step only ends when its stage is over.
  */
-record Stages(GoalRun run, RdsClusterSettings cluster, ClassChangeTime when) {
+record GoalSteps(GoalRun run, RdsClusterSettings cluster, ClassChangeTime when) {
 
   Plan all() {
     FleetPlan plan = run.first().plan();
