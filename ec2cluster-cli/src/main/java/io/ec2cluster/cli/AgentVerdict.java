@@ -60,7 +60,7 @@ final class AgentVerdict {
                   "\n",
                   pid,
                   Long.toString(start(ProcessHandle.current())),
-                  hash(text.get()),
+                  Sha256.of(text.get()),
                   refusal));
     } catch (IOException | EnvironmentException unwritable) {
       // The agent reports its state directory by itself.
@@ -108,7 +108,9 @@ final class AgentVerdict {
     if (!runs || text.isEmpty()) {
       return Optional.of("");
     }
-    return lines.get(2).equals(hash(text.get())) ? Optional.of(lines.get(3)) : Optional.empty();
+    return lines.get(2).equals(Sha256.of(text.get()))
+        ? Optional.of(lines.get(3))
+        : Optional.empty();
   }
 
   private String read() {
@@ -127,9 +129,5 @@ final class AgentVerdict {
   private static boolean isSame(long start, String noted) {
     Long then = Longs.tryParse(noted);
     return then != null && Math.abs(start - then) <= CLOCK_TOLERANCE.toSeconds();
-  }
-
-  private static String hash(String text) {
-    return Sha256.of(text);
   }
 }

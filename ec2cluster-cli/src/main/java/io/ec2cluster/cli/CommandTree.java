@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -68,8 +69,7 @@ final class CommandTree {
 
   /** The engines that have a command of their own with this first word. */
   List<String> enginesWith(String word) {
-    return core.catalog().entries().stream()
-        .map(EngineCatalog.Entry::module)
+    return modules()
         .filter(
             module ->
                 module.operations().stream()
@@ -99,7 +99,7 @@ final class CommandTree {
     branches.addAll(engineCommands("certificates", EngineModule.class));
     DemoCommand.branch(core).ifPresent(branches::add);
     branches.add(new LazyCommand(COMPLETION, COMPLETION_SUMMARY, this::completionCommand));
-    core.catalog().entries().forEach(entry -> branches.add(engine(entry.module())));
+    modules().map(this::engine).forEach(branches::add);
     return branches;
   }
 
@@ -137,11 +137,7 @@ final class CommandTree {
    * taken from the first one.
    */
   private List<LazyCommand> coordinationCommands() {
-    Optional<EngineModule> any =
-        core.catalog().entries().stream()
-            .map(EngineCatalog.Entry::module)
-            .filter(EngineModule::coordinates)
-            .findFirst();
+    Optional<EngineModule> any = modules().filter(EngineModule::coordinates).findFirst();
     return any.map(
             module ->
                 LazyCommand.of(
@@ -154,14 +150,9 @@ final class CommandTree {
 
   /** A group of an engine's commands that also works without the engine's name. */
   private List<LazyCommand> engineCommands(String group, Class<? extends EngineModule> kind) {
-    for (EngineCatalog.Entry entry : core.catalog().entries()) {
-      EngineModule module = entry.module();
+    for (EngineModule module : modules().filter(kind::isInstance).toList()) {
       List<Operation<?>> operations =
-          kind.isInstance(module)
-              ? module.operations().stream()
-                  .filter(one -> one.id().startsWith(group + " "))
-                  .toList()
-              : List.of();
+          module.operations().stream().filter(one -> one.id().startsWith(group + " ")).toList();
       if (!operations.isEmpty()) {
         return LazyCommand.of(
             operations, one -> new OperationCommand(core, engineOf(one, module), one));
@@ -182,11 +173,7 @@ final class CommandTree {
    * list.
    */
   private List<Operation<?>> roleOperations() {
-    Optional<EngineModule> any =
-        core.catalog().entries().stream()
-            .map(EngineCatalog.Entry::module)
-            .filter(RoleEngine.class::isInstance)
-            .findFirst();
+    Optional<EngineModule> any = modules().filter(RoleEngine.class::isInstance).findFirst();
     if (any.isEmpty()) {
       return List.of();
     }
@@ -195,5 +182,9 @@ final class CommandTree {
     return core.operations(any.get().id()).stream()
         .filter(operation -> !own.contains(operation.id()))
         .toList();
+  }
+
+  private Stream<EngineModule> modules() {
+    return core.catalog().entries().stream().map(EngineCatalog.Entry::module);
   }
 }

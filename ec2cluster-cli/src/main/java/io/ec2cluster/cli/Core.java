@@ -31,19 +31,13 @@ interface Core {
   Record options(Class<? extends Record> type, Map<String, List<String>> given);
 
   /** The variables of the process. */
-  default Map<String, String> environment() {
-    return Map.of();
-  }
+  Map<String, String> environment();
 
   /** This core without the variables that point at a demo's node, which may be gone by now. */
-  default Core outsideDemos() {
-    return this;
-  }
+  Core outsideDemos();
 
   /** What lets an agent in this process run the commands of other processes. */
-  default Optional<CommandService> commandService() {
-    return Optional.empty();
-  }
+  Optional<CommandService> commandService();
 
   Configured configure(GlobalOptions options);
 
@@ -53,9 +47,7 @@ interface Core {
    *
    * @param byHandToo whether it does so even if none of ec2cluster's units has started the command
    */
-  default Configured configureUnattended(GlobalOptions options, boolean byHandToo) {
-    return configure(options);
-  }
+  Configured configureUnattended(GlobalOptions options, boolean byHandToo);
 
   /** All problems in the text of a configuration; empty if there are none. */
   List<ConfigurationProblem> problems(String name, String text);
@@ -69,9 +61,7 @@ interface Core {
     List<EffectiveSetting> effective();
 
     /** The same without the cluster's configuration, so no store is asked. */
-    default List<EffectiveSetting> own() {
-      return effective();
-    }
+    List<EffectiveSetting> own();
 
     /** The engines with a section in the file. */
     Set<String> sections();
@@ -80,14 +70,10 @@ interface Core {
     Optional<String> file();
 
     /** Where this node keeps its notes; empty if it keeps none. */
-    default Optional<Path> stateDirectory() {
-      return Optional.empty();
-    }
+    Optional<Path> stateDirectory();
 
     /** What is wrong with the file, if this is its last valid copy. */
-    default Optional<String> fault() {
-      return Optional.empty();
-    }
+    Optional<String> fault();
 
     /** Says so if this is a copy. */
     default void warnOfCopy(Consumer<String> warn) {
@@ -100,20 +86,16 @@ interface Core {
     }
 
     /** Keeps a copy of the file, if one of ec2cluster's units has started this process. */
-    default void keep() {}
+    void keep();
 
     /** Throws if the configured engine lacks a setting that its commands need. */
-    default void requireComplete() {}
+    void requireComplete();
 
     /** Throws if {@code init} would refuse the configuration. Returns what could not be checked. */
-    default List<String> checkForInit() {
-      return List.of();
-    }
+    List<String> checkForInit();
 
     /** The settings that are valid, but weaken what the cluster promises. */
-    default List<String> warnings() {
-      return List.of();
-    }
+    List<String> warnings();
 
     /**
      * Opens this node.

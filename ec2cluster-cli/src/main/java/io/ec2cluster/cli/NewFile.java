@@ -2,15 +2,12 @@ package io.ec2cluster.cli;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.os.file.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** A file that does not exist yet. An existing file is never replaced. */
 record NewFile(Path path) {
@@ -20,7 +17,8 @@ record NewFile(Path path) {
       Path folder = path.toAbsolutePath().getParent();
       Path draft = Files.createTempFile(folder, "." + path.getFileName(), ".new");
       try {
-        fill(draft, text);
+        Files.writeString(draft, text, StandardOpenOption.SYNC);
+        Files.setPosixFilePermissions(draft, AtomicFile.WORLD_READABLE);
         // Unlike a move, a link never replaces a file that has appeared in the meantime.
         Files.createLink(path, draft);
       } finally {
@@ -35,16 +33,5 @@ record NewFile(Path path) {
               .formatted(path, failed),
           failed);
     }
-  }
-
-  private static void fill(Path draft, String text) throws IOException {
-    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
   }
 }

@@ -66,7 +66,7 @@ class ModuleRulesTest {
       io.ec2cluster.api: ClusterHealth ClusterView Election FailoverStatus Node Primary Replica
           Subscription
       io.ec2cluster.aws: AwsAttempts AwsCall AwsClients AwsCloud AwsRetry DynamoDbTable
-      io.ec2cluster.cli: Main Rehearsal
+      io.ec2cluster.cli: Main
       io.ec2cluster.config: AgentSettings BackupSettings CertificateSettings ClusterSettings
           ClusterSettingsBuilder Configuration ConfigurationException ConfigurationProblem
           ConfigurationScope DataSize EffectiveSetting Hook Hooks InvalidSettingException NoSettings

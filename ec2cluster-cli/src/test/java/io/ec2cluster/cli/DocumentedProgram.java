@@ -168,7 +168,7 @@ public final class DocumentedProgram {
   public record Refusal(boolean incomplete, String message) {}
 
   /** What the modules declare, with nothing behind it. */
-  private record DeclaredCore(EngineCatalog catalog) implements Core {
+  private record DeclaredCore(EngineCatalog catalog) implements StandInCore {
     @Override
     public List<Operation<?>> operations(String engine) {
       return Ec2Cluster.operations(catalog, engine);

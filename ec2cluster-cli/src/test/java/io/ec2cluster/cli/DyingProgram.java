@@ -91,7 +91,7 @@ public final class DyingProgram {
     }
   }
 
-  private record DoomedCore(Core core, Death death) implements Core {
+  private record DoomedCore(Core core, Death death) implements StandInCore {
     @Override
     public EngineCatalog catalog() {
       return core.catalog();
@@ -119,7 +119,7 @@ public final class DyingProgram {
   }
 
   private record DoomedConfiguration(Core.Configured configured, Death death)
-      implements Core.Configured {
+      implements StandInCore.PlainConfigured {
     @Override
     public Optional<String> engine() {
       return configured.engine();

@@ -28,7 +28,7 @@ import java.util.function.Function;
 /**
  * A core that runs nothing: it notes what it is asked to do, and answers what a test has prepared.
  */
-final class FakeCore implements Core {
+final class FakeCore implements StandInCore {
   /** The options of any operation: the texts given. */
   record Texts(Map<String, List<String>> given) {}
 
@@ -145,7 +145,7 @@ final class FakeCore implements Core {
   @Override
   public Configured configure(GlobalOptions options) {
     configured.add(options);
-    return new Configured() {
+    return new PlainConfigured() {
       @Override
       public Optional<String> engine() {
         return engine;

@@ -10,27 +10,18 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** A shell that completes the program's command lines. */
 public enum Shell {
-  BASH {
-    @Override
-    public String script(CommandSpec root) {
-      return AutoComplete.bash(root.name(), new CommandLine(root));
-    }
-  },
-  ZSH {
-    @Override
-    public String script(CommandSpec root) {
-      return new ZshScript(root.name()).of(CommandLevel.all(root));
-    }
-  },
-  FISH {
-    @Override
-    public String script(CommandSpec root) {
-      return new FishScript(root.name()).of(CommandLevel.all(root));
-    }
-  };
+  BASH,
+  ZSH,
+  FISH;
 
   /** The completion script for this shell. The root command must contain all commands. */
-  public abstract String script(CommandSpec root);
+  public String script(CommandSpec root) {
+    return switch (this) {
+      case BASH -> AutoComplete.bash(root.name(), new CommandLine(root));
+      case ZSH -> new ZshScript(root.name()).of(CommandLevel.all(root));
+      case FISH -> new FishScript(root.name()).of(CommandLevel.all(root));
+    };
+  }
 
   /** The names of all shells. */
   public static List<String> names() {

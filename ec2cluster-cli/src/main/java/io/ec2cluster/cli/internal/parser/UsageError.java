@@ -3,7 +3,7 @@ package io.ec2cluster.cli.internal.parser;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.cli.internal.output.CommandFailure;
-import io.ec2cluster.config.ConfigurationProblem;
+import io.ec2cluster.internal.settings.NameSuggestion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,9 +99,7 @@ public record UsageError(String message, String hint) {
     if (command.optionsMap().containsKey("--" + typed)) {
       return List.of("--" + typed);
     }
-    return ConfigurationProblem.of("", "", "")
-        .suggesting(typed, command.subcommands().keySet())
-        .suggestion()
+    return NameSuggestion.find(typed, command.subcommands().keySet())
         .map(name -> List.of(name))
         .orElseGet(
             () ->
