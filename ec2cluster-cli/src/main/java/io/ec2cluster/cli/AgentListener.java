@@ -13,12 +13,19 @@ import org.slf4j.LoggerFactory;
 record AgentListener(ProgressListener outer, Runnable started) implements ProgressListener {
   static final Logger LOG = LoggerFactory.getLogger("io.ec2cluster.agent");
 
+  private static final String AGENT = "agent";
+
+  @Override
+  public void stepStarted(String name, String description) {
+    if (name.equals(AGENT)) {
+      started.run();
+    }
+  }
+
   @Override
   public void progress(String step, String message) {
-    if (!step.equals("agent")) {
+    if (!step.equals(AGENT)) {
       LOG.warn("{}", message);
-    } else if (message.startsWith("listening at ")) {
-      started.run();
     }
   }
 

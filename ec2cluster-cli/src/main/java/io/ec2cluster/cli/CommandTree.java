@@ -88,6 +88,9 @@ final class CommandTree {
             LazyCommand.of(
                 ofConfig.getOrDefault(false, List.of()),
                 operation -> new OperationCommand(core, Optional.empty(), operation)));
+    branches.replaceAll(
+        branch ->
+            branch.name().equals("node") ? branch.with(new ArrivalCommand(core).branch()) : branch);
     branches.add(
         LazyCommand.leaf(
             "engines", "list the engines and their operations", new EnginesCommand(core)));

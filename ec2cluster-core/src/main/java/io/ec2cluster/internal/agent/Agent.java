@@ -161,7 +161,7 @@ public final class Agent {
         services) {
       parts.forEach(managed -> serveClients(managed, services));
       parts.forEach(managed -> mirror(managed, services));
-      log.info(
+      log.started(
           "listening at %s; engines: %s"
               .formatted(
                   settings.agent().listen(),

@@ -110,8 +110,8 @@ class AgentSimulationTest {
   }
 
   @Test
-  void waiversThatDidNotSaveThePrimaryKeepNobodyFromTakingOver() {
-    heals(9706);
+  void aLostHeartbeatOfASuccessorKeepsNobodyFromTakingOver() {
+    heals(320, 401, 9706);
   }
 
   @Test

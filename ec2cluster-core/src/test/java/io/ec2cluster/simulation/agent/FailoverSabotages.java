@@ -67,7 +67,8 @@ final class FailoverSabotages {
                 PAIR,
                 Opening.PRIMARY_LOSES_POWER,
                 Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2")),
-        breaking("waivers end if they have not saved the primary")
+        breaking("waivers do not keep the candidates from replacing a failed successor")
+            .by("PrimaryProtocol.isUnpublished", call -> false)
             .by("PrimaryProtocol.releaseWaivers", call -> null)
             .shows(
                 NO_PRIMARY,

@@ -83,6 +83,12 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
     return operation(word(operation, 1), operation, any -> action);
   }
 
+  /** This group with one more subcommand. */
+  public LazyCommand with(LazyCommand branch) {
+    return new LazyCommand(
+        name, summary, () -> whole.get().addSubcommand(branch.name, branch.whole.get()));
+  }
+
   /** Adds the complete command to another. */
   public void addTo(CommandSpec parent) {
     parent.addSubcommand(name, whole.get());

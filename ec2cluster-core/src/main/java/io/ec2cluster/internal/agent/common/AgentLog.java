@@ -36,6 +36,12 @@ public final class AgentLog {
     listener.progress(SPEAKER, message);
   }
 
+  /** Reports that the agent has accepted its settings. To the listener, its run is one step. */
+  public void started(String message) {
+    info(message);
+    listener.stepStarted(SPEAKER, message);
+  }
+
   /** Reports the state of a subject, unless it was the last message about it. */
   public void info(String subject, String message) {
     if (remember(subject, message)) {

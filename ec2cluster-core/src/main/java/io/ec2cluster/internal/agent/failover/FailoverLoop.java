@@ -97,9 +97,6 @@ public final class FailoverLoop {
   /** Whether the heartbeat lease names another node. */
   private volatile boolean hasSuccessor;
 
-  /** The epoch of the last promotion that was published. The protocol learns that only later. */
-  private volatile long publishedEpoch;
-
   /** Whether the next round is to take up a takeover although the server does not run. */
   private final AtomicBoolean resuming = new AtomicBoolean();
 
@@ -524,7 +521,7 @@ public final class FailoverLoop {
   }
 
   private void onPublished(RoleRecord published) {
-    publishedEpoch = published.epoch();
+    primary.onPublished(published);
     samples.wantReading();
     handover.orElse(others::wake).run();
   }
@@ -633,7 +630,7 @@ public final class FailoverLoop {
   private boolean needsCandidates() {
     boolean unpublished =
         node.role()
-            .filter(role -> RolePhase.PROMOTING.matches(role) && role.epoch() > publishedEpoch)
+            .filter(role -> RolePhase.PROMOTING.matches(role) && !primary.isPublished(role))
             .isPresent();
     return hasSuccessor
         && ((promotion.isPending() && unpublished) || samples.lastState() == ServerState.CRASHED);

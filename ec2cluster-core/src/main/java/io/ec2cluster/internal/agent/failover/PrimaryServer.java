@@ -52,6 +52,7 @@ final class PrimaryServer implements PrimaryEngine {
   private final Duration silence;
   private final Time time;
   private final AgentLog log;
+  private volatile long publishedEpoch;
 
   PrimaryServer(
       ManagedEngine engine,
@@ -115,6 +116,16 @@ final class PrimaryServer implements PrimaryEngine {
   public void run(RoleRecord record) {
     promotion.order(record, isResumed.test(record));
     samples.changed().raise();
+  }
+
+  @Override
+  public boolean isPublished(RoleRecord claim) {
+    return claim.epoch() <= publishedEpoch;
+  }
+
+  /** Called when a promotion is published. Any thread may call this. */
+  void onPublished(RoleRecord published) {
+    publishedEpoch = published.epoch();
   }
 
   /** Stops the server in order, because the machine is shut down. */

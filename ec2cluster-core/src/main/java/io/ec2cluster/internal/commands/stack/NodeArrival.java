@@ -15,25 +15,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Waits until the unit of a new node shows whether the node works, for 18 minutes at most. It reads
- * no configuration, because a wrong one is among the things that it has to judge.
+ * Waits until the unit of a new node shows whether the node works. It reads no configuration,
+ * because a wrong one is among the things that it has to judge.
  */
 public final class NodeArrival {
   private static final String INIT = "ec2cluster-init.service";
 
-  /** Longer than an engine's start-timeout, for which init may wait without making progress. */
-  private static final Duration PATIENCE = Duration.ofMinutes(6);
-
   /** A start that {@code systemctl stop} cuts off also leaves the unit failed. */
   private static final Set<String> STOPPED_BY_HAND = ImmutableSet.of("9", "15", "130", "143");
 
-  /** Debian's empty Postgres cluster has 40 MB. A volume that a person has attached may have more. */
+  /**
+   * Debian's empty Postgres cluster has 40 MB. A volume that a person has attached may have more.
+   */
   private static final long EMPTY_MEGABYTES = 100;
+
+  /** A search for the primary sits out an outage of AWS for some minutes. */
+  private static final Duration QUESTION_TIMEOUT = Duration.ofMinutes(5);
 
   private static final String DEAD = "dead";
   private static final int FAILED = 5;
 
   private final String unit;
+  private final Duration patience;
   private final Commands commands;
   private final Time time;
 
@@ -46,15 +49,21 @@ public final class NodeArrival {
    */
   public record Verdict(String state, int exitCode, String reason) {}
 
-  public NodeArrival(String unit, Commands commands, Time time) {
+  /**
+   * Creates it without waiting.
+   *
+   * @param patience how long one start may take; the verdict comes within three times that
+   */
+  public NodeArrival(String unit, Duration patience, Commands commands, Time time) {
     this.unit = unit;
+    this.patience = patience;
     this.commands = commands;
     this.time = time;
   }
 
   public Verdict await() throws InterruptedException {
-    TimeLimit whole = TimeLimit.of(time, PATIENCE.multipliedBy(2), "");
-    TimeLimit attempt = TimeLimit.of(time, PATIENCE, "");
+    TimeLimit whole = TimeLimit.of(time, patience.multipliedBy(2), "");
+    TimeLimit attempt = TimeLimit.of(time, patience, "");
     String invocation = "";
     Optional<Boolean> lackedPrimary = Optional.empty();
     while (true) {
@@ -65,12 +74,12 @@ public final class NodeArrival {
         return failure("has failed");
       } else if (state.equals("start")) {
         String now = property("InvocationID");
-        attempt = now.equals(invocation) ? attempt : TimeLimit.of(time, PATIENCE, "");
+        attempt = now.equals(invocation) ? attempt : TimeLimit.of(time, patience, "");
         invocation = now;
         if (attempt.isOver()) {
           return withoutPrimary(state).orElse(working("is still at work"));
         }
-      } else if (lackedPrimary.isEmpty() && whole.waited().compareTo(PATIENCE) >= 0) {
+      } else if (lackedPrimary.isEmpty() && whole.waited().compareTo(patience) >= 0) {
         lackedPrimary = Optional.of(withoutPrimary(state).isPresent());
       } else if (whole.isOver()) {
         return afterPatience(state, lackedPrimary.orElse(false));
@@ -152,6 +161,6 @@ public final class NodeArrival {
   }
 
   private CommandResult run(String... arguments) throws InterruptedException {
-    return commands.run(Command.of(List.of(arguments)).within(PATIENCE));
+    return commands.run(Command.of(List.of(arguments)).within(QUESTION_TIMEOUT));
   }
 }

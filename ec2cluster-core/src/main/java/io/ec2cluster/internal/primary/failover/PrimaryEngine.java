@@ -15,6 +15,9 @@ public interface PrimaryEngine {
    */
   void run(RoleRecord record);
 
+  /** Whether this claim has been published. The protocol's own record shows that only later. */
+  boolean isPublished(RoleRecord claim);
+
   /**
    * Waits until the engine has stopped, and returns whether that is proven. The caller ends the
    * write lease first, which makes the engine stop.

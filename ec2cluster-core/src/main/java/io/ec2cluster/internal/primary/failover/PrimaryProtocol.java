@@ -98,7 +98,7 @@ final class PrimaryProtocol {
     }
     if (state.heartbeat().isPresent() || arm()) {
       // Without the table the record is out of reach too, and trying would use up the write lease.
-      beat().ifPresentOrElse(this::checkGrant, this::bridgeOutage);
+      beatUntilNamed().ifPresentOrElse(this::checkGrant, this::bridgeOutage);
     }
     return true;
   }
@@ -137,6 +137,13 @@ final class PrimaryProtocol {
     }
     Optional<Heartbeat> now = beat(CandidateSet.NOBODY);
     return state.named().isEmpty() || (now.isEmpty() ? askWaivers() : disarm());
+  }
+
+  /** After waivers, one confirmed heartbeat ends them, and the next names the candidates again. */
+  private Optional<Heartbeat> beatUntilNamed() {
+    boolean waived = waiving;
+    Optional<Heartbeat> now = beat();
+    return waived && !waiving ? beat() : now;
   }
 
   private Optional<Heartbeat> beat() {
@@ -240,9 +247,15 @@ final class PrimaryProtocol {
     boolean caughtUp = context.peers().areCaughtUp(state.named());
     boolean early = caughtUp && !waiving && patience.isAhead(now);
     // A candidate whose disk is full cannot waive, but can still promise.
-    if (early || !askWaivers()) {
+    if (early || isUnpublished() || !askWaivers()) {
       askPromises(caughtUp);
     }
+  }
+
+  /** A promotion may yet fail, and the candidates then have to be free to go on. */
+  private boolean isUnpublished() {
+    return RolePhase.PROMOTING.matches(state.record())
+        && !context.engine().isPublished(state.record());
   }
 
   /**
@@ -345,9 +358,8 @@ final class PrimaryProtocol {
 
   /** Gives the heartbeat lease back, if there is a candidate that could take it. */
   void resign() {
-    // After waivers, one confirmed heartbeat ends them, and the next names the candidates again.
-    if (waiving && state.heartbeat().isPresent() && beat().isPresent()) {
-      Optional<Heartbeat> unused = beat();
+    if (waiving && state.heartbeat().isPresent()) {
+      Optional<Heartbeat> unused = beatUntilNamed();
     }
     if (state.heartbeat().isPresent() && !state.named().isEmpty()) {
       giveBack(heartbeat(), TakeoverCause.SHUTDOWN);

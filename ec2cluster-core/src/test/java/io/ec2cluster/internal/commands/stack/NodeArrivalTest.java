@@ -80,13 +80,18 @@ class NodeArrivalTest {
   private Verdict await(String unit, String unitStates, String found) throws InterruptedException {
     states.addAll(Splitter.on(' ').splitToList(unitStates));
     searches.addAll(Splitter.on(' ').splitToList(found));
-    return new NodeArrival("ec2cluster-" + unit + ".service", new FakeCommands(this::answer), time)
+    return new NodeArrival(
+            "ec2cluster-" + unit + ".service",
+            Duration.ofMinutes(6),
+            new FakeCommands(this::answer),
+            time)
         .await();
   }
 
   private CommandResult answer(Command command) {
     return switch (command.arguments().get(0)) {
-      case "ec2cluster" -> FakeCommands.ended(Integer.parseInt(next(searches)), "has no primary", "");
+      case "ec2cluster" ->
+          FakeCommands.ended(Integer.parseInt(next(searches)), "has no primary", "");
       case "du" -> FakeCommands.ended(1, size, "");
       default ->
           FakeCommands.succeeded(command.arguments().contains("SubState") ? next(states) : status);

@@ -397,6 +397,22 @@ class PrimaryProtocolTest {
   }
 
   @Test
+  void aSuccessorAsksForWaiversOnlyOnceItIsPublished() {
+    ScriptedNode successor = ScriptedNode.replica(0, "i-1", "i-3");
+    successor.runFor(10);
+    successor.waiving = Set.of("i-3");
+    successor.caughtUp = false;
+    successor.cutOff();
+
+    successor.runFor(1);
+    assertThat(successor.left()).isPresent();
+
+    successor.published = true;
+    successor.runFor(1);
+    assertThat(successor.hasEndlessLease()).isTrue();
+  }
+
+  @Test
   void waiversStandIfThePrimaryHasGoneOnBecauseOfThem() {
     node.waiving = node.fit;
     node.caughtUp = false;

@@ -64,6 +64,7 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   Runnable whileComparing = () -> {};
 
   Optional<TakeoverCause> illness = Optional.empty();
+  boolean published;
   BooleanSupplier stops = () -> true;
   int replicas;
   CompletableFuture<Boolean> synchronised = completedFuture(true);
@@ -269,6 +270,11 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
 
   @Override
   public void run(RoleRecord own) {}
+
+  @Override
+  public boolean isPublished(RoleRecord claim) {
+    return published;
+  }
 
   @Override
   public boolean stopped(TakeoverCause cause) {
