@@ -22,7 +22,7 @@ import io.ec2cluster.internal.commands.config.ConfigOperations;
 import io.ec2cluster.internal.commands.config.ConfigQueries;
 import io.ec2cluster.internal.commands.lease.LeaseMovePlan;
 import io.ec2cluster.internal.commands.lease.LeaseReclaimPlan;
-import io.ec2cluster.internal.commands.role.MemberGuard;
+import io.ec2cluster.internal.commands.role.ForeignServerGuard;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.commands.role.TypedNode;
 import io.ec2cluster.internal.commands.stack.StackQueries;
@@ -84,8 +84,6 @@ import java.util.stream.Stream;
  * No method ends the process and there is no static state, so one JVM can hold several clusters.
  */
 public final class Ec2Cluster implements AutoCloseable {
-  /** The time limit for all checks of {@link #doctor} together. */
-  private static final Duration DOCTOR_TIMEOUT = Duration.ofSeconds(15);
 
   private final EngineCatalog catalog;
   private final ClusterSettings settings;
@@ -333,7 +331,9 @@ public final class Ec2Cluster implements AutoCloseable {
 
   /** The same for a change that the engine does not list, such as one that runs your own code. */
   public <O extends Record> Report run(String engine, Change<O> change, O options, boolean dryRun) {
-    return newRun(engine, change.id()).change(change, options, dryRun);
+    EngineModule module = catalog.get(engine);
+    return newRun(module, change.id(), inForce(module, change.id()))
+        .change(change, options, dryRun);
   }
 
   /**
@@ -390,8 +390,9 @@ public final class Ec2Cluster implements AutoCloseable {
     if (!(found instanceof Service<?> service)) {
       throw notA("service", engine, operation);
     }
+    EngineModule module = catalog.get(engine);
     try {
-      serve(newRun(engine, operation), service, options);
+      serve(newRun(module, operation, inForce(module, operation)), service, options);
     } catch (InterruptedException interrupted) {
       throw interrupted(operation, interrupted);
     }
@@ -414,15 +415,12 @@ public final class Ec2Cluster implements AutoCloseable {
     try {
       List<DoctorReport.Entry> findings =
           new ArrayList<>(
-              new InspectionRunner(DOCTOR_TIMEOUT)
+              new InspectionRunner(InspectionRunner.TIMEOUT)
                   .of(modules.stream().map(module -> inspectionsOf(module, known)).toList())
                   .findings());
-      ClusterSettings core = known.map(Configuration::cluster).orElse(settings);
       for (EngineModule module : modules) {
         if (module instanceof RoleEngine engine) {
-          OperationRun run =
-              new OperationRun(engine, "doctor", core, settingsOf(engine, known), cloud, inputs);
-          findings.addAll(HealthInspection.of(run.context(), engine));
+          findings.addAll(HealthInspection.of(newRun(engine, "doctor", known).context(), engine));
         }
       }
       return DoctorReport.of(findings);
@@ -536,7 +534,7 @@ public final class Ec2Cluster implements AutoCloseable {
     if (!(run.engine().orElseThrow() instanceof RoleEngine engine)) {
       return run.change(change, OperationOptions.cast(change, options), dryRun);
     }
-    MemberGuard guard = new MemberGuard(run.context(), engine);
+    ForeignServerGuard guard = new ForeignServerGuard(run.context(), engine);
     Report report =
         run.change(guard.around(change), OperationOptions.cast(change, options), dryRun);
     guard.conclude(report);
@@ -571,11 +569,6 @@ public final class Ec2Cluster implements AutoCloseable {
                         + operation
                         + "': there are "
                         + String.join(", ", all.stream().map(Operation::id).toList())));
-  }
-
-  private OperationRun newRun(String engine, String operation) {
-    EngineModule module = catalog.get(engine);
-    return newRun(module, operation, inForce(module, operation));
   }
 
   private OperationRun newRun(EngineModule module, String operation, Optional<Configuration> with) {

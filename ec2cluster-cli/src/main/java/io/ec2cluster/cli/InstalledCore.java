@@ -20,7 +20,7 @@ import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.EffectiveSetting;
 import io.ec2cluster.doctor.DoctorReport;
 import io.ec2cluster.internal.cloud.metadata.MetadataFile;
-import io.ec2cluster.internal.commands.config.InitCheck;
+import io.ec2cluster.internal.commands.config.OfflineConfigCheck;
 import io.ec2cluster.internal.demo.KeptDemos;
 import io.ec2cluster.internal.os.host.StateDirectory;
 import io.ec2cluster.internal.settings.OptionBinder;
@@ -287,7 +287,7 @@ final class InstalledCore implements Core {
     @Override
     public List<String> checkForInit() {
       return engine().isPresent() && catalog().get(engine().get()) instanceof RoleEngine role
-          ? new InitCheck(inForce.get(), options.metadata(), environment).run(role)
+          ? new OfflineConfigCheck(inForce.get(), options.metadata(), environment).run(role)
           : List.of();
     }
 

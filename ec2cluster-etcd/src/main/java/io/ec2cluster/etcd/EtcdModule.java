@@ -19,7 +19,7 @@ import io.ec2cluster.etcd.internal.settings.ClusterCertificate;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.commands.certificates.CertificateOperations;
-import io.ec2cluster.internal.commands.certificates.ClientIssue;
+import io.ec2cluster.internal.commands.certificates.ClientCertificateIssue;
 import io.ec2cluster.internal.demo.Demonstration;
 import io.ec2cluster.internal.os.CoreVersion;
 import io.ec2cluster.spi.Change;
@@ -128,7 +128,7 @@ public final class EtcdModule implements EngineModule {
             NoSettings.class,
             StatusQuery::status),
         CertificateOperations.authority(),
-        ClientIssue.operation(),
+        ClientCertificateIssue.operation(),
         CertificateOperations.renew(context -> new ClusterCertificate(context).find()),
         Demonstration.operation(new EtcdDemo(Machine.current())));
   }

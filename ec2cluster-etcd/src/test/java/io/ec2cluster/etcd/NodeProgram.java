@@ -14,7 +14,7 @@ import io.ec2cluster.etcd.internal.commands.UpgradeCommand;
 import io.ec2cluster.etcd.internal.settings.EtcdSettings;
 import io.ec2cluster.internal.cloud.metadata.MetadataFile;
 import io.ec2cluster.internal.commands.certificates.CertificateOperations;
-import io.ec2cluster.internal.commands.certificates.ClientIssue;
+import io.ec2cluster.internal.commands.certificates.ClientCertificateIssue;
 import io.ec2cluster.internal.os.json.JsonText;
 import io.ec2cluster.spi.Query;
 import java.nio.file.Path;
@@ -85,7 +85,8 @@ public final class NodeProgram {
                 change(
                     cluster,
                     arguments[0],
-                    new ClientIssue.Options(arguments[3], Path.of(arguments[4]), Optional.empty()));
+                    new ClientCertificateIssue.Options(
+                        arguments[3], Path.of(arguments[4]), Optional.empty()));
             case "doctor" -> doctor(cluster);
             default -> ask(cluster, arguments[0]);
           };

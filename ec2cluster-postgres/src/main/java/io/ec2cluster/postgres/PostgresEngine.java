@@ -26,7 +26,6 @@ import io.ec2cluster.postgres.internal.replication.SlotPruning;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.ChangeEffects;
@@ -52,11 +51,6 @@ import java.util.stream.Stream;
 public final class PostgresEngine implements RoleEngine {
   /** The engine's id: its configuration section and its command. */
   public static final String ID = Server.ENGINE;
-
-  private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
-
-  /** The default of {@code slots prune}. */
-  private static final Duration SLOT_GRACE = Duration.ofHours(24);
 
   /** A smart shutdown waits for every session (documentation, "Shutting Down the Server"). */
   private static final Duration SESSION_LIFETIME = Duration.ofMinutes(2);
@@ -94,7 +88,7 @@ public final class PostgresEngine implements RoleEngine {
     List<Operation<?>> own =
         List.of(
             RoleDemo.operation(new PostgresDemo(machine)),
-            PasswordRotations.operation((context, none) -> refreshPasswords(context)),
+            PasswordRotations.operation((context, none) -> PasswordRefresh.plan(server(context))),
             CertificateOperations.authority(),
             CertificateOperations.renew(context -> new ClusterCertificate(server(context)).find()),
             new Change<>(
@@ -112,9 +106,7 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public List<Task> tasks(OperationContext context) {
     List<Task> tasks = new ArrayList<>();
-    tasks.add(
-        Task.of("slots prune", new SlotsPruneOptions(SLOT_GRACE), PRUNE_INTERVAL)
-            .whileIn(Role.PRIMARY));
+    tasks.add(SlotPruning.task());
     tasks.add(PasswordRotations.task());
     if (ClusterCertificate.isWanted(context.settings(), context.settings(PostgresSettings.class))) {
       tasks.add(CertificateOperations.task());
@@ -126,11 +118,6 @@ public final class PostgresEngine implements RoleEngine {
   public Optional<AutoCloseable> serveClients(OperationContext context, ClusterView view) {
     return Optional.of(
         PrimarySession.keepFor(context.settings(PostgresSettings.class), SESSION_LIFETIME));
-  }
-
-  private Plan refreshPasswords(OperationContext context) throws InterruptedException {
-    PostgresSettings settings = context.settings(PostgresSettings.class);
-    return PasswordRefresh.plan(settings, () -> PostgresNode.server(context, settings, machine));
   }
 
   private Plan pruneSlots(OperationContext context, SlotsPruneOptions options)

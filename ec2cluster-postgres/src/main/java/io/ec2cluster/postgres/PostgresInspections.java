@@ -15,9 +15,9 @@ import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.ConfiguredPgBouncer;
 import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.UnloggedTables;
-import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TlsFileChecks;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -51,7 +51,7 @@ final class PostgresInspections {
 
   List<Inspection> all() {
     List<Inspection> all = new ArrayList<>(ofServer());
-    all.add(check("certificates", here -> () -> new Certificates(here).finding()));
+    all.add(check("certificates", here -> () -> new TlsFileChecks(here).finding()));
     all.add(check("settings", here -> () -> settings(here)));
     all.add(check("pgbouncer", here -> () -> ConfiguredPgBouncer.finding(here)));
     if (context.settings(PostgresSettings.class).pooler()) {

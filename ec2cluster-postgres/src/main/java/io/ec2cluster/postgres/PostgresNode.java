@@ -31,23 +31,23 @@ import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.ServerProbe;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
-import io.ec2cluster.postgres.internal.replication.WriteCheck;
+import io.ec2cluster.postgres.internal.replication.WritablePrimaryCheck;
 import io.ec2cluster.postgres.internal.server.ClientCommand;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
+import io.ec2cluster.postgres.internal.server.FailoverSlots;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
-import io.ec2cluster.postgres.internal.server.SettingsValidator;
+import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
 import io.ec2cluster.postgres.internal.steps.Promotion;
 import io.ec2cluster.postgres.internal.steps.Rejoin;
 import io.ec2cluster.postgres.internal.steps.Reload;
 import io.ec2cluster.postgres.internal.steps.ReplicaPreparation;
-import io.ec2cluster.postgres.internal.steps.SettingsTrial;
+import io.ec2cluster.postgres.internal.steps.SettingsRollback;
 import io.ec2cluster.postgres.internal.steps.StartSteps;
 import io.ec2cluster.postgres.internal.steps.StopSteps;
 import io.ec2cluster.postgres.internal.steps.StopStreaming;
@@ -228,18 +228,18 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
-    SettingsInUse inUse = server.get().inUse();
+    LastWorkingSettings inUse = server.get().inUse();
     inUse.use(
         Interruptible.ask(inUse::isEmergency)
-            ? SettingsInUse.Source.WORKING
-            : SettingsInUse.Source.TRIAL);
+            ? LastWorkingSettings.Source.WORKING
+            : LastWorkingSettings.Source.TRIAL);
     if (!inUse.keepsWorking()) {
       new HbaBlock(server.get()).require();
       BuiltInPooler.require(server.get());
-      new SynchronizedSlots(server.get()).require();
+      FailoverSlots.require(server.get());
     }
     if (inUse.isFirstTrial()) {
-      SettingsValidator.requireOfNewNode(server.get());
+      ServerSettingsDryRun.requireOfNewNode(server.get());
     }
     copies = role == Role.REPLICA && data().kind() == NodeData.Kind.EMPTY;
     return role == Role.PRIMARY
@@ -266,7 +266,7 @@ final class PostgresNode implements EngineNode {
   @Override
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
     List<Step> proof = new VerifySteps(server.get(), assignment).steps(role);
-    List<Step> steps = new ArrayList<>(new SettingsTrial(server.get(), role).deciding(proof));
+    List<Step> steps = new ArrayList<>(new SettingsRollback(server.get(), role).deciding(proof));
     if (copies) {
       steps.add(0, CopyCheck.ofCollations(server.get(), assignment));
     }
@@ -293,16 +293,16 @@ final class PostgresNode implements EngineNode {
   @Override
   public List<Step> demote(Supplier<Assignment> assignment) {
     // A handover is the primary's planned restart.
-    server.get().inUse().use(SettingsInUse.Source.TRIAL);
+    server.get().inUse().use(LastWorkingSettings.Source.TRIAL);
     return rejoining(assignment, Rejoining.inPlace());
   }
 
   @Override
   public List<Step> rejoin(Supplier<Assignment> assignment, Rejoining how) {
     // init also plans this for branches that it may not take, and those must decide nothing.
-    SettingsInUse inUse = server.get().inUse();
-    SettingsInUse.Source ofOtherBranches = inUse.source();
-    inUse.use(SettingsInUse.Source.WORKING);
+    LastWorkingSettings inUse = server.get().inUse();
+    LastWorkingSettings.Source ofOtherBranches = inUse.source();
+    inUse.use(LastWorkingSettings.Source.WORKING);
     List<Step> steps = new ArrayList<>(rejoining(assignment, how));
     inUse.use(ofOtherBranches);
     Step first = steps.get(0);
@@ -310,7 +310,7 @@ final class PostgresNode implements EngineNode {
         0,
         first.withAction(
             step -> {
-              inUse.use(SettingsInUse.Source.WORKING);
+              inUse.use(LastWorkingSettings.Source.WORKING);
               first.action().run(step);
             }));
     return steps;
@@ -364,7 +364,7 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Finding> writeFindings(Member primary) {
-    return Interruptible.ask(() -> new WriteCheck(server.get()).of(primary));
+    return Interruptible.ask(() -> new WritablePrimaryCheck(server.get()).of(primary));
   }
 
   @Override

@@ -163,8 +163,6 @@ public record PostgresSettings(
                 "whether logical slots that were made with failover survive a change of primary; from version 17 on",
             defaultValue = "false")
         boolean failoverSlots) {
-  static final int POOLER_PORT = 6432;
-  static final int POOLER_SIZE = 20;
 
   private static final Set<String> AUTH_METHODS =
       ImmutableSet.of("scram-sha-256", "md5", "trust", "cert");
@@ -199,34 +197,21 @@ public record PostgresSettings(
     users = ImmutableMap.copyOf(users);
     databases = ImmutableMap.copyOf(databases);
     pgbouncer = ImmutableMap.copyOf(pgbouncer);
-    port.ifPresent(
-        number ->
-            require(
-                "port", number > 0 && number < 65536, number + " is no port: expected 1 to 65535"));
+    port.ifPresent(number -> requirePort("port", number));
     require(
         "replication-user",
         !replicationUser.isBlank()
             && replicationUser.length() < 64
             && replicationUser.chars().noneMatch(Character::isISOControl),
         "replication-user '" + replicationUser + "' should hold 1 to 63 printable characters");
-    replicationAuth.ifPresent(
-        method ->
-            require(
-                "replication-auth",
-                AUTH_METHODS.contains(method),
-                "replication-auth '" + method + "' should be one of " + AUTH_METHODS));
+    replicationAuth.ifPresent(method -> requireOneOf("replication-auth", method, AUTH_METHODS));
     require(
         "replication-auth",
         !manage || !replicationAuth.equals(Optional.of("cert")),
         "replication-auth 'cert' needs certificates that ec2cluster does not hand out: use"
             + " scram-sha-256 with postgres.password-file, and sslmode for the encryption; or write"
             + " pg_hba.conf yourself, with postgres.manage: false");
-    sslmode.ifPresent(
-        mode ->
-            require(
-                "sslmode",
-                SSL_MODES.contains(mode),
-                "sslmode '" + mode + "' should be one of " + SSL_MODES));
+    sslmode.ifPresent(mode -> requireOneOf("sslmode", mode, SSL_MODES));
     replicationFrom.forEach(
         network ->
             require(
@@ -277,15 +262,12 @@ public record PostgresSettings(
         "a change of the password needs the role '"
             + second
             + "': expected a name of up to 63 bytes that is not among the users");
-    new PostgresSettingsValidator()
+    new HbaAndUserNameValidator()
         .hba(hba, settings)
         .users(users.keySet(), user.orElse("postgres"), replicationUser)
         .databases(databases)
         .require();
-    require(
-        "pooler-port",
-        poolerPort > 0 && poolerPort < 65536,
-        poolerPort + " is no port: expected 1 to 65535");
+    requirePort("pooler-port", poolerPort);
     require("pooler-size", poolerSize > 0, "found " + poolerSize + ", expected 1 or more");
     if (pooler) {
       require(
@@ -338,11 +320,6 @@ public record PostgresSettings(
           !(admin && replication),
           "found it together with admin, who could pass the right on: declare two users");
     }
-
-    /** A plain user without a password by reference. */
-    public User(Optional<Path> passwordFile) {
-      this(passwordFile, Optional.empty(), false, false);
-    }
   }
 
   /**
@@ -369,11 +346,6 @@ public record PostgresSettings(
                 .formatted(CharMatcher.javaIsoControl().replaceFrom(name, '?')));
       }
     }
-
-    /** A database without extensions. */
-    public Database(Optional<String> owner) {
-      this(owner, List.of());
-    }
   }
 
   /** A PgBouncer in transaction mode. It has either an included file or a command. */
@@ -399,7 +371,7 @@ public record PostgresSettings(
           "host",
           host.stream().allMatch(name -> name.matches("[A-Za-z0-9_:][A-Za-z0-9_.:-]*")),
           "found '" + host.orElse("") + "', expected an address or a host name");
-      require("port", port > 0 && port < 65536, port + " is no port: expected 1 to 65535");
+      requirePort("port", port);
       require(
           "databases",
           !databases.isEmpty()
@@ -437,6 +409,14 @@ public record PostgresSettings(
         "password",
         file.isEmpty() || reference.isEmpty(),
         "found both password and password-file, expected one of them");
+  }
+
+  private static void requirePort(String key, int port) {
+    require(key, port > 0 && port < 65536, port + " is no port: expected 1 to 65535");
+  }
+
+  private static void requireOneOf(String key, String value, Set<String> allowed) {
+    require(key, allowed.contains(value), key + " '" + value + "' should be one of " + allowed);
   }
 
   private static void requireLong(String key, Duration time) {

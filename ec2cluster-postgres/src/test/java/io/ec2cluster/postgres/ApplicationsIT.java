@@ -151,9 +151,9 @@ class ApplicationsIT {
                     .databases(
                         Map.of(
                             odd,
-                            new Database(Optional.empty()),
+                            new Database(Optional.empty(), List.of()),
                             "Shop",
-                            new Database(Optional.of(longest))))
+                            new Database(Optional.of(longest), List.of())))
                     .hba(
                         List.of(
                             "host sameuser \"O'Neil \"\"A\\\"\" :b;\" samenet scram-sha-256",
@@ -188,7 +188,9 @@ class ApplicationsIT {
         "postgres.users.app.password-file " + missing + " does not exist");
     assertRefused(
         cluster.node(
-            12, settings -> settings.databases(Map.of("app", new Database(Optional.of("ap"))))),
+            12,
+            settings ->
+                settings.databases(Map.of("app", new Database(Optional.of("ap"), List.of())))),
         "postgres.databases.app.owner: found 'ap'");
     assertRefused(
         cluster.node(
@@ -331,11 +333,11 @@ class ApplicationsIT {
     return settings
         .hba(List.of(LINE))
         .users(Map.of("app", user(passwordFile)))
-        .databases(Map.of("app", new Database(Optional.of("app"))));
+        .databases(Map.of("app", new Database(Optional.of("app"), List.of())));
   }
 
   private static User user(Path file) {
-    return new User(Optional.of(file));
+    return new User(Optional.of(file), Optional.empty(), false, false);
   }
 
   private String ask(Node node, String sql) {

@@ -78,7 +78,7 @@ class ChangedSettingsIT {
             12,
             settings ->
                 settings.databases(
-                    Map.of("shop", new PostgresSettings.Database(Optional.of("shpo")))));
+                    Map.of("shop", new PostgresSettings.Database(Optional.of("shpo"), List.of()))));
     assertThat(reload(misspelt, 2).message()).contains("databases.shop.owner: found 'shpo'");
   }
 

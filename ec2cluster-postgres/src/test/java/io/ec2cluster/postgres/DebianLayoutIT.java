@@ -127,8 +127,13 @@ class DebianLayoutIT {
                 settings
                     .adoptPackageCluster(true)
                     .hba(List.of("host app app samenet trust", "local all all reject"))
-                    .users(Map.of("app", new PostgresSettings.User(Optional.empty())))
-                    .databases(Map.of("app", new PostgresSettings.Database(Optional.empty()))));
+                    .users(
+                        Map.of(
+                            "app",
+                            new PostgresSettings.User(
+                                Optional.empty(), Optional.empty(), false, false)))
+                    .databases(
+                        Map.of("app", new PostgresSettings.Database(Optional.empty(), List.of()))));
     EngineNode engine = cluster.engine(adopting, machine);
     NodeData before = engine.data();
 
@@ -162,9 +167,7 @@ class DebianLayoutIT {
             settings ->
                 settings.adoptPackageCluster(true).password(cluster.store("members", "secret")));
 
-    RunResult result =
-        cluster.run(
-            PasswordRefresh.plan(waiting.settings(), () -> cluster.server(waiting, machine)));
+    RunResult result = cluster.run(PasswordRefresh.plan(cluster.server(waiting, machine)));
 
     cluster.sql(waiting, "CHECKPOINT;");
     assertThat(cluster.engine(waiting, machine).data().kind()).isEqualTo(NodeData.Kind.EMPTY);

@@ -33,7 +33,7 @@ class DeclaredUsersIT {
 
   private final TestCluster cluster = new TestCluster();
   private final Path file = cluster.secret("app.password", FIRST);
-  private final User plain = new User(Optional.of(file));
+  private final User plain = new User(Optional.of(file), Optional.empty(), false, false);
 
   @AfterEach
   void stopServers() {

@@ -13,9 +13,9 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.postgres.internal.server.DefaultServerSettings;
 import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.ServerSettings;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.spi.EngineNode;
@@ -85,7 +85,8 @@ class LayoutTest {
     PostgresLayout layout =
         new PostgresLayout(
             15, data, data, data, Optional.empty(), "postgres", 5432, data.resolve("log"));
-    return new ServerSettings(settings().build(), layout, machine(), Optional.of("127.0.0.11"))
+    return new DefaultServerSettings(
+            settings().build(), layout, machine(), Optional.of("127.0.0.11"))
         .ownSocketDirectory(Map.of());
   }
 

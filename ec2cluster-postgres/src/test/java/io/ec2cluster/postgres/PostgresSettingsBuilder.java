@@ -51,8 +51,8 @@ public final class PostgresSettingsBuilder {
   private Map<String, PostgresSettings.Database> databases = Map.of();
   private Map<String, PostgresSettings.PgBouncer> pgbouncer = Map.of();
   private boolean pooler;
-  private int poolerPort = PostgresSettings.POOLER_PORT;
-  private int poolerSize = PostgresSettings.POOLER_SIZE;
+  private int poolerPort = 6432;
+  private int poolerSize = 20;
 
   /** Sets {@code data-directory}. */
   public PostgresSettingsBuilder dataDirectory(Path value) {

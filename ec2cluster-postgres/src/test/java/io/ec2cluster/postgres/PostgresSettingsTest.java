@@ -94,8 +94,15 @@ class PostgresSettingsTest {
     PostgresSettings settings = configuration.section("postgres", PostgresSettings.class);
     assertThat(settings.hba()).hasSize(2);
     assertThat(settings.users())
-        .containsEntry("app", new User(Optional.of(Path.of("/etc/ec2cluster/app.password"))));
-    assertThat(settings.databases()).containsEntry("app", new Database(Optional.of("app")));
+        .containsEntry(
+            "app",
+            new User(
+                Optional.of(Path.of("/etc/ec2cluster/app.password")),
+                Optional.empty(),
+                false,
+                false));
+    assertThat(settings.databases())
+        .containsEntry("app", new Database(Optional.of("app"), List.of()));
     TestSecrets.assertNoneIn(configuration.effective().toString());
   }
 

@@ -10,7 +10,7 @@ import io.ec2cluster.internal.plan.RunResult;
 import io.ec2cluster.postgres.PostgresSettings.Database;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.access.RolesWithShellAccess;
-import io.ec2cluster.postgres.internal.replication.WriteCheck;
+import io.ec2cluster.postgres.internal.replication.WritablePrimaryCheck;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
@@ -60,7 +60,7 @@ class SessionsIT {
 
     cluster.init(replica).orThrow();
     for (Node asking : List.of(primary, replica)) {
-      assertThat(new WriteCheck(cluster.server(asking)).of(member(primary)))
+      assertThat(new WritablePrimaryCheck(cluster.server(asking)).of(member(primary)))
           .singleElement()
           .asString()
           .contains("is on for the database");

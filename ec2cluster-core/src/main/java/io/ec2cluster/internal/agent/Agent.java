@@ -5,9 +5,8 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
-import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
-import io.ec2cluster.internal.agent.backup.BackupScheduler;
+import io.ec2cluster.internal.agent.backup.BackupLoop;
 import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
@@ -17,15 +16,13 @@ import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HttpListener;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
-import io.ec2cluster.internal.commands.role.MemberGuard;
-import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.commands.role.ForeignServerGuard;
 import io.ec2cluster.internal.health.watch.WatchedCluster;
 import io.ec2cluster.internal.os.host.ServiceNotice;
 import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.plan.context.OperationInputs;
 import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.internal.store.config.SharedConfig;
-import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.spi.Commands;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
@@ -49,8 +46,6 @@ import java.util.stream.Stream;
  * tasks and answers load balancers. Not thread-safe.
  */
 public final class Agent {
-  private static final Duration POOL_CHECK_INTERVAL = Duration.ofSeconds(30);
-  private static final Duration RETENTION_CHECK_INTERVAL = Duration.ofHours(1);
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration OUTDATED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration BACKUP_TICK = Duration.ofSeconds(2);
@@ -174,7 +169,7 @@ public final class Agent {
 
   private void mirror(ManagedEngine engine, Closer services) {
     if (engine.module() instanceof RoleEngine) {
-      MirrorLoop mirror = new MirrorLoop(engine.context(), log);
+      DnsMirrorLoop mirror = new DnsMirrorLoop(engine.context(), log);
       services.register(mirror::end);
       loops.add(new Worker.Loop(engine.id() + " mirror", mirror::round, mirror::awaitNextRound));
     }
@@ -208,7 +203,7 @@ public final class Agent {
   private void prepare(ManagedEngine engine, Set<String> known) {
     OperationContext context = engine.context();
     List<Task> wanted = new ArrayList<>();
-    for (Task task : tasks(engine, context)) {
+    for (Task task : TaskScheduler.defaults(engine, context)) {
       known.add(engine.change(task.operation()).id());
       Duration every = settings.agent().tasks().getOrDefault(task.operation(), task.every());
       if (!every.isZero()) {
@@ -216,7 +211,7 @@ public final class Agent {
       }
     }
     if (engine.module() instanceof RoleEngine) {
-      new MemberGuard(context, engine.engine()).admitAgent();
+      new ForeignServerGuard(context, engine.engine()).admitAgent();
       RoleAgent role = new RoleAgent(engine, wanted, log);
       roles.add(role);
       schedules.add(role.tasks());
@@ -227,7 +222,7 @@ public final class Agent {
         role.endPoints().outside().topology().reportTable(RoleStorage.of(context).use());
       }
       if (settings.backup().to().isPresent()) {
-        BackupScheduler backups = new BackupScheduler(engine, role.endPoints(), log, time);
+        BackupLoop backups = new BackupLoop(engine, role.endPoints(), log, time);
         loops.add(
             new Worker.Loop(engine.id() + " backups", backups::act, () -> time.sleep(BACKUP_TICK)));
         loops.add(
@@ -246,19 +241,6 @@ public final class Agent {
       schedules.add(schedule);
       loops.add(new Worker.Loop(engine.id() + " tasks", schedule::runDue, () -> time.sleep(TICK)));
     }
-  }
-
-  private List<Task> tasks(ManagedEngine engine, OperationContext context) {
-    List<Task> tasks = new ArrayList<>();
-    if (engine.module() instanceof RoleEngine && context.names().replica().isPresent()) {
-      tasks.add(
-          Task.of(PoolCheckOptions.OPERATION, new PoolCheckOptions(false), POOL_CHECK_INTERVAL));
-    }
-    if (engine.module() instanceof RoleEngine && settings.agent().retention().isPresent()) {
-      tasks.add(Task.of(RoleOperations.PRUNE, new NoSettings(), RETENTION_CHECK_INTERVAL));
-    }
-    tasks.addAll(engine.module().tasks(context));
-    return tasks;
   }
 
   private void requireTasks(Set<String> known) {

@@ -7,22 +7,22 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.actions.ActionRunner;
-import io.ec2cluster.internal.agent.actions.ConfigFollower;
-import io.ec2cluster.internal.agent.actions.ForwardingWorker;
+import io.ec2cluster.internal.agent.actions.ConfigCatchUp;
 import io.ec2cluster.internal.agent.actions.HandoverAcceptance;
-import io.ec2cluster.internal.agent.actions.MaintenanceWorker;
+import io.ec2cluster.internal.agent.actions.MigrationSwitchRecovery;
+import io.ec2cluster.internal.agent.actions.MigrationSwitchWorker;
 import io.ec2cluster.internal.agent.actions.NodeActions;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
 import io.ec2cluster.internal.agent.actions.PoolerSupervisor;
-import io.ec2cluster.internal.agent.actions.SwitchRecovery;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
+import io.ec2cluster.internal.agent.actions.WorkRequestWorker;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.failover.FailoverLoop;
 import io.ec2cluster.internal.agent.failover.ObserveModeLoop;
-import io.ec2cluster.internal.agent.http.ClientQueries;
+import io.ec2cluster.internal.agent.http.CachedStatusQueries;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.http.TopologyFeed;
@@ -36,9 +36,9 @@ import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.monitor.SiblingSampler;
 import io.ec2cluster.internal.agent.overview.ClusterCollector;
 import io.ec2cluster.internal.agent.pool.PoolWatch;
-import io.ec2cluster.internal.agent.rules.NodePolicy;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
+import io.ec2cluster.internal.agent.rules.RuleSettings;
 import io.ec2cluster.internal.health.members.WorkRequests;
 import io.ec2cluster.internal.health.status.MemberResponse;
 import io.ec2cluster.internal.health.status.NodeChecks;
@@ -74,15 +74,15 @@ final class RoleAgent {
   private final MemberSampler members;
   private final SiblingSampler siblings;
   private final DiskSampler disks;
-  private final ClientQueries outside;
+  private final CachedStatusQueries outside;
   private final Optional<FailoverLoop> failover;
   private final Optional<ObserveModeLoop> observer;
-  private final Optional<ConfigFollower> config;
-  private final MaintenanceWorker work;
+  private final Optional<ConfigCatchUp> config;
+  private final WorkRequestWorker work;
   private final Optional<PoolerReconciler> poolers;
   private final Optional<PoolerSupervisor> ownPooler;
-  private final Optional<ForwardingWorker> forwarding;
-  private final Optional<SwitchRecovery> switchRecovery;
+  private final Optional<MigrationSwitchWorker> forwarding;
+  private final Optional<MigrationSwitchRecovery> switchRecovery;
   private final TaskScheduler tasks;
   private final ActionRunner runner;
   private final Reconciler reconciler;
@@ -110,7 +110,7 @@ final class RoleAgent {
             settings.agent().address().getPort(),
             context.names().replica().map(DnsName::text));
     this.outside =
-        new ClientQueries(
+        new CachedStatusQueries(
             samples,
             answers,
             new TopologyFeed(samples, answers, this::knownMembers, contact),
@@ -126,8 +126,8 @@ final class RoleAgent {
             FailoverPolicy.OBSERVE,
             () -> new ObserveModeLoop(engine, samples, maxAges, members, log));
     this.tasks = new TaskScheduler(engine, due, answers::runsAs, time, context.random(), log);
-    this.config = engine.shared().map(shared -> new ConfigFollower(engine, shared, samples, log));
-    this.work = new MaintenanceWorker(engine, samples, config, log);
+    this.config = engine.shared().map(shared -> new ConfigCatchUp(engine, shared, samples, log));
+    this.work = new WorkRequestWorker(engine, samples, config, log);
     this.poolers =
         Optional.of(engine.node())
             .filter(node -> node.managedPooler().isPresent() || PoolerPause.isConfigured(node))
@@ -137,9 +137,9 @@ final class RoleAgent {
     this.forwarding =
         failover
             .flatMap(any -> engine.node().forwarding())
-            .map(any -> new ForwardingWorker(engine, samples, poolers, log));
+            .map(any -> new MigrationSwitchWorker(engine, samples, poolers, log));
     this.switchRecovery =
-        engine.node().forwarding().map(any -> new SwitchRecovery(engine, samples, log));
+        engine.node().forwarding().map(any -> new MigrationSwitchRecovery(engine, samples, log));
     if (forwarding.isPresent()) {
       outside.topology().reportForwarding(RoleStorage.of(context)::forwardsTo);
     }
@@ -148,8 +148,8 @@ final class RoleAgent {
         new ActionRunner(
             new NodeActions(engine, samples, tasks, failover, succession, work, log)::run,
             samples.changed());
-    NodePolicy policy =
-        new NodePolicy(
+    RuleSettings policy =
+        new RuleSettings(
             samples.self(),
             failover.isPresent(),
             settings.rejoin() == RejoinPolicy.AUTOMATIC,
@@ -245,7 +245,7 @@ final class RoleAgent {
 
   /** Whether the agent has to start again with other settings, and nothing would be cut off. */
   boolean isOutdated() {
-    return config.filter(ConfigFollower::isAgentOutdated).isPresent()
+    return config.filter(ConfigCatchUp::isAgentOutdated).isPresent()
         && !runner.isBusy()
         && work.isIdle();
   }

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
 import io.ec2cluster.internal.os.file.TrialWrite;
 import io.ec2cluster.internal.os.state.NodeFile;
@@ -14,7 +13,6 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.store.RoleStorage;
-import io.ec2cluster.internal.store.record.RoleChange;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Backup;
@@ -24,8 +22,6 @@ import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalTime;
 import java.util.Optional;
 import java.util.Set;
 
@@ -142,31 +138,6 @@ public record BackupRepository(OperationContext context, Backups backups, String
   }
 
   /**
-   * Whether the newest backup is too old or of no use, or was made before the present primary had
-   * the role. Log that the primary before had not archived may be lost, and no restore could pass
-   * that hole.
-   */
-  public boolean isDue(Inventory inventory, RoleRecord record) {
-    Instant since = record.lastChange().map(RoleChange::at).orElse(record.claimedAt());
-    Optional<Instant> last = inventory.catalog().last().map(Backup::started);
-    return !inventory.coverage().latest()
-        || last.isEmpty()
-        || last.get().isBefore(scheduled())
-        || last.get().isBefore(since);
-  }
-
-  /** The latest time at which the schedule has wanted a backup. */
-  public Instant scheduled() {
-    BackupSettings settings = context.settings().backup();
-    Instant now = context.time().now();
-    if (settings.at().isEmpty()) {
-      return now.minus(settings.every()).plusNanos(1);
-    }
-    long sinceFirst = now.getEpochSecond() - LocalTime.parse(settings.at().get()).toSecondOfDay();
-    return Instant.ofEpochSecond(now.getEpochSecond() - sinceFirst % settings.every().toSeconds());
-  }
-
-  /**
    * Takes a backup. The caller holds the lock "backup". A failure is noted for {@code status}.
    *
    * @param keep whether it does not expire
@@ -179,7 +150,7 @@ public record BackupRepository(OperationContext context, Backups backups, String
     StateFile failure = failure();
     try {
       Inventory before = listed.isPresent() ? listed.get() : list();
-      if (ifDue.isPresent() && !isDue(before, ifDue.get())) {
+      if (ifDue.isPresent() && !new BackupSchedule(context).isDue(before, ifDue.get())) {
         return;
       }
       requireWriter(before);

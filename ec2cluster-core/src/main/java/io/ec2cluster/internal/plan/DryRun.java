@@ -2,16 +2,13 @@ package io.ec2cluster.internal.plan;
 
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
-import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
-import io.ec2cluster.Time;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Choice;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.PlanItem;
 import io.ec2cluster.spi.Step;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,34 +16,22 @@ import org.slf4j.LoggerFactory;
 final class DryRun {
   private static final Logger LOG = LoggerFactory.getLogger(DryRun.class);
 
-  private final Time time;
-  private final RandomGenerator random;
-  private final ProgressListener listener;
   private final StepJournal journal;
 
-  DryRun(Time time, RandomGenerator random, ProgressListener listener) {
-    this.time = time;
-    this.random = random;
-    this.listener = listener;
-    this.journal = new StepJournal(time, listener);
+  DryRun(StepJournal journal) {
+    this.journal = journal;
   }
 
   RunResult run(Plan plan) {
     try {
       show(plan, Optional.empty());
-      return new RunResult(
-          Outcome.DONE,
-          "dry run: nothing was changed",
-          journal.steps(),
-          journal.notes(),
-          Optional.empty());
+      return journal.result(Outcome.DONE, "dry run: nothing was changed", Optional.empty());
+
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return new RunResult(
+      return journal.result(
           Outcome.INTERRUPTED,
           "interrupted; it was a dry run: nothing was changed",
-          journal.steps(),
-          journal.notes(),
           Optional.of(interrupted));
     }
   }
@@ -67,18 +52,18 @@ final class DryRun {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    journal.begin(step.name(), step.description());
+    RunContext context = journal.begin(step.name(), step.description());
     StepOutcome outcome = StepOutcome.PLANNED;
     String detail = "";
     try {
-      RunContext context = new RunContext(step.name(), time, random, listener, journal::note);
+
       if (step.check().state(context) == Check.State.DONE) {
         outcome = StepOutcome.ALREADY_SO;
       }
     } catch (RuntimeException failure) {
       detail = explained(failure, branch.isPresent());
     }
-    journal.end(step.name(), step.description(), outcome, detail, branch);
+    journal.end(outcome, detail, branch);
   }
 
   /**

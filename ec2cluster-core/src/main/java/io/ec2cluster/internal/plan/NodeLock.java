@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.plan;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
@@ -12,9 +13,11 @@ import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.os.threads.Caller;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Ensures that only one operation runs at a time for a node and cluster. It locks a file in the
@@ -27,7 +30,15 @@ import java.util.Optional;
  */
 public final class NodeLock implements AutoCloseable {
 
-  private static final String TAKEN = "another operation on cluster";
+  /** The pause between attempts to get the lock. An attempt only opens a file. */
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
+
+  /**
+   * How long a change that waits at all waits for a task of the agent. Nobody can foresee when one
+   * begins, and on a busy machine, as at boot, it takes many seconds.
+   */
+  private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
+
   private static final String TASK = "the agent's task ";
 
   private final ProcessLock lock;
@@ -53,6 +64,35 @@ public final class NodeLock implements AutoCloseable {
   public static NodeLock acquireForTask(
       Path stateDirectory, String cluster, String instance, String operation, Time time) {
     return acquireAs(stateDirectory, cluster, instance, TASK + "'" + operation + "'", time);
+  }
+
+  /** Repeats an attempt to take the lock, until the patience with its holder ends. */
+  public static NodeLock await(
+      Supplier<NodeLock> attempt, Duration patience, Time time, Consumer<String> progress)
+      throws InterruptedException {
+    long begun = time.nanos();
+    // It never shrinks, or a brief holder right after a slow task would end the wait.
+    Duration timeout = Duration.ZERO;
+    while (true) {
+      try {
+        return attempt.get();
+      } catch (HeldException held) {
+        Duration forHolder =
+            held.byTask() && !patience.isZero()
+                ? Comparators.max(patience, TASK_TIMEOUT)
+                : patience;
+        if (forHolder.compareTo(timeout) > 0) {
+          timeout = forHolder;
+          progress.accept(
+              "waits up to %d s: another operation runs on this node: %s"
+                  .formatted(timeout.toSeconds(), held.holder()));
+        }
+        if (time.nanos() - begun >= timeout.toNanos()) {
+          throw held;
+        }
+      }
+      time.sleep(LOCK_PAUSE);
+    }
   }
 
   private static NodeLock acquireAs(
@@ -91,8 +131,8 @@ public final class NodeLock implements AutoCloseable {
 
     private HeldException(String cluster, String instance, String holder, Path file) {
       super(
-          "%s '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
-              .formatted(TAKEN, cluster, instance, holder, file));
+          "another operation on cluster '%s' runs on node %s: %s (lock %s). Wait until it ends, or end it; nothing overrides this"
+              .formatted(cluster, instance, holder, file));
       this.holder = holder;
     }
 
@@ -104,14 +144,6 @@ public final class NodeLock implements AutoCloseable {
     public boolean byTask() {
       return holder.startsWith(TASK);
     }
-  }
-
-  /** The holder that the message of a report names, if it is that of a {@link HeldException}. */
-  public static Optional<String> holderNamedBy(String failure) {
-    int end = failure.lastIndexOf(" (lock ");
-    return failure.startsWith(TAKEN) && end >= 0
-        ? Optional.of(failure.substring(failure.indexOf(": ") + 2, end))
-        : Optional.empty();
   }
 
   /** Releases the lock, even if the thread is interrupted. */

@@ -4,7 +4,6 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
-import io.ec2cluster.Time;
 import io.ec2cluster.internal.os.text.StepTitles;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Check;
@@ -16,12 +15,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 
 /** One run of a plan. For a single use by one thread. */
 final class PlanExecution {
-  private final Time time;
-  private final RandomGenerator random;
+
   private final ProgressListener listener;
   private final UninterruptedWork shield;
   private final StepJournal journal;
@@ -30,13 +27,10 @@ final class PlanExecution {
   private Optional<RunFailure> failure = Optional.empty();
   private String failedStep = "";
 
-  PlanExecution(
-      Time time, RandomGenerator random, ProgressListener listener, UninterruptedWork shield) {
-    this.time = time;
-    this.random = random;
+  PlanExecution(StepJournal journal, ProgressListener listener, UninterruptedWork shield) {
     this.listener = listener;
     this.shield = shield;
-    this.journal = new StepJournal(time, listener);
+    this.journal = journal;
   }
 
   RunResult run(Plan plan) {
@@ -53,11 +47,9 @@ final class PlanExecution {
     if (interrupted || wasInterrupted) {
       Thread.currentThread().interrupt();
     }
-    return new RunResult(
+    return journal.result(
         failure.map(RunFailure::outcome).orElse(Outcome.DONE),
         message(),
-        journal.steps(),
-        journal.notes(),
         failure.map(RunFailure::cause));
   }
 
@@ -88,29 +80,24 @@ final class PlanExecution {
   }
 
   private boolean runStep(Step step) {
-    journal.begin(step.name(), step.description());
-    RunContext context = context(step.name());
+    RunContext context = journal.begin(step.name(), step.description());
     try {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
       if (step.check().state(context) == Check.State.DONE) {
-        journal.end(step.name(), step.description(), StepOutcome.ALREADY_SO, "");
+        journal.end(StepOutcome.ALREADY_SO, "");
         return true;
       }
       begun.push(step);
       act(step, context);
-      journal.end(
-          step.name(),
-          step.description(),
-          context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE,
-          "");
+      journal.end(context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE, "");
       return true;
     } catch (InterruptedException | RuntimeException | Error thrown) {
       RunFailure found = RunFailure.of(thrown, Thread.currentThread().isInterrupted());
       StepOutcome outcome =
           found.outcome() == Outcome.INTERRUPTED ? StepOutcome.INTERRUPTED : StepOutcome.FAILED;
-      journal.end(step.name(), step.description(), outcome, found.message());
+      journal.end(outcome, found.message());
       fail(step.name(), found);
       return false;
     }
@@ -140,37 +127,25 @@ final class PlanExecution {
 
   private void takeBack(Step step) {
     if (step.undo().isPresent()) {
-      String description = "take back: " + step.description();
-      journal.begin(step.name(), description);
-      RunContext context = context(step.name());
+      RunContext context = journal.begin(step.name(), "take back: " + step.description());
       Optional<RunFailure> failed = shielded(step.undo().get(), context);
       journal.end(
-          step.name(),
-          description,
           failed.isEmpty() && context.isDone() ? StepOutcome.UNDONE : StepOutcome.UNDO_FAILED,
           failed.map(RunFailure::message).orElse(""));
     }
   }
 
   private void finish(Plan.Finalizer finalizer) {
-    journal.begin(finalizer.name(), finalizer.name());
-    RunContext context = context(finalizer.name());
+    RunContext context = journal.begin(finalizer.name(), finalizer.name());
     Optional<RunFailure> failed = shielded(finalizer.action(), context);
     StepOutcome ended = context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE;
     journal.end(
-        finalizer.name(),
-        finalizer.name(),
-        failed.isEmpty() ? ended : StepOutcome.FAILED,
-        failed.map(RunFailure::message).orElse(""));
+        failed.isEmpty() ? ended : StepOutcome.FAILED, failed.map(RunFailure::message).orElse(""));
     failed.ifPresent(found -> fail(finalizer.name(), found));
   }
 
   private Optional<RunFailure> shielded(Action action, RunContext context) {
     return shield.run(() -> action.run(context)).map(thrown -> RunFailure.of(thrown, false));
-  }
-
-  private RunContext context(String step) {
-    return new RunContext(step, time, random, listener, journal::note);
   }
 
   /** Keeps only the first failure as the result. Later ones appear only in the list of steps. */

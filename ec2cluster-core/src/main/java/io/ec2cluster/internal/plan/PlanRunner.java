@@ -41,7 +41,7 @@ public final class PlanRunner {
    * is thrown at once.
    */
   public RunResult run(Plan plan) {
-    return new PlanExecution(time, random, listener, shield).run(plan);
+    return new PlanExecution(new StepJournal(time, random, listener), listener, shield).run(plan);
   }
 
   /**
@@ -49,6 +49,6 @@ public final class PlanRunner {
    * its label.
    */
   public RunResult dryRun(Plan plan) {
-    return new DryRun(time, random, listener).run(plan);
+    return new DryRun(new StepJournal(time, random, listener)).run(plan);
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.plan;
 
+import io.ec2cluster.Outcome;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
@@ -18,48 +20,44 @@ import java.util.stream.Collectors;
  */
 final class StepJournal {
   private final Time time;
+  private final RandomGenerator random;
   private final ProgressListener listener;
   private final List<StepReport> steps = new ArrayList<>();
   private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
+  private String name = "";
+  private String description = "";
   private long started;
 
-  StepJournal(Time time, ProgressListener listener) {
+  StepJournal(Time time, RandomGenerator random, ProgressListener listener) {
+    this.random = random;
     this.time = time;
     this.listener = listener;
   }
 
-  void begin(String name, String description) {
+  /** Returns the step's context. */
+  RunContext begin(String name, String description) {
+    this.name = name;
+    this.description = description;
     started = time.nanos();
     listener.stepStarted(name, description);
+    return new RunContext(name, time, random, listener, notes::add);
   }
 
-  void end(String name, String description, StepOutcome outcome, String detail) {
-    end(name, description, outcome, detail, Optional.empty());
+  /** Ends the step that was begun last. */
+  void end(StepOutcome outcome, String detail) {
+    end(outcome, detail, Optional.empty());
   }
 
-  void end(
-      String name,
-      String description,
-      StepOutcome outcome,
-      String detail,
-      Optional<String> branch) {
+  void end(StepOutcome outcome, String detail, Optional<String> branch) {
     Duration elapsed = Duration.ofNanos(time.nanos() - started);
     StepReport report = new StepReport(name, description, outcome, elapsed, detail, branch);
     steps.add(report);
     listener.stepEnded(report);
   }
 
-  void note(String line) {
-    notes.add(line);
-  }
-
-  List<StepReport> steps() {
-    return steps;
-  }
-
-  List<String> notes() {
+  RunResult result(Outcome outcome, String message, Optional<Throwable> failure) {
     synchronized (notes) {
-      return List.copyOf(notes);
+      return new RunResult(outcome, message, steps, notes, failure);
     }
   }
 

@@ -8,7 +8,7 @@ import io.ec2cluster.internal.os.threads.DaemonThreads.Work;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -21,25 +21,21 @@ public record UninterruptedWork(Duration bound) {
 
   /** Runs the work on a new thread, and waits for its end. Returns what it threw, if it failed. */
   public Optional<Throwable> run(Work work) {
-    FutureTask<Optional<Throwable>> task = new FutureTask<>(() -> outcomeOf(work));
-    DaemonThreads.start("clean-up", task::run);
+    Future<Optional<Throwable>> task =
+        DaemonThreads.submit(
+            "clean-up",
+            () -> {
+              work.run();
+              return Optional.empty();
+            });
     try {
       return Uninterruptibles.getUninterruptibly(task, bound);
     } catch (TimeoutException overdue) {
       task.cancel(true);
       return Optional.of(new DeadlineException("given up after " + Durations.text(bound), overdue));
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException("work that keeps its failures has failed", impossible);
-    }
-  }
-
-  private static Optional<Throwable> outcomeOf(Work work) {
-    try {
-      work.run();
-      return Optional.empty();
-    } catch (Throwable failure) {
+    } catch (ExecutionException failed) {
       // Passed to the operation's thread, which classifies it or throws it again if it is an Error.
-      return Optional.of(failure);
+      return Optional.ofNullable(failed.getCause());
     }
   }
 }

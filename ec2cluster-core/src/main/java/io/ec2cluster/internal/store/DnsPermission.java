@@ -16,6 +16,9 @@ import java.util.Optional;
  * and a takeover is too late to find out.
  */
 public final class DnsPermission {
+  /** How often an agent asks. */
+  public static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** The note's text if Route 53 has not answered. Any other text is the reason of a denial. */

@@ -6,12 +6,12 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
+import io.ec2cluster.internal.store.record.RoleRecordText;
 import io.ec2cluster.role.RoleNames;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -128,13 +128,7 @@ final class RecordFields {
     Map<String, String> next = new LinkedHashMap<>(fields);
     next.putAll(changed);
     Stream.of(removed).forEach(next::remove);
-    return RecordSet.of(
-        set.name(),
-        set.type(),
-        set.ttl(),
-        next.entrySet().stream()
-            .map(field -> "\"" + field.getKey() + "=" + field.getValue() + "\"")
-            .collect(Collectors.joining(" ")));
+    return RecordSet.of(set.name(), set.type(), set.ttl(), RoleRecordText.value(next));
   }
 
   private String field(String key) {

@@ -25,7 +25,7 @@ public final class RoleStorage {
 
   private final ZoneAndTable stores;
   private final boolean hasTable;
-  private final BackgroundCopy copy = new BackgroundCopy();
+  private final BackgroundDnsMirror copy = new BackgroundDnsMirror();
 
   RoleStorage(ZoneAndTable stores, boolean hasTable) {
     this.stores = stores;
@@ -41,7 +41,8 @@ public final class RoleStorage {
 
   /** The storage of any cluster with the same back end. It shares what it learns with nobody. */
   public static RoleStorage open(OperationContext context, String cluster, RoleNames names) {
-    return open(context, cluster, names, Optional.of(FormatNote.file(context, cluster, names)));
+    return open(
+        context, cluster, names, Optional.of(RoleStoreLocationFile.file(context, cluster, names)));
   }
 
   private static RoleStorage open(
@@ -173,13 +174,11 @@ public final class RoleStorage {
     return "table %s%s, record %s, replica name %s"
         .formatted(
             stores.table(),
-            stores.backEnd().id().equals("aws")
-                ? stores
-                    .backEnd()
-                    .as(AwsCloud.class)
-                    .map(aws -> " in " + aws.clients().region())
-                    .orElse("")
-                : "",
+            stores
+                .backEnd()
+                .as(AwsCloud.class)
+                .map(aws -> " in " + aws.clients().region())
+                .orElse(""),
             stores.items().key(),
             stores.names().replica().map(DnsName::text).orElse("none"));
   }
@@ -226,7 +225,7 @@ public final class RoleStorage {
 
   /** Copies the item to the zone now, if that is behind. */
   public void mirror() {
-    new Mirror(stores).catchUp();
+    new DnsMirror(stores).catchUp();
   }
 
   /**
@@ -234,7 +233,7 @@ public final class RoleStorage {
    */
   public boolean tryMirror() {
     return !stores.cache().inTable()
-        || OptionalCall.answer(Executors.callable(this::mirror, true)).isPresent();
+        || BestEffortZoneCall.answer(Executors.callable(this::mirror, true)).isPresent();
   }
 
   /**
@@ -242,8 +241,8 @@ public final class RoleStorage {
    *
    * @param wake called when something may have become due; must not block
    */
-  public MirrorSchedule schedule(String instanceId, Runnable wake) {
-    MirrorSchedule schedule = new MirrorSchedule(stores, instanceId);
+  public DnsMirrorSchedule schedule(String instanceId, Runnable wake) {
+    DnsMirrorSchedule schedule = new DnsMirrorSchedule(stores, instanceId);
     stores.cache().onChange(wake);
     copy.leaveTo(
         Optional.of(

@@ -138,7 +138,7 @@ final class RoleStoreLocator {
     if (!cache.inTable()) {
       return;
     }
-    Optional<Optional<RecordFields>> shown = OptionalCall.answer(stores::record);
+    Optional<Optional<RecordFields>> shown = BestEffortZoneCall.answer(stores::record);
     Optional<String> sign =
         shown.isPresent()
             ? shown.get().flatMap(this::contradiction)

@@ -79,7 +79,7 @@ public final class RoleStoreMove {
     Optional<StoredNames> active = stores.items().names().filter(StoredNames::isActive);
     if (active.isPresent()) {
       // Shows that the zone accepts these records, from this caller.
-      new Mirror(stores).rewrite();
+      new DnsMirror(stores).rewrite();
       stores.items().update(active.get(), names -> Optional.of(names.leaving()));
     }
   }

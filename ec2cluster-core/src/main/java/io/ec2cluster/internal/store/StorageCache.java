@@ -15,7 +15,7 @@ final class StorageCache {
   private final Optional<Path> file;
   private final Time time;
   private final AtomicBoolean saving = new AtomicBoolean();
-  private volatile FormatNote saved;
+  private volatile RoleStoreLocationFile saved;
   private volatile Runnable onChange = () -> {};
 
   private boolean inTable;
@@ -28,9 +28,10 @@ final class StorageCache {
   private OptionalLong zoneDecided = OptionalLong.empty();
   private OptionalLong tableFailed = OptionalLong.empty();
 
-  /** Starts from the {@link FormatNote} in a file, and keeps that current. */
+  /** Starts from the {@link RoleStoreLocationFile} in a file, and keeps that current. */
   StorageCache(Optional<Path> file, Time time) {
-    FormatNote note = file.map(FormatNote::read).orElse(FormatNote.NONE);
+    RoleStoreLocationFile note =
+        file.map(RoleStoreLocationFile::read).orElse(RoleStoreLocationFile.NONE);
     this.file = file;
     this.time = time;
     this.saved = note;
@@ -183,8 +184,8 @@ final class StorageCache {
         .equals(endedMove);
   }
 
-  private synchronized FormatNote note() {
-    return new FormatNote(
+  private synchronized RoleStoreLocationFile note() {
+    return new RoleStoreLocationFile(
         inTable,
         inTable ? zoneId : "",
         inTable ? table : "",
@@ -193,11 +194,11 @@ final class StorageCache {
   }
 
   /**
-   * Writes the {@link FormatNote} if it has changed. Holds no lock, so a disk that hangs stops one
-   * caller only.
+   * Writes the {@link RoleStoreLocationFile} if it has changed. Holds no lock, so a disk that hangs
+   * stops one caller only.
    */
   private void save() {
-    FormatNote note = note();
+    RoleStoreLocationFile note = note();
     if (file.isPresent() && !note.equals(saved) && saving.compareAndSet(false, true)) {
       try {
         if (note.write(file.get())) {

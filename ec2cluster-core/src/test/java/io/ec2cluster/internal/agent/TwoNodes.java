@@ -20,7 +20,7 @@ import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.agent.backup.BackupScheduler;
+import io.ec2cluster.internal.agent.backup.BackupLoop;
 import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
@@ -122,7 +122,7 @@ public final class TwoNodes {
   }
 
   /** The schedule of backups for the agent of i-1. */
-  public BackupScheduler backUpTo(Backups repository) {
+  public BackupLoop backUpTo(Backups repository) {
     first.backups = Optional.of(repository);
     backups =
         new BackupSettings(
@@ -134,11 +134,11 @@ public final class TwoNodes {
             Map.of(),
             Optional.empty(),
             Optional.of(Duration.ofDays(7)));
-    return new BackupScheduler(part(), agent.endPoints(), new AgentLog(listener()), time);
+    return new BackupLoop(part(), agent.endPoints(), new AgentLog(listener()), time);
   }
 
   /** Its schedule of trial restores, after {@link #backUpTo}. */
-  public TrialRestoreScheduler trials(BackupScheduler scheduler) {
+  public TrialRestoreScheduler trials(BackupLoop scheduler) {
     return new TrialRestoreScheduler(
         part(), agent.endPoints(), new AgentLog(listener()), time, scheduler::refresh);
   }

@@ -31,14 +31,18 @@ class BackupRepositoryTest {
   void aBackupIsDueAfterADayAndAfterEachChangeOfThePrimary() throws InterruptedException {
     BackupRepository repository = repository(5);
 
-    assertThat(repository.isDue(repository.list(), record(6))).isFalse();
-    assertThat(repository.isDue(repository.list(), record(4))).isTrue();
-    assertThat(repository.isDue(repository(25).list(), record(99))).isTrue();
+    assertThat(new BackupSchedule(repository.context()).isDue(repository.list(), record(6)))
+        .isFalse();
+    assertThat(new BackupSchedule(repository.context()).isDue(repository.list(), record(4)))
+        .isTrue();
+    assertThat(new BackupSchedule(repository.context()).isDue(repository(25).list(), record(99)))
+        .isTrue();
     assertThat(
-            repository.isDue(
-                new BackupRepository(context, new InMemoryBackups(context.time()), "/backups")
-                    .list(),
-                record(0)))
+            new BackupSchedule(repository.context())
+                .isDue(
+                    new BackupRepository(context, new InMemoryBackups(context.time()), "/backups")
+                        .list(),
+                    record(0)))
         .isTrue();
   }
 

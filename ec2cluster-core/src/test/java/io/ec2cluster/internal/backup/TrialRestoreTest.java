@@ -163,7 +163,7 @@ class TrialRestoreTest {
     for (int hours = 0; hours < 48; hours += 5) {
       context.time().sleep(Duration.ofHours(5));
       Instant now = context.time().now();
-      assertThat(repository.scheduled())
+      assertThat(new BackupSchedule(repository.context()).scheduled())
           .isBetween(now.minus(Duration.ofDays(1)), now)
           .asString()
           .endsWith("T03:30:00Z");

@@ -106,7 +106,7 @@ class RandomMovesTest {
           case 3 -> join(process);
           case 4 -> leave(process);
           case 5 -> beat(process);
-          case 6 -> new Mirror(process).compare();
+          case 6 -> new DnsMirror(process).compare();
           default -> stores.move(process, toTable);
         }
       } catch (EnvironmentException unknown) {

@@ -42,7 +42,7 @@ class RestoredTableTest {
     restore(Map.of("former primary", former, "same primary", same).getOrDefault(age, plain));
     write(heartbeat.renewed(Set.of("i-3"), "fourth"));
 
-    new Mirror(stores.process()).compare();
+    new DnsMirror(stores.process()).compare();
     assertThat(stores.shown().owner()).isEqualTo("i-2");
     assertThat(view(stores.process()).pool()).contains(member(3));
   }
@@ -62,7 +62,7 @@ class RestoredTableTest {
     Optional<Path> note = Optional.of(state.resolve("note"));
     StoredRecord old = found();
     takeOver();
-    new Mirror(stores.process(note)).catchUp();
+    new DnsMirror(stores.process(note)).catchUp();
 
     restore(old);
     assertThatThrownBy(() -> role(stores.process(note)))
@@ -79,11 +79,11 @@ class RestoredTableTest {
     StoredRecord old = found();
     ZoneAndTable process = stores.process();
     view(process).apply(joining(member(3)));
-    new Mirror(process).catchUp();
+    new DnsMirror(process).catchUp();
     restore(old);
 
     new RoleStorage(process, true).requireCurrentItem(Optional::empty);
-    new Mirror(process).compare();
+    new DnsMirror(process).compare();
 
     assertThat(view(process).pool()).contains(member(3));
   }

@@ -59,7 +59,7 @@ class RoleStoreMoveTest {
 
     both.move(both.process(), !toTable);
     both.deliverAll();
-    new Mirror(both.process()).catchUp();
+    new DnsMirror(both.process()).catchUp();
     assertThat(both.shown().isMirror()).isEqualTo(!toTable);
     assertUnchanged(both, beat);
     return reached;
@@ -152,7 +152,7 @@ class RoleStoreMoveTest {
     ZoneAndTable restarted = stores.process(note);
     assertThat(restarted.items().heartbeat()).isPresent();
     assertThat(role(restarted)).isEqualTo(record("i-2", 2));
-    new Mirror(restarted).catchUp();
+    new DnsMirror(restarted).catchUp();
     assertThat(stores.item().names()).isEmpty();
     assertThat(stores.shown().set()).isEqualTo(record("i-2", 2));
   }
@@ -180,7 +180,7 @@ class RoleStoreMoveTest {
     storage.requireCurrentItem(Optional::empty);
     stores.heal();
 
-    new Mirror(booted).compare();
+    new DnsMirror(booted).compare();
     storage.requireCurrentItem(Optional::empty);
 
     assertThat(role(booted)).isEqualTo(record("i-2", 2));

@@ -92,9 +92,9 @@ class StoredFormat2Test {
     Path note = copy("note.format", "state/sample.91bed6232596.format");
 
     assertThat(RoleStorage.of(process()).items().holdsRole()).isTrue();
-    assertThat(FormatNote.read(note))
+    assertThat(RoleStoreLocationFile.read(note))
         .isEqualTo(
-            new FormatNote(
+            new RoleStoreLocationFile(
                 true,
                 "local zone example.com (/srv/cloud/zone/example.com.zone)",
                 "local",

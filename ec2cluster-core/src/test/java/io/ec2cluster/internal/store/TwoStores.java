@@ -175,7 +175,7 @@ final class TwoStores {
     } else if (!toTable) {
       move.beginToZone();
     }
-    new Mirror(process).catchUp();
+    new DnsMirror(process).catchUp();
     return process;
   }
 

@@ -39,7 +39,7 @@ public final class NodeActions {
   private final TaskScheduler tasks;
   private final Optional<FailoverLoop> failover;
   private final HandoverAcceptance succession;
-  private final MaintenanceWorker work;
+  private final WorkRequestWorker work;
   private final RecoveryActions recovery;
   private final AgentLog log;
   private boolean hadReplicas;
@@ -55,7 +55,7 @@ public final class NodeActions {
       TaskScheduler tasks,
       Optional<FailoverLoop> failover,
       HandoverAcceptance succession,
-      MaintenanceWorker work,
+      WorkRequestWorker work,
       AgentLog log) {
     this.engine = engine;
     this.samples = samples;

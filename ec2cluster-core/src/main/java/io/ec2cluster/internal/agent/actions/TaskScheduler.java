@@ -4,14 +4,20 @@ import com.google.common.collect.Comparators;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.agent.Task;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
+import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.os.threads.Backoff;
-import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.plan.context.OperationRun;
+import io.ec2cluster.role.PoolCheckOptions;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +27,9 @@ import java.util.random.RandomGenerator;
 
 /** The periodic tasks of an engine. One thread runs them; any thread may ask about them. */
 public final class TaskScheduler {
+  private static final Duration POOL_CHECK_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration RETENTION_CHECK_INTERVAL = Duration.ofHours(1);
+
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
 
   /**
@@ -103,6 +112,21 @@ public final class TaskScheduler {
             .toList();
   }
 
+  /** An engine's tasks, with their intervals unless {@code agent.tasks} sets others. */
+  public static List<Task> defaults(ManagedEngine engine, OperationContext context) {
+    List<Task> tasks = new ArrayList<>();
+    if (engine.module() instanceof RoleEngine && context.names().replica().isPresent()) {
+      tasks.add(
+          Task.of(PoolCheckOptions.OPERATION, new PoolCheckOptions(false), POOL_CHECK_INTERVAL));
+    }
+    if (engine.module() instanceof RoleEngine
+        && context.settings().agent().retention().isPresent()) {
+      tasks.add(Task.of(RoleOperations.PRUNE, new NoSettings(), RETENTION_CHECK_INTERVAL));
+    }
+    tasks.addAll(engine.module().tasks(context));
+    return tasks;
+  }
+
   public List<Entry> entries() {
     return entries;
   }
@@ -137,10 +161,10 @@ public final class TaskScheduler {
   }
 
   private Result run(Entry entry) {
-    Report report = managed.runTask(managed.change(entry.id()), entry.task.options());
+    OperationRun.TaskResult ran = managed.runTask(managed.change(entry.id()), entry.task.options());
+    Report report = ran.report();
     String subject = managed.id() + ", " + entry.id();
-    Optional<String> command =
-        NodeLock.holderNamedBy(report.message()).filter(any -> entry.failures < PATIENCE);
+    Optional<String> command = ran.lockHolder().filter(any -> entry.failures < PATIENCE);
     command.ifPresent(
         holder ->
             log.info(subject, "postponed while another command runs on this node: " + holder));

@@ -101,7 +101,7 @@ public record ManagedEngine(
   }
 
   /** Like {@link #run(Change, Record)}, for a periodic task, which commands wait longer for. */
-  public <O extends Record> Report runTask(Change<O> change, Record options) {
+  public <O extends Record> OperationRun.TaskResult runTask(Change<O> change, Record options) {
     return runs.apply(change.id()).task(change, OperationOptions.cast(change, options));
   }
 }

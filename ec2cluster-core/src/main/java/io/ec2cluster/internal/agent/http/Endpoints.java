@@ -39,7 +39,7 @@ public final class Endpoints {
 
   private final List<Engine> engines;
   private final Supplier<Health> liveness;
-  private final Metrics metrics;
+  private final List<TaskScheduler.Entry> tasks;
   private final Supplier<String> overview;
 
   public Endpoints(
@@ -49,7 +49,7 @@ public final class Endpoints {
       Supplier<String> overview) {
     this.engines = ImmutableList.copyOf(engines);
     this.liveness = liveness;
-    this.metrics = new Metrics(engines, tasks);
+    this.tasks = List.copyOf(tasks);
     this.overview = overview;
   }
 
@@ -59,7 +59,7 @@ public final class Endpoints {
    * @param peer empty unless failover is automatic
    */
   public record Engine(
-      Samples samples, HealthChecks answers, ClientQueries outside, Optional<Peer> peer) {}
+      Samples samples, HealthChecks answers, CachedStatusQueries outside, Optional<Peer> peer) {}
 
   /** The JSON body of an answer about the agent itself. */
   record AgentResponse(boolean ok, String reason) {}
@@ -124,7 +124,9 @@ public final class Endpoints {
     List<String> words = Splitter.on('/').splitToList(path.substring(1));
     if (words.equals(List.of("metrics"))) {
       return new HttpResponse(
-          HttpResponse.OK, plain ? OpenMetrics.PLAIN_TYPE : OpenMetrics.TYPE, metrics.text(plain));
+          HttpResponse.OK,
+          plain ? OpenMetrics.PLAIN_TYPE : OpenMetrics.TYPE,
+          new Metrics(engines, tasks, plain).text());
     }
     if (words.equals(List.of("overview"))) {
       return new HttpResponse(

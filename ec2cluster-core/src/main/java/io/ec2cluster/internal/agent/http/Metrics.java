@@ -24,42 +24,40 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Writes the metrics for {@code /metrics} from known data. Thread-safe. */
+/** Writes one answer of {@code /metrics} from known data. */
 final class Metrics {
   private static final String GAUGE = "gauge";
   private static final String COUNTER = "counter";
-  private static final Optional<String> NO_UNIT = Optional.empty();
-  private static final Optional<String> BYTES = Optional.of("bytes");
-  private static final Optional<String> SECONDS = Optional.of("seconds");
   private static final double NANOS = 1e9;
   private static final double MILLIS = 1e3;
 
   private final List<Endpoints.Engine> engines;
   private final List<TaskScheduler.Entry> tasks;
+  private final OpenMetrics text;
 
-  Metrics(List<Endpoints.Engine> engines, List<TaskScheduler.Entry> tasks) {
-    this.engines = List.copyOf(engines);
-    this.tasks = List.copyOf(tasks);
+  /** The text is in OpenMetrics, or else in Prometheus's older plain format. */
+  Metrics(List<Endpoints.Engine> engines, List<TaskScheduler.Entry> tasks, boolean plain) {
+    this.engines = engines;
+    this.tasks = tasks;
+    this.text = new OpenMetrics(plain);
   }
 
-  /** The text in OpenMetrics, or else in Prometheus's older plain format. */
-  String text(boolean plain) {
-    OpenMetrics text = new OpenMetrics(plain);
-    health(text);
-    state(text);
-    record(text);
-    failover(text);
-    configuration(text);
-    backups(text);
-    disks(text);
-    taskFamilies(text);
+  String text() {
+    health();
+    state();
+    record();
+    failover();
+    configuration();
+    backups();
+    disks();
+    taskFamilies();
     return text.end();
   }
 
   /** Checks that pass are 0, unless nothing is known. */
-  private void health(OpenMetrics text) {
+  private void health() {
     String name = "ec2cluster_check_failing";
-    text.family(name, GAUGE, NO_UNIT, "Whether a health check of the cluster fails.");
+    text.family(name, GAUGE, "Whether a health check of the cluster fails.");
     for (Endpoints.Engine engine : engines) {
       Optional<List<HealthFinding>> findings = engine.outside().findings();
       Map<Map<String, String>, Boolean> series = new LinkedHashMap<>();
@@ -85,9 +83,8 @@ final class Metrics {
         .buildOrThrow();
   }
 
-  private void state(OpenMetrics text) {
+  private void state() {
     gauge(
-        text,
         "ec2cluster_engine_up",
         "Whether the engine runs and answers.",
         engine ->
@@ -96,7 +93,6 @@ final class Metrics {
                 .serverStatus()
                 .map(status -> flag(status.probe().running() == Running.YES)));
     gauge(
-        text,
         "ec2cluster_engine_primary",
         "Whether the engine runs as the primary.",
         engine ->
@@ -105,111 +101,89 @@ final class Metrics {
                 .serverStatus()
                 .map(serverStatus -> flag(serverStatus.runsAs(Role.PRIMARY))));
     gauge(
-        text,
         "ec2cluster_engine_replica",
         "Whether the engine runs as a replica.",
         engine -> engine.answers().serverStatus().map(seen -> flag(seen.runsAs(Role.REPLICA))));
     gauge(
-        text,
         "ec2cluster_serves_writers",
         "Whether /primary answers 200.",
         engine -> Optional.of(flag(engine.answers().primary().yes())));
     gauge(
-        text,
         "ec2cluster_serves_readers",
         "Whether /replica answers 200.",
         engine -> Optional.of(flag(engine.answers().replica(OptionalLong.empty()).yes())));
-    family(
-        text,
+    gauge(
         "ec2cluster_replication_lag_bytes",
-        BYTES,
         "How far the replica is behind its primary, where it is known.",
         engine -> engine.answers().serverStatus().flatMap(Metrics::lag));
-    family(
-        text,
+    gauge(
         "ec2cluster_engine_look_duration_seconds",
-        SECONDS,
         "How long the last probe of the engine took.",
         engine -> engine.samples().seen().map(seen -> seconds(seen.took())));
   }
 
-  private void record(OpenMetrics text) {
+  private void record() {
     gauge(
-        text,
         "ec2cluster_role_record_owned",
         "Whether the role record names this node as the published primary.",
         engine ->
             engine.answers().record().map(record -> flag(engine.samples().isPublished(record))));
     gauge(
-        text,
         "ec2cluster_role_record_epoch",
         "The epoch of the role record.",
         engine -> engine.answers().record().map(RoleRecord::epoch).map(String::valueOf));
-    family(
-        text,
+    gauge(
         "ec2cluster_role_record_age_seconds",
-        SECONDS,
         "How long ago the role record was read.",
         engine -> engine.answers().recordAge().map(Metrics::seconds));
     outcomes(
-        text,
         "ec2cluster_role_record_readings",
         "Readings of the role record, by how they ended.",
         counters -> counters.readings,
         counters -> counters.failedReadings);
     counter(
-        text,
         "ec2cluster_demotions",
         "How often a primary was stopped because its role moved on.",
         counters -> counters.demotions);
   }
 
-  private void failover(OpenMetrics text) {
+  private void failover() {
     gauge(
-        text,
         "ec2cluster_failover_candidates",
         "How many nodes may take over automatically from this primary.",
         engine ->
             Optional.of(engine.samples().failover().state())
                 .filter(NodeSnapshot.Lease::leads)
                 .map(failover -> Integer.toString(failover.candidates())));
-    family(
-        text,
+    gauge(
         "ec2cluster_write_lease_seconds",
-        SECONDS,
         "How long this primary may accept writes without another heartbeat.",
         engine -> engine.answers().writeLease().map(Metrics::seconds));
     outcomes(
-        text,
         "ec2cluster_heartbeats",
         "Writes of the heartbeat lease, by how they ended.",
         counters -> counters.heartbeats,
         counters -> counters.failedHeartbeats);
     counter(
-        text,
         "ec2cluster_takeovers",
         "How often this node has taken over from a dead primary.",
         counters -> counters.takeovers);
     counter(
-        text,
         "ec2cluster_restarts",
         "How often the agent has started a server that had crashed or was fenced.",
         counters -> counters.restarts);
     counter(
-        text,
         "ec2cluster_asynchronous_fallbacks",
         "How often this primary began to confirm commits without a replica.",
         counters -> counters.asynchronousFallbacks);
   }
 
-  private void configuration(OpenMetrics text) {
+  private void configuration() {
     gauge(
-        text,
         "ec2cluster_config_version",
         "The version of the cluster's configuration that the server was given last.",
         engine -> engine.samples().config().flatMap(CopyState::running).map(String::valueOf));
     gauge(
-        text,
         "ec2cluster_config_outdated",
         "Whether the node has missed the current version, or cannot take it.",
         engine ->
@@ -219,24 +193,18 @@ final class Metrics {
                 .map(state -> flag(state.behind() || state.failure().isPresent())));
   }
 
-  private void backups(OpenMetrics text) {
-    family(
-        text,
+  private void backups() {
+    gauge(
         "ec2cluster_backup_last_timestamp_seconds",
-        SECONDS,
         "When the newest backup ended.",
         engine ->
             engine.samples().backups().last().map(last -> Long.toString(last.getEpochSecond())));
-    family(
-        text,
+    gauge(
         "ec2cluster_backup_interval_seconds",
-        SECONDS,
         "How often a backup is due, where backups are on.",
         engine -> engine.samples().backups().interval().map(Metrics::seconds));
-    family(
-        text,
+    gauge(
         "ec2cluster_backup_verified_timestamp_seconds",
-        SECONDS,
         "When a trial restore last worked.",
         engine ->
             engine
@@ -245,62 +213,44 @@ final class Metrics {
                 .verified()
                 .map(last -> Long.toString(last.getEpochSecond())));
     gauge(
-        text,
         "ec2cluster_backup_unsound",
         "Whether the backups are damaged, end in a gap, have another writer, or are overdue for a trial restore.",
         engine -> engine.samples().backups().found().map(found -> flag(!found.faults().isEmpty())));
     gauge(
-        text,
         "ec2cluster_archive_failing",
         "Whether this primary's log does not reach the backups.",
         engine -> Optional.of(flag(engine.samples().backups().archiveFails())));
   }
 
-  private void disks(OpenMetrics text) {
+  private void disks() {
     gauge(
-        text,
         "ec2cluster_writes_failing",
         "Whether this primary cannot write, although it runs.",
         engine -> engine.answers().disks().map(sample -> flag(sample.refusesWrites())));
     volumes(
-        text,
         "ec2cluster_disk_free_bytes",
-        BYTES,
         "The room that is left on a disk, without what is reserved for root.",
         volume -> Optional.of(Long.toString(volume.freeBytes())));
     volumes(
-        text,
         "ec2cluster_disk_size_bytes",
-        BYTES,
         "What is used and what is left of a disk.",
         volume -> Optional.of(Long.toString(volume.sizeBytes())));
     volumes(
-        text,
         "ec2cluster_disk_free_inodes",
-        NO_UNIT,
         "How many more files a disk can hold.",
         volume -> volume.inodes().map(inodes -> Long.toString(inodes.free())));
     volumes(
-        text,
         "ec2cluster_disk_low",
-        NO_UNIT,
         "Whether a disk is nearly full.",
         volume -> Optional.of(flag(volume.isLow())));
     volumes(
-        text,
         "ec2cluster_disk_unwritable",
-        NO_UNIT,
         "Whether a disk is full or read-only.",
         volume -> Optional.of(flag(volume.isUnwritable())));
   }
 
-  private void volumes(
-      OpenMetrics text,
-      String name,
-      Optional<String> unit,
-      String help,
-      Function<Volume, Optional<String>> value) {
-    text.family(name, GAUGE, unit, help);
+  private void volumes(String name, String help, Function<Volume, Optional<String>> value) {
+    text.family(name, GAUGE, help);
     for (Endpoints.Engine engine : engines) {
       for (Volume volume : engine.answers().disks().map(Sample::volumes).orElse(List.of())) {
         value
@@ -310,23 +260,22 @@ final class Metrics {
     }
   }
 
-  private void counter(
-      OpenMetrics text, String name, String help, Function<Samples.Counters, AtomicLong> count) {
-    text.family(name, COUNTER, NO_UNIT, help);
+  private void counter(String name, String help, Function<Samples.Counters, AtomicLong> count) {
+    text.family(name, COUNTER, help);
     for (Endpoints.Engine engine : engines) {
       text.sample(name + "_total", labels(engine), "" + count.apply(engine.samples().counters()));
     }
   }
 
-  private void taskFamilies(OpenMetrics text) {
+  private void taskFamilies() {
     String runs = "ec2cluster_task_runs";
-    text.family(runs, COUNTER, NO_UNIT, "Runs of tasks, by how they ended.");
+    text.family(runs, COUNTER, "Runs of tasks, by how they ended.");
     for (TaskScheduler.Entry task : tasks) {
       text.sample(runs + "_total", of(task, "done"), "" + task.done());
       text.sample(runs + "_total", of(task, "failed"), "" + task.failed());
     }
     String last = "ec2cluster_task_last_done_timestamp_seconds";
-    text.family(last, GAUGE, SECONDS, "When a task was done last.");
+    text.family(last, GAUGE, "When a task was done last.");
     for (TaskScheduler.Entry task : tasks) {
       task.lastDone()
           .ifPresent(
@@ -339,12 +288,11 @@ final class Metrics {
   }
 
   private void outcomes(
-      OpenMetrics text,
       String name,
       String help,
       Function<Samples.Counters, AtomicLong> done,
       Function<Samples.Counters, AtomicLong> failed) {
-    text.family(name, COUNTER, NO_UNIT, help);
+    text.family(name, COUNTER, help);
     for (Endpoints.Engine engine : engines) {
       Samples.Counters counters = engine.samples().counters();
       text.sample(name + "_total", with(engine, "outcome", "done"), "" + done.apply(counters));
@@ -352,21 +300,8 @@ final class Metrics {
     }
   }
 
-  private void gauge(
-      OpenMetrics text,
-      String name,
-      String help,
-      Function<Endpoints.Engine, Optional<String>> value) {
-    family(text, name, NO_UNIT, help, value);
-  }
-
-  private void family(
-      OpenMetrics text,
-      String name,
-      Optional<String> unit,
-      String help,
-      Function<Endpoints.Engine, Optional<String>> value) {
-    text.family(name, GAUGE, unit, help);
+  private void gauge(String name, String help, Function<Endpoints.Engine, Optional<String>> value) {
+    text.family(name, GAUGE, help);
     for (Endpoints.Engine engine : engines) {
       value.apply(engine).ifPresent(known -> text.sample(name, labels(engine), known));
     }

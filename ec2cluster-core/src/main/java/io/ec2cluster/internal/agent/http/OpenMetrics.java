@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.agent.http;
 
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -17,6 +17,8 @@ final class OpenMetrics {
   /** The media type of the older format. */
   static final String PLAIN_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+  private static final Set<String> UNITS = Set.of("bytes", "seconds");
+
   private final StringBuilder text = new StringBuilder();
   private final boolean plain;
 
@@ -29,13 +31,14 @@ final class OpenMetrics {
     this.plain = plain;
   }
 
-  /** Begins a metric family; its samples follow. */
-  OpenMetrics family(String family, String type, Optional<String> unit, String help) {
+  /** Begins a metric family; its samples follow. A name ends with its unit, if there is one. */
+  OpenMetrics family(String family, String type, String help) {
     // The older format names a counter as its samples, and has no units.
     String name = plain && type.equals("counter") ? family + "_total" : family;
     text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-    if (!plain && unit.isPresent()) {
-      text.append("# UNIT ").append(name).append(' ').append(unit.get()).append('\n');
+    String unit = name.substring(name.lastIndexOf('_') + 1);
+    if (!plain && UNITS.contains(unit)) {
+      text.append("# UNIT ").append(name).append(' ').append(unit).append('\n');
     }
     text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
     return this;

@@ -4,6 +4,7 @@ import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.primary.failover.TakeoverHistory.Entry;
 import io.ec2cluster.internal.store.record.RoleChange;
 import java.time.Instant;
@@ -109,7 +110,7 @@ record ClusterModel(
     boolean moving = Headline.isMoving(status, times.now());
     return status.report().findings().stream()
         .filter(HealthFinding::isProblem)
-        .filter(one -> !moving || status.report().contradictions().contains(one.message()));
+        .filter(one -> !moving || StatusVerdict.isContradiction(one));
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.backup.BackupHealth;
-import io.ec2cluster.internal.health.status.StatusQuery;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.RoleChange;
@@ -52,10 +52,10 @@ record Headline(Severity level, String text, String detail) {
           Severity.UNKNOWN, "Asking the members", detail + " The rest follows in a few seconds.");
     }
     int code = status.get().exitCode();
-    if (code == StatusQuery.HEALTHY) {
+    if (code == StatusVerdict.HEALTHY) {
       return new Headline(Severity.GOOD, "Healthy", detail);
     }
-    if (code == StatusQuery.CONTRADICTION) {
+    if (code == StatusVerdict.CONTRADICTION) {
       return new Headline(Severity.BAD, "The nodes or DNS disagree about the primary", detail);
     }
     if (isMoving(status.get(), times.now())) {
@@ -64,7 +64,7 @@ record Headline(Severity level, String text, String detail) {
           isPublished(record) ? "The primary is new" : "The primary is changing",
           detail);
     }
-    if (code == StatusQuery.NO_PRIMARY) {
+    if (code == StatusVerdict.NO_PRIMARY) {
       return new Headline(Severity.BAD, "No primary", detail);
     }
     return status.get().isOwnerSilent()

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.overview;
 
+import com.google.common.base.Ascii;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,8 +73,8 @@ record TopologyDiagram(int width, int height, String label, List<Box> boxes, Lis
     return new Box(
         x,
         y,
-        shortened(member.id(), LONGEST_NAME),
-        shortened(member.state() + lag, LONGEST_STATE),
+        Ascii.truncate(member.id(), LONGEST_NAME, "…"),
+        Ascii.truncate(member.state() + lag, LONGEST_STATE, "…"),
         member.level(),
         member.owner());
   }
@@ -87,9 +88,5 @@ record TopologyDiagram(int width, int height, String label, List<Box> boxes, Lis
   private static String label(List<MemberModel> members) {
     return String.join(
         "; ", members.stream().map(member -> member.id() + ": " + member.state()).toList());
-  }
-
-  private static String shortened(String text, int longest) {
-    return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
   }
 }

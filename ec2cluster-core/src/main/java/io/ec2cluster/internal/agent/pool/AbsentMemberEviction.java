@@ -1,58 +1,112 @@
 package io.ec2cluster.internal.agent.pool;
 
-import io.ec2cluster.dns.RecordSet;
-import io.ec2cluster.internal.primary.pool.PrimaryInPool;
-import io.ec2cluster.internal.primary.steps.LocalCandidate;
-import io.ec2cluster.internal.primary.steps.RoleSteps;
-import io.ec2cluster.internal.store.PoolDeparture;
-import io.ec2cluster.internal.store.ReplicaPool;
+import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Standing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 
-/** Keeps readers away from other members, on behalf of the primary. */
+/** Decides which members of the pool have not streamed for too long. For use by one thread. */
 final class AbsentMemberEviction {
-  private final OperationContext context;
-  private final ReplicaPool pool;
-  private final String self;
+  static final Duration LIMIT = Duration.ofSeconds(30);
 
-  AbsentMemberEviction(OperationContext context) {
-    this.context = context;
-    this.pool = RoleSteps.pool(context);
-    this.self = context.cloud().metadata().instanceId();
+  /** A question costs a login, so a member is asked only after this time without a sign of life. */
+  private static final Duration DOUBT = Duration.ofSeconds(15);
+
+  private final Map<Member, Watched> watched = new HashMap<>();
+
+  private static final class Watched {
+    long lastSign;
+    long lag = Long.MAX_VALUE;
+
+    /**
+     * Whether the primary has listed the member. A healthy replica may never be listed: it may read
+     * an archive, or follow another replica.
+     */
+    boolean wasListed;
+
+    /** Whether the member was removed. If it rejoins without a sign of life, it is left alone. */
+    boolean removed;
+
+    Watched(long now) {
+      lastSign = now;
+    }
+
+    void markAlive(long now) {
+      lastSign = now;
+      removed = false;
+    }
+
+    /**
+     * Counts a follower as alive if it has caught up or is catching up. Being listed is not enough,
+     * because the connection of a dead machine stays listed for a minute.
+     */
+    void see(Follower follower, long now) {
+      long before = lag;
+      lag = follower.lagBytes().orElse(0);
+      if (lag == 0 || lag < before) {
+        wasListed = true;
+        markAlive(now);
+      }
+    }
   }
 
   /**
-   * Keeps readers away from these members, and returns what was done, for the log. A member that
-   * has another address by now stays.
+   * Takes one observation, and returns the members that should leave the pool.
+   *
+   * @param followers what the running primary lists; none if that is not sampled
+   * @param ask whether a member answers
    */
-  List<String> of(List<Member> absent) throws InterruptedException {
-    List<RecordSet> members = pool.members();
-    List<RecordSet> leaving =
-        absent.stream()
-            .flatMap(
-                member ->
-                    ReplicaPool.of(members, member.instanceId())
-                        .filter(set -> set.target().equals(Optional.of(member.host())))
-                        .stream())
-            .toList();
-    Set<String> ids = leaving.stream().map(AbsentMemberEviction::id).collect(Collectors.toSet());
-    if (pool.leave(
-            members,
-            ids,
-            set -> !id(set).equals(self) && set.weighted().orElseThrow().weight() > 0,
-            false)
-        != PoolDeparture.Kind.LAST) {
-      return ids.stream().map(id -> id + " is out of the replica pool").toList();
+  List<Member> overdue(
+      List<Member> pool,
+      List<Follower> followers,
+      Function<Member, Standing.Answer> ask,
+      long now) {
+    watched
+        .entrySet()
+        .removeIf(entry -> !entry.getValue().removed && !pool.contains(entry.getKey()));
+    List<Member> overdue = new ArrayList<>();
+    for (Member member : pool) {
+      Watched state = watched.computeIfAbsent(member, any -> new Watched(now));
+      List<Follower> listed =
+          followers.stream().filter(follower -> isConnectionOf(member, follower)).toList();
+      listed.stream()
+          .min(Comparator.comparingLong(follower -> follower.lagBytes().orElse(0)))
+          .ifPresent(follower -> state.see(follower, now));
+      boolean disconnected = state.wasListed && listed.isEmpty();
+      if (!disconnected
+          && now - state.lastSign >= DOUBT.toNanos()
+          && ask.apply(member) != Standing.Answer.NO) {
+        state.markAlive(now);
+      }
+      if (!state.removed && now - state.lastSign >= LIMIT.toNanos()) {
+        overdue.add(member);
+      }
     }
-    new PrimaryInPool(context).serve(self, new LocalCandidate(context).target(), members, leaving);
-    return ids.stream().map(id -> "the primary serves the readers of " + id).toList();
+    return overdue;
   }
 
-  private static String id(RecordSet set) {
-    return set.weighted().orElseThrow().setIdentifier();
+  private static boolean isConnectionOf(Member member, Follower follower) {
+    return follower.connected()
+        && List.of(member.instanceId(), member.host() + ":" + member.port())
+            .contains(follower.instanceId());
+  }
+
+  /** The member is not returned again before it has given a sign of life. */
+  void markRemoved(Member member) {
+    Watched state = Objects.requireNonNull(watched.get(member));
+    state.removed = true;
+    state.wasListed = false;
+  }
+
+  /** The time until now counts against nobody, because the primary was not seen to serve. */
+  void excuse(long now) {
+    watched.values().forEach(state -> state.lastSign = now);
   }
 }

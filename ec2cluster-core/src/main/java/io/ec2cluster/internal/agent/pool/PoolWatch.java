@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * On the primary: takes {@link AbsentMembers absent} members out of the pool. It goes by what the
- * pool check has noted and the server's sampler has seen, and reads the zone only for a removal.
+ * On the primary: takes {@link AbsentMemberEviction absent} members out of the pool. It goes by
+ * what the pool check has noted and the server's sampler has seen, and reads the zone only for a
+ * removal.
  */
 public final class PoolWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -38,7 +39,7 @@ public final class PoolWatch {
   private final MaxAges maxAges;
   private final Time time;
   private final AgentLog log;
-  private final AbsentMembers absences = new AbsentMembers();
+  private final AbsentMemberEviction absences = new AbsentMemberEviction();
 
   public PoolWatch(
       ManagedEngine engine, Samples samples, MaxAges maxAges, Time time, AgentLog log) {
@@ -73,13 +74,13 @@ public final class PoolWatch {
     List<Member> overdue = absences.overdue(pool, followers.get(), this::ask, now);
     if (!overdue.isEmpty()
         && samples.readRecord(context).record().filter(samples::isPublished).isPresent()) {
-      new AbsentMemberEviction(context)
+      new ReaderRerouting(context)
           .of(overdue)
           .forEach(
               what ->
                   log.warn(
                       "%s: it has not streamed for %d s"
-                          .formatted(what, AbsentMembers.LIMIT.toSeconds())));
+                          .formatted(what, AbsentMemberEviction.LIMIT.toSeconds())));
       overdue.forEach(absences::markRemoved);
     }
   }

@@ -1,66 +1,53 @@
 package io.ec2cluster.internal.agent.rules;
 
-import io.ec2cluster.internal.os.threads.Backoff;
-import java.time.Duration;
-
-/** What the agent can do, with the first and the longest pause before it tries the same again. */
+/** What the agent can do. */
 public enum NodeAction {
-  WAIT(0, 0),
+  WAIT,
   /** Interrupts the action that runs. */
-  CANCEL(0, 0),
+  CANCEL,
   /** Lets the watchdog kill the server. This waits for no lock and no other action. */
-  FENCE(2, 2),
+  FENCE,
   /** Stops a primary whose role has moved on. */
-  DEMOTE(5, 60),
+  DEMOTE,
   /** Promotes the server after a takeover. */
-  PROMOTE(0.1, 2),
+  PROMOTE,
   /** Accepts the invitation of a handover, or takes the offered role. */
-  TAKE_OFFER(5, 60),
+  TAKE_OFFER,
   /** Ends an invitation whose command is gone. */
-  WITHDRAW(5, 60),
+  WITHDRAW,
   /** Removes the token from the role record, because failover is no longer automatic. */
-  DISARM(1, 30),
+  DISARM,
   /** Changes the replicas that commits wait for. */
-  SYNCHRONISE(0, 0),
+  SYNCHRONISE,
   /** Goes on with a promotion that a reboot or a crash has cut off. */
-  RESUME(10, 60),
+  RESUME,
   /** Brings a former primary back as a replica, with its own data. */
-  REJOIN(5, 300),
+  REJOIN,
   /** Like {@link #REJOIN}, with a fresh copy if need be. */
-  COPY(5, 300),
+  COPY,
   /** Offers the role of a primary that must not start to a replica that has more data. */
-  OFFER(5, 60),
+  OFFER,
   /** Starts a server that has crashed or was fenced. */
-  START(2, 120),
+  START,
   /** Lets a replica follow the published primary. */
-  FOLLOW(5, 60),
+  FOLLOW,
   /** Lets a replica follow a node that is promoted, and not published yet. */
-  FOLLOW_SUCCESSOR(1, 5),
+  FOLLOW_SUCCESSOR,
   /** Gives a replica a fresh copy if it is proven that it can never catch up. */
-  REPAIR(10, 120),
+  REPAIR,
   /** Brings back a server whose restart or handover was cut off. */
-  BRING_BACK(5, 60),
+  BRING_BACK,
   /** Hands the role over, as a request asks. */
-  HAND_OVER(0.1, 30),
+  HAND_OVER,
   /** Checks or restarts the server, as a request asks. */
-  RESTART(0.1, 30),
+  RESTART,
   /** Notes the epoch that the server follows. */
-  REMEMBER(5, 300),
+  REMEMBER,
   /** Deletes the notes about a server that is back. */
-  FORGET(5, 300),
+  FORGET,
   /** Adds this node's takeover to the list of takeovers. */
-  RECORD_TAKEOVER(5, 300),
-  RUN_TASK(0.1, 30);
-
-  private static final double MILLIS = 1000;
-
-  private final long firstMillis;
-  private final long longestMillis;
-
-  NodeAction(double firstSeconds, double longestSeconds) {
-    this.firstMillis = Math.round(firstSeconds * MILLIS);
-    this.longestMillis = Math.round(longestSeconds * MILLIS);
-  }
+  RECORD_TAKEOVER,
+  RUN_TASK;
 
   /** How an action has ended. */
   public enum Result {
@@ -70,12 +57,6 @@ public enum NodeAction {
     FAILED,
     /** It was not tried, because a command works on the node, or it was cancelled. */
     POSTPONED
-  }
-
-  /** The pause after so many attempts, which doubles with each. */
-  Duration interval(int attempts) {
-    return Backoff.delay(
-        Duration.ofMillis(firstMillis), Duration.ofMillis(longestMillis), attempts);
   }
 
   /** The action whose attempts this one counts as. */

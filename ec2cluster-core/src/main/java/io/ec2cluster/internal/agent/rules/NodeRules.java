@@ -91,7 +91,7 @@ public final class NodeRules {
           asked(NodeAction.RECORD_TAKEOVER, Request.HISTORY, "the last takeover is not listed yet"),
           asked(NodeAction.RUN_TASK, Request.TASK, "a task is due"));
 
-  private final NodePolicy policy;
+  private final RuleSettings policy;
 
   /**
    * A rule.
@@ -100,7 +100,7 @@ public final class NodeRules {
    */
   private record Rule(NodeAction action, Function<RuleContext, Optional<String>> reason) {}
 
-  public NodeRules(NodePolicy policy) {
+  public NodeRules(RuleSettings policy) {
     this.policy = policy;
   }
 

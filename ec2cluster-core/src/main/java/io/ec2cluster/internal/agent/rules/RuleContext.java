@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A snapshot with the settings and the memory, and the terms in which the rules speak of them. */
-record RuleContext(NodePolicy policy, NodeSnapshot snapshot, RuleState memory) {
+record RuleContext(RuleSettings policy, NodeSnapshot snapshot, RuleState memory) {
 
   String self() {
     return policy.self();

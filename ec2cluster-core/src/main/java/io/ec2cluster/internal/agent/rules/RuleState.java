@@ -1,10 +1,8 @@
 package io.ec2cluster.internal.agent.rules;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -28,11 +26,6 @@ public record RuleState(
     ImmutableMap<NodeAction, Attempts> attempts,
     long changed,
     OptionalLong followed) {
-  /** The longest wait until an action that has not failed may be chosen again. */
-  private static final Duration SHORTLY = Duration.ofSeconds(1);
-
-  /** A server that has run for so long is not in a loop of crashes. */
-  private static final Duration STABLE = Duration.ofMinutes(1);
 
   /**
    * An action under way.
@@ -91,7 +84,7 @@ public record RuleState(
 
   private Attempts attempt(NodeAction action, Result result, long now) {
     Attempts before = attemptsOf(action);
-    long shortly = now + Comparators.min(SHORTLY, action.interval(1)).toNanos();
+    long shortly = now + ActionBackoff.withoutFailure(action).toNanos();
     if (result == Result.POSTPONED) {
       return new Attempts(before.count(), shortly, before.last());
     }
@@ -99,7 +92,7 @@ public record RuleState(
       return new Attempts(0, shortly, result);
     }
     int count = before.count() + 1;
-    return new Attempts(count, now + action.interval(count).toNanos(), result);
+    return new Attempts(count, now + ActionBackoff.after(action, count).toNanos(), result);
   }
 
   /** The memory with what a snapshot adds. Attempts are forgotten once things have changed. */
@@ -116,7 +109,7 @@ public record RuleState(
     if (!next.offer().equals(history.offer())) {
       over.add(NodeAction.TAKE_OFFER);
     }
-    if (now.state().isUp() && now.hasLasted(STABLE) && !now.isBeingPromoted()) {
+    if (now.state().isUp() && now.hasLasted(ActionBackoff.STABLE) && !now.isBeingPromoted()) {
       over.addAll(List.of(NodeAction.START, NodeAction.OFFER, NodeAction.RESUME));
     }
     // Whatever has started the server has turned it to the primary of that time.

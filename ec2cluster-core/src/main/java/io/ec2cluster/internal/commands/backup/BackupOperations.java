@@ -5,6 +5,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.backup.BackupReport;
 import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.BackupSchedule;
 import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.backup.TrialRestore;
 import io.ec2cluster.internal.commands.role.RoleOperations;
@@ -21,7 +22,6 @@ import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Change;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -173,7 +173,7 @@ public final class BackupOperations {
             "Back the primary up to "
                 + repository.to()
                 + ", and delete what backup.keep no longer needs")
-        .check(step -> isWanted(repository, ifDue) ? Check.State.NEEDED : Check.State.DONE)
+        .neededIf(() -> isWanted(repository, ifDue))
         .action(step -> take(repository, keep, ifDue, Optional.empty(), step));
   }
 
@@ -210,7 +210,8 @@ public final class BackupOperations {
 
   private static boolean isWanted(BackupRepository repository, Optional<RoleRecord> ifDue)
       throws InterruptedException {
-    return ifDue.isEmpty() || repository.isDue(repository.list(), ifDue.get());
+    return ifDue.isEmpty()
+        || new BackupSchedule(repository.context()).isDue(repository.list(), ifDue.get());
   }
 
   private static Query.Answer list(Inventory source) {
@@ -229,7 +230,7 @@ public final class BackupOperations {
     return plan(
         Step.named("release the backup")
             .description("Let a later backup delete " + id + " once backup.keep no longer needs it")
-            .check(step -> inventory.kept().contains(id) ? Check.State.NEEDED : Check.State.DONE)
+            .neededIf(() -> inventory.kept().contains(id))
             .action(step -> repository.release(inventory, id)));
   }
 
@@ -249,11 +250,7 @@ public final class BackupOperations {
                 "Make this cluster the writer of "
                     + repository.to()
                     + inventory.writer().map(", instead of %s"::formatted).orElse(""))
-            .check(
-                step ->
-                    repository.otherWriter(inventory).isPresent()
-                        ? Check.State.NEEDED
-                        : Check.State.DONE)
+            .neededIf(() -> repository.otherWriter(inventory).isPresent())
             .action(step -> repository.claim()));
   }
 }

@@ -11,7 +11,7 @@ import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.backup.RestorableTimes;
 import io.ec2cluster.internal.backup.TrialRestore;
-import io.ec2cluster.internal.commands.role.FoundingMove;
+import io.ec2cluster.internal.commands.role.InitialMoveToTable;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
@@ -139,7 +139,7 @@ final class RestorePlan {
       replaceData(plan);
     }
     if (record.isEmpty()) {
-      plan.steps(new FoundingMove(context).steps());
+      plan.steps(new InitialMoveToTable(context).steps());
     }
     new EnginePresence(context, node).reportAtEndOf(plan);
     return plan.step(

@@ -62,7 +62,8 @@ public record ConfigOperations(
                 PREFIX + "apply",
                 "Try a new version of the cluster's configuration on a replica, roll it out, and make it current",
                 ApplyOptions.class,
-                (context, options) -> new ApplyPlan(context, required(), options).plan(contexts))
+                (context, options) ->
+                    new ConfigRolloutPlan(context, required(), options).plan(contexts))
             .onOtherNodes(),
         new Query<>(
             PREFIX + "history",

@@ -18,7 +18,6 @@ import io.ec2cluster.internal.settings.syntax.TreeText;
 import io.ec2cluster.internal.store.config.ConfigVersion;
 import io.ec2cluster.internal.store.config.CopyState;
 import io.ec2cluster.internal.store.config.SharedConfig;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -164,12 +163,12 @@ public final class MoveToStorePlan {
                     config.changes("", sharedText).stream()
                         .flatMap(change -> change.lines().stream())
                         .collect(Collectors.joining("; "))))
-        .check(step -> stored.isPresent() ? Check.State.DONE : Check.State.NEEDED)
+        .doneIf(() -> stored.isPresent())
         .action(this::store);
   }
 
   private void store(StepContext step) throws InterruptedException {
-    Reservation reservation = new Reservation(config.store(), context.time());
+    ConfigRolloutLock reservation = new ConfigRolloutLock(config.store(), context.time());
     reservation.take(
         Optional.empty(),
         () -> config.store().add(0, step.time().now(), Author.name(), sharedText),

@@ -18,7 +18,6 @@ import io.ec2cluster.role.LeaseMoveOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.StorageReport;
 import io.ec2cluster.spi.Change;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -94,19 +93,19 @@ public final class LeaseMovePlan {
         .step(
             Step.named("announce the move")
                 .description("Copy the role record into the heartbeat lease: " + storage.place())
-                .check(doneIf(begun))
+                .doneIf(() -> begun)
                 .action(step -> announce()))
         .step(
             Step.named("let the table decide")
                 .description(
                     "Replace the role record %s by its mirror, and take primary name and pool into the table"
                         .formatted(context.names().record()))
-                .check(doneIf(begun && found.movingTo().isEmpty()))
+                .doneIf(() -> begun && found.movingTo().isEmpty())
                 .action(step -> finish(true)))
         .step(
             Step.named("update the mirror")
                 .description("Copy the table's records to the zone")
-                .check(doneIf(begun && found.movingTo().isEmpty() && found.behindSince().isEmpty()))
+                .doneIf(() -> begun && found.movingTo().isEmpty() && found.behindSince().isEmpty())
                 .action(step -> storage.mirror()))
         .build();
   }
@@ -136,7 +135,7 @@ public final class LeaseMovePlan {
         .step(
             Step.named("announce the move")
                 .description("Update the mirror, and close the table's records to changes")
-                .check(doneIf(begun))
+                .doneIf(() -> begun)
                 .action(
                     step -> {
                       if (move.finish()) {
@@ -148,7 +147,7 @@ public final class LeaseMovePlan {
                 .description(
                     "Replace the mirror %s by the role record, and leave only the heartbeat lease in the table"
                         .formatted(context.names().record()))
-                .check(doneIf(found.format() == 1))
+                .doneIf(() -> found.format() == 1)
                 .action(step -> finish(false)))
         .build();
   }
@@ -266,9 +265,5 @@ public final class LeaseMovePlan {
 
   private RoleView view() {
     return RoleSteps.roleStore(context).view();
-  }
-
-  private static Check doneIf(boolean done) {
-    return step -> done ? Check.State.DONE : Check.State.NEEDED;
   }
 }

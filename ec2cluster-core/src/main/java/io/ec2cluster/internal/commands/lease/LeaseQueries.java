@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.commands.lease;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.internal.health.status.RoleStoreAndDnsStatus;
 import io.ec2cluster.internal.health.status.StatusText;
-import io.ec2cluster.internal.health.status.StorageStatus;
 import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.primary.admission.AdmissionFacts;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission;
@@ -43,7 +43,7 @@ public final class LeaseQueries {
 
   /** Needs neither an engine nor metadata. */
   public static Answer show(OperationContext context) {
-    LeaseReport report = StorageStatus.lease(context, RoleSteps.roleStore(context).view());
+    LeaseReport report = RoleStoreAndDnsStatus.lease(context, RoleSteps.roleStore(context).view());
     return new Answer(report, StatusText.of(report), HOLDS);
   }
 

@@ -10,7 +10,7 @@ import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.hook.HookPhase;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
-import io.ec2cluster.internal.plan.schedule.Schedule;
+import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.pool.PoolLeaveTime;
@@ -32,6 +32,7 @@ import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -123,16 +124,15 @@ public final class NodeRestart {
   /** The steps of a reload; none if the engine has none. */
   Plan.Builder reloading() {
     Plan.Builder plan = Plan.builder();
-    node.maintenance()
-        .ifPresent(
-            maintenance ->
-                plan.step(
-                    Step.named("reload the settings")
-                        .description(
-                            "Write the server's settings, and let it take those that need no restart")
-                        .action(step -> maintenance.reload(assignment, step))));
-    if (node.maintenance().isPresent()) {
-      plan.steps(synchronising()).steps(new Schedule(context, local.id()).steps(assignment.role()));
+    Optional<Maintenance> maintenance = node.maintenance();
+    if (maintenance.isPresent()) {
+      plan.step(
+          Step.named("reload the settings")
+              .description(
+                  "Write the server's settings, and let it take those that need no restart")
+              .action(step -> maintenance.get().reload(assignment, step)));
+      plan.steps(synchronising())
+          .steps(new ScheduledJobSteps(context, local.id()).steps(assignment.role()));
     }
     return plan.finalizer("report what waits for a restart", this::publish);
   }

@@ -82,7 +82,7 @@ public final class RequestedWork {
     if (!remote) {
       return Optional.of(asking(context, engine, found, addressed));
     }
-    new RequestedPrimary(context, engine, found, addressed).checkLosses(addressed);
+    new HandoverByRequest(context, engine, found, addressed).checkLosses(addressed);
     // If this node is the candidate, its agent takes the role, and needs the node's lock to do so.
     return Optional.of(
         DelegatedHandover.unchecked(new RemotePrimary(context, engine.id(), found), addressed));
@@ -96,7 +96,7 @@ public final class RequestedWork {
               + record.owner());
     }
     return DelegatedHandover.through(
-        new RequestedPrimary(context, engine, record, options), options);
+        new HandoverByRequest(context, engine, record, options), options);
   }
 
   /**

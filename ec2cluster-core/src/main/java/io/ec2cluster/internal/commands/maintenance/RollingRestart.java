@@ -73,7 +73,7 @@ public final class RollingRestart {
   private final Optional<RecordKey> progress;
 
   private final Member primary;
-  private final PrimarySlots slots;
+  private final SlotsLostByHandover slots;
   private final List<Member> replicas = new ArrayList<>();
   private final Map<String, MemberFacts> facts = new HashMap<>();
   private final Set<String> done = new TreeSet<>();
@@ -135,7 +135,7 @@ public final class RollingRestart {
     RoleView view = RoleSteps.roleStore(context).view();
     RoleRecord record = NodeRestart.published(view);
     this.primary = Members.of(record.owner());
-    this.slots = new PrimarySlots(context, engine, primary);
+    this.slots = new SlotsLostByHandover(context, engine, primary);
     this.epoch = record.epoch();
     findReplicas(view);
     progress

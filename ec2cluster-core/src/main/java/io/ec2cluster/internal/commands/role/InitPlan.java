@@ -106,7 +106,7 @@ final class InitPlan {
       admitReturn(view);
     }
     RoleVerdict verdict = election.judge(view);
-    new FoundingGuard(context, candidate).require(view, verdict);
+    new EmptyClusterGuard(context, candidate).require(view, verdict);
     if (verdict instanceof RoleVerdict.Refuse refuse) {
       throw new RefusedException(refuse.reason());
     }
@@ -159,7 +159,7 @@ final class InitPlan {
   private void startEmpty(RoleView view) {
     // Before its publication this may be the start of an empty snapshot that was just restored.
     if (!options.acceptEmpty() && RolePhase.isPublished(view.record().orElseThrow())) {
-      new FoundingGuard(context, candidate).require(view, election.judge(view));
+      new EmptyClusterGuard(context, candidate).require(view, election.judge(view));
     }
     NodeData empty = candidate.data();
     replacesData = true;
@@ -228,10 +228,10 @@ final class InitPlan {
     Supplier<Assignment> assignment = this::assignment;
     plan.steps(steps.prepare(Role.PRIMARY, assignment))
         .steps(noteEpoch())
-        .steps(returns ? LostWrites.steps(context, node) : List.of())
+        .steps(returns ? LostWritesWarning.steps(context, node) : List.of())
         .steps(steps.start(Role.PRIMARY, assignment))
         .steps(node.verify(Role.PRIMARY, assignment))
-        .steps(new FoundingMove(context).steps(view, () -> tenure().record()))
+        .steps(new InitialMoveToTable(context).steps(view, () -> tenure().record()))
         .steps(steps.publishing(publish()));
     steps.become(plan, Role.PRIMARY);
   }

@@ -28,7 +28,6 @@ import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.InstanceState;
@@ -227,11 +226,7 @@ final class LeavePlan {
             wait.isZero()
                 ? "No resolver knows this replica: nothing to wait for"
                 : "Wait " + Durations.round(wait) + " until no client finds this replica")
-        .check(
-            step ->
-                wait.isZero() || node.probe().running() == Probe.Running.NO
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> wait.isZero() || node.probe().running() == Probe.Running.NO)
         .action(
             step -> {
               long end = step.time().nanos() + wait.toNanos();

@@ -5,8 +5,8 @@ import static io.ec2cluster.internal.primary.steps.RoleSteps.transfer;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.commands.lease.LeaseOperations;
 import io.ec2cluster.internal.commands.lease.LeaseQueries;
+import io.ec2cluster.internal.commands.lease.LeaseReleaseAndRefound;
 import io.ec2cluster.internal.commands.maintenance.NodeRestart;
 import io.ec2cluster.internal.commands.maintenance.RequestedWork;
 import io.ec2cluster.internal.commands.maintenance.RollingRestart;
@@ -169,13 +169,13 @@ public final class RoleOperations {
             "Resign as the primary after the server has stopped; with --force, for another node",
             LeaseReleaseOptions.class,
             (context, options) ->
-                new LeaseOperations(context, engine.node(context)).release(options.force())),
+                new LeaseReleaseAndRefound(context, engine.node(context)).release(options.force())),
         byHand(
             "lease refound",
             "Let a cluster whose data is lost start from scratch",
             LeaseRefoundOptions.class,
             (context, options) ->
-                new LeaseOperations(context, engine.node(context))
+                new LeaseReleaseAndRefound(context, engine.node(context))
                     .refound(options.acceptDataLoss())),
         failover(engine, "failover"),
         failover(engine, "failover show"),
@@ -208,13 +208,13 @@ public final class RoleOperations {
                 + " timer",
             PoolCheckOptions.class,
             (context, options) ->
-                new PoolOperations(context, engine.node(context))
-                    .check(engine.id(), options.allowEmpty())),
+                new PoolCheckPlan(context, engine.node(context))
+                    .plan(engine.id(), options.allowEmpty())),
         byHand(
             PRUNE,
             "Delete data that was kept aside for longer than agent.retention, but never the newest",
             NoSettings.class,
-            (context, options) -> DataPrunePlan.of(context, engine.node(context))),
+            (context, options) -> KeptAsideDataPruning.of(context, engine.node(context))),
         byHand(
                 "volumes prune",
                 "Delete the detached EBS volumes of former nodes that hold only a copy of the data",

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.health.status.FailoverQuery;
 import io.ec2cluster.internal.health.status.FailoverReport;
 import io.ec2cluster.internal.health.status.StatusQuery;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.admission.AdmissionFacts;
 import io.ec2cluster.internal.primary.admission.StartChecks;
@@ -118,7 +119,7 @@ public final class GroupDeparture {
    */
   private Optional<String> copyOf() {
     try {
-      boolean copy = node.keptAside().isEmpty() && status.get().exitCode() == StatusQuery.HEALTHY;
+      boolean copy = node.keptAside().isEmpty() && status.get().exitCode() == StatusVerdict.HEALTHY;
       return (copy ? status.get().record() : Optional.<RoleRecord>empty())
           .filter(record -> !record.isOwnedBy(self))
           .map(record -> record.epoch() + "/" + record.dataIdentity().orElse(""));

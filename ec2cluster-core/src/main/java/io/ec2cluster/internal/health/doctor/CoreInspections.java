@@ -16,7 +16,7 @@ import io.ec2cluster.internal.os.host.OtherNode;
 import io.ec2cluster.internal.os.host.RunnableProgram;
 import io.ec2cluster.internal.os.inspections.DiskSpace;
 import io.ec2cluster.internal.os.inspections.WritableFolder;
-import io.ec2cluster.internal.plan.schedule.Schedule;
+import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
 import io.ec2cluster.internal.store.RoleStorage;
@@ -93,7 +93,7 @@ public final class CoreInspections implements EngineModule {
             new Inspection(
                 PoolCheckOptions.OPERATION,
                 "",
-                new PoolCheckUnits(machine, context.settings().agent())::check));
+                new PoolCheckTimerInspection(machine, context.settings().agent())::check));
       }
     }
     if (!context.settings().schedule().isEmpty()) {
@@ -116,7 +116,9 @@ public final class CoreInspections implements EngineModule {
       all.add(new Inspection(REMOTE, "correct 'remote'", () -> remote(context)));
     }
     for (EngineModule engine : engines) {
-      new PackageUpdates(context.commands(), engine.id()).inspection(machine).ifPresent(all::add);
+      new UnattendedUpgradesInspection(context.commands(), engine.id())
+          .inspection(machine)
+          .ifPresent(all::add);
     }
     all.add(WritableFolder.inspection("state directory", context.stateDirectory(), "state-dir"));
     all.add(DiskSpace.inspection("space for state", context.stateDirectory(), STATE_NEEDED));
@@ -207,7 +209,7 @@ public final class CoreInspections implements EngineModule {
   }
 
   private Finding schedule(OperationContext context, String engine) throws InterruptedException {
-    new Schedule(context, engine, machine).require(Role.PRIMARY);
+    new ScheduledJobSteps(context, engine, machine).require(Role.PRIMARY);
     return Finding.ok("its jobs can run here while this node is the primary");
   }
 

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * exception becomes a finding. Not thread-safe.
  */
 public final class InspectionRunner {
+  /** The time limit for all checks of {@code doctor} together. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(15);
+
   /** How long an interrupted inspection may take to report what it was waiting for. */
   private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(2);
 

@@ -113,16 +113,9 @@ public final class FailoverQuery {
     if (failure.isPresent()) {
       return withoutSuccessor(heartbeat, List.of(), failure.get());
     }
-    if (!heartbeat.isHeldBy(record.owner().instanceId())) {
-      return nobody(heartbeat, List.of(), FailoverReadiness.unwatched(record, mode()));
-    }
-    if (heartbeat.isPaused(context.time().now())) {
-      return nobody(heartbeat, List.of(), FailoverReadiness.paused(heartbeat));
-    }
-    if (isAutomatic() && !RolePhase.isArmed(record)) {
-      return nobody(heartbeat, List.of(), FailoverReadiness.UNARMED);
-    }
-    return armed.apply(heartbeat, record);
+    return FailoverReadiness.hindrance(context, heartbeat, record)
+        .map(why -> nobody(heartbeat, List.of(), why))
+        .orElseGet(() -> armed.apply(heartbeat, record));
   }
 
   private FailoverReport trustHeartbeat(Heartbeat heartbeat, RoleRecord record) {

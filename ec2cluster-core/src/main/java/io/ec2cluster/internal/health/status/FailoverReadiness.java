@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.health.status;
 
+import com.google.common.base.Ascii;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
@@ -49,7 +50,12 @@ public final class FailoverReadiness {
     return failure(heartbeat.get(), published)
         .or(
             () ->
-                reason(context, heartbeat.get(), published)
+                hindrance(context, heartbeat.get(), published)
+                    .or(
+                        () ->
+                            heartbeat
+                                .filter(last -> last.candidates().isEmpty())
+                                .map(any -> "'ec2cluster failover' says why"))
                     .map(why -> "no replica would take over automatically: " + why));
   }
 
@@ -65,29 +71,22 @@ public final class FailoverReadiness {
                     .formatted(record.owner().instanceId(), cause.description()));
   }
 
-  static String unwatched(RoleRecord record, String mode) {
-    return "the primary %s sends no heartbeats: its agent has to run, with 'failover: %s'. If it has just started, wait a few seconds"
-        .formatted(record.owner().instanceId(), mode);
-  }
-
-  static String paused(Heartbeat heartbeat) {
-    return "failover is paused %s: run 'ec2cluster failover resume'"
-        .formatted(FailoverQuery.until(heartbeat.paused().orElseThrow()));
-  }
-
-  private static Optional<String> reason(
+  /** What rules a takeover out, whoever the candidates are. */
+  static Optional<String> hindrance(
       OperationContext context, Heartbeat heartbeat, RoleRecord record) {
+    FailoverPolicy mode = context.settings().failover();
     if (!heartbeat.isHeldBy(record.owner().instanceId())) {
-      return Optional.of(unwatched(record, "automatic"));
+      return Optional.of(
+          "the primary %s sends no heartbeats: its agent has to run, with 'failover: %s'. If it has just started, wait a few seconds"
+              .formatted(record.owner().instanceId(), Ascii.toLowerCase(mode.name())));
     }
     if (heartbeat.isPaused(context.time().now())) {
-      return Optional.of(paused(heartbeat));
+      return Optional.of(
+          "failover is paused %s: run 'ec2cluster failover resume'"
+              .formatted(FailoverQuery.until(heartbeat.paused().orElseThrow())));
     }
-    if (!RolePhase.isArmed(record)) {
-      return Optional.of(UNARMED);
-    }
-    return heartbeat.candidates().isEmpty()
-        ? Optional.of("'ec2cluster failover' says why")
+    return mode == FailoverPolicy.AUTOMATIC && !RolePhase.isArmed(record)
+        ? Optional.of(UNARMED)
         : Optional.empty();
   }
 }

@@ -140,17 +140,17 @@ public final class RemoteStatusQueries {
         new SettingsFindings(
             context, members.values().stream().map(member -> row(member, instances)).toList());
     List<MemberStatus> rows = settings.membersWithVersions();
-    HealthSummary health =
-        new HealthSummary(
+    StatusVerdict health =
+        new StatusVerdict(
             Streams.concat(
-                    StatusQuery.noPrimary(view).stream(),
+                    StatusVerdict.noPrimary(view).stream(),
                     rows.stream()
                         .filter(row -> row.owner() || row.inPool())
                         .flatMap(row -> ended(row, instances).stream())
                         .map(HealthCheck.SERVER_DOWN::saying),
                     settings.fromOutside().stream())
                 .toList());
-    int code = health.exitCode() == StatusQuery.HEALTHY ? UNKNOWN : health.exitCode();
+    int code = health.exitCode() == StatusVerdict.HEALTHY ? UNKNOWN : health.exitCode();
     String reach =
         members.isEmpty()
             ? "the cluster has no member; 'ec2cluster init' makes this machine one"
@@ -159,7 +159,7 @@ public final class RemoteStatusQueries {
         new StatusReport(
             context.cluster(),
             Membership.instanceId(context).orElse(""),
-            StorageStatus.lease(context, view),
+            RoleStoreAndDnsStatus.lease(context, view),
             pool.stream().map(StatusQuery::pooled).toList(),
             MemberResponse.noMember(reach),
             rows,
@@ -167,7 +167,7 @@ public final class RemoteStatusQueries {
             health.problems(),
             code == UNKNOWN
                 ? "not known: a primary is published, and no member could be asked"
-                : StatusQuery.verdict(code, view.record(), rows),
+                : StatusVerdict.verdict(code, view.record(), rows),
             Optional.empty(),
             health.notices(),
             Optional.empty(),

@@ -49,7 +49,7 @@ final class ServerFindings {
   /** Of the members that answer, only this node can lack an address. */
   private List<Member> replicas(List<MemberStatus> members) {
     return members.stream()
-        .filter(StatusFindings::runsAsReplica)
+        .filter(RoleAndReplicaFindings::runsAsReplica)
         .flatMap(
             member ->
                 member

@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
+import io.ec2cluster.internal.health.members.ConfigDrift;
 import io.ec2cluster.internal.health.members.MemberCertificates;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.health.members.WorkRequests;
@@ -66,7 +67,7 @@ final class SettingsFindings {
   List<HealthFinding> onMember(EngineNode node) {
     String self = context.cloud().metadata().instanceId();
     return Streams.concat(
-            MemberFacts.problems(stored).stream().map(HealthCheck.CONFIG_CONFLICT::saying),
+            ConfigDrift.problems(stored).stream().map(HealthCheck.CONFIG_CONFLICT::saying),
             MemberCertificates.problems(context, node, self, stored).stream()
                 .map(HealthCheck.CERTIFICATE_INVALID::saying),
             currentDrift(node, self).stream(),
@@ -91,7 +92,7 @@ final class SettingsFindings {
   private List<HealthFinding> drift(Map<String, MemberFacts> all) {
     return Stream.concat(
             unread.stream(),
-            MemberFacts.notices(all).stream().map(HealthCheck.CONFIG_DRIFT::saying))
+            ConfigDrift.notices(all).stream().map(HealthCheck.CONFIG_DRIFT::saying))
         .toList();
   }
 

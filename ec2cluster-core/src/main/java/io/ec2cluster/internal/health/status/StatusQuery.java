@@ -15,7 +15,6 @@ import io.ec2cluster.internal.primary.steps.Membership;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.store.Members;
-import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.LeaseReport;
@@ -46,12 +45,6 @@ import java.util.function.Supplier;
  * most three to the back end, and one to each member.
  */
 public final class StatusQuery {
-  /** The exit codes, of which the first is that of a healthy cluster. */
-  public static final int HEALTHY = 0;
-
-  public static final int DEGRADED = 10;
-  public static final int NO_PRIMARY = 11;
-  public static final int CONTRADICTION = 12;
 
   private final OperationContext context;
   private final String engine;
@@ -103,24 +96,24 @@ public final class StatusQuery {
     List<RecordSet> pool = Membership.pool(context);
     List<Follower> followers = followers(probe);
     Map<MemberStatus, Standing> received =
-        new AllMembers(context, node, view, pool, probe, followers, notes).ask();
+        new MemberStatusCollector(context, node, view, pool, probe, followers, notes).ask();
     List<MemberStatus> asked = List.copyOf(received.keySet());
     Supplier<List<HealthFinding>> ofServers =
         prefetch.start(() -> new ServerFindings(context, node).of(asked, view.record()));
     Supplier<List<HealthFinding>> ofMembers =
-        prefetch.start(() -> new MemberFindings(context, engine, node, repository).of(asked));
+        prefetch.start(() -> new DiskAndNodeFindings(context, engine, node, repository).of(asked));
     SettingsFindings settings = new SettingsFindings(context, asked);
     List<MemberStatus> members = settings.membersWithVersions();
     Supplier<List<HealthFinding>> ofSettings = prefetch.start(() -> settings.onMember(node));
     LocalData data = data();
     Predicate<String> following = following(view, members, followers);
     BackupHealth backups = repository.get();
-    LeaseReport lease = StorageStatus.lease(context, view);
-    HealthSummary health =
-        new HealthSummary(
+    LeaseReport lease = RoleStoreAndDnsStatus.lease(context, view);
+    StatusVerdict health =
+        new StatusVerdict(
             Streams.concat(
-                    noPrimary(view).stream(),
-                    new StatusFindings(
+                    StatusVerdict.noPrimary(view).stream(),
+                    new RoleAndReplicaFindings(
                             context, view, received, self, probe, data.madeFor(), following)
                         .all().stream(),
                     ofServers.get().stream(),
@@ -128,7 +121,7 @@ public final class StatusQuery {
                     obstacle(probe, view).map(HealthCheck.SERVER_DOWN::saying).stream(),
                     backups.findings().stream(),
                     ofSettings.get().stream(),
-                    StorageStatus.problem(lease, context.time().now())
+                    RoleStoreAndDnsStatus.problem(lease, context.time().now())
                         .map(HealthCheck.DNS_OUTDATED::saying)
                         .stream(),
                     FailoverReadiness.problem(context, view.record()).stream())
@@ -144,7 +137,7 @@ public final class StatusQuery {
             members,
             health.contradictions(),
             health.problems(),
-            verdict(code, view.record(), members),
+            StatusVerdict.verdict(code, view.record(), members),
             backups.last(),
             health.notices(),
             backups.verified(),
@@ -154,7 +147,7 @@ public final class StatusQuery {
         code,
         view.record(),
         members.stream()
-            .filter(StatusFindings::runsAsReplica)
+            .filter(RoleAndReplicaFindings::runsAsReplica)
             .map(MemberStatus::instance)
             .filter(following)
             .collect(ImmutableSet.toImmutableSet()));
@@ -187,49 +180,6 @@ public final class StatusQuery {
       // Not every user may read the state directory.
       return Optional.empty();
     }
-  }
-
-  static Optional<HealthFinding> noPrimary(RoleView view) {
-    return view.record().filter(RolePhase::isPublished).isPresent()
-        ? Optional.empty()
-        : Optional.of(HealthCheck.NO_PRIMARY.saying(verdict(NO_PRIMARY, view.record(), List.of())));
-  }
-
-  static String verdict(int code, Optional<RoleRecord> record, List<MemberStatus> members) {
-    return switch (code) {
-      case HEALTHY -> "healthy";
-      case DEGRADED ->
-          isOwnerSilent(members)
-              ? "degraded: the primary does not answer; see the problems above"
-              : "degraded: see the problems above";
-      case NO_PRIMARY ->
-          "no published primary: "
-              + record
-                  .flatMap(StatusQuery::whyNoPrimary)
-                  .orElse("run 'ec2cluster init' on a node to create the cluster");
-      default ->
-          "contradiction: the servers or DNS disagree about which node is the primary; see above";
-    };
-  }
-
-  /** Empty if the cluster has never had a primary, and no node is about to become it. */
-  private static Optional<String> whyNoPrimary(RoleRecord record) {
-    String owner = record.owner().instanceId();
-    if (RolePhase.isClaimed(record)) {
-      return Optional.of(
-          "%s is becoming the primary. If that was interrupted, run 'ec2cluster promote' there, or 'ec2cluster init' if it was no replica"
-              .formatted(owner));
-    }
-    if (RolePhase.OFFERED.matches(record)) {
-      return Optional.of(
-          "%1$s is handing over to %2$s. If that was interrupted, run 'ec2cluster init' on %1$s to cancel it, or 'ec2cluster promote' on %2$s"
-              .formatted(owner, record.handover().map(Handover::candidate).orElse("a replica")));
-    }
-    return record.everPublished()
-        ? Optional.of(
-            "%s has resigned. Run 'ec2cluster init' there, or 'ec2cluster promote' on a replica"
-                .formatted(owner))
-        : Optional.empty();
   }
 
   static boolean isOwnerSilent(List<MemberStatus> members) {

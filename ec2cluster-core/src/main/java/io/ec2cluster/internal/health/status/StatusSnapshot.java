@@ -10,7 +10,7 @@ import java.util.Set;
  * What {@code status} has found out.
  *
  * @param report its answer
- * @param exitCode one of those of {@link StatusQuery}
+ * @param exitCode one of those of {@link StatusVerdict}
  * @param record the role record
  * @param followers the replicas that follow the published primary, as far as known
  */

@@ -44,7 +44,7 @@ public final class StatusText {
       text.append(TextTable.of(rows(report))).append('\n');
     }
     for (HealthFinding finding : report.findings()) {
-      line(text, label(report, finding), "[" + finding.check() + "] " + finding.message());
+      line(text, label(finding), "[" + finding.check() + "] " + finding.message());
     }
     text.append(report.findings().isEmpty() ? "" : "\n");
     line(text, "cluster", report.cluster());
@@ -59,8 +59,8 @@ public final class StatusText {
     return text.append(here).toString();
   }
 
-  private static String label(StatusReport report, HealthFinding finding) {
-    if (report.contradictions().contains(finding.message())) {
+  private static String label(HealthFinding finding) {
+    if (StatusVerdict.isContradiction(finding)) {
       return "contradiction";
     }
     return finding.isProblem() ? "problem" : "notice";
@@ -139,11 +139,11 @@ public final class StatusText {
     report
         .storage()
         .filter(any -> report.present())
-        .ifPresent(storage -> line(text, "stored", StorageStatus.place(storage)));
+        .ifPresent(storage -> line(text, "stored", RoleStoreAndDnsStatus.place(storage)));
     forwardsTo.ifPresent(other -> line(text, "clients", "forwarded to " + other));
     report
         .storage()
-        .flatMap(StorageStatus::mirror)
+        .flatMap(RoleStoreAndDnsStatus::mirror)
         .ifPresent(state -> line(text, "DNS names", state));
     return text.toString();
   }

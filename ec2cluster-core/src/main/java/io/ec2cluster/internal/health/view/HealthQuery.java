@@ -2,7 +2,7 @@ package io.ec2cluster.internal.health.view;
 
 import io.ec2cluster.api.ClusterHealth;
 import io.ec2cluster.internal.health.status.MemberResponse;
-import io.ec2cluster.internal.health.status.StatusQuery;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.role.StatusReport.MemberStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -29,10 +29,10 @@ public final class HealthQuery {
     public ClusterHealth toHealth(int exitCode) {
       return new ClusterHealth(
           switch (exitCode) {
-            case StatusQuery.HEALTHY -> ClusterHealth.State.HEALTHY;
-            case StatusQuery.DEGRADED -> ClusterHealth.State.DEGRADED;
-            case StatusQuery.NO_PRIMARY -> ClusterHealth.State.NO_PRIMARY;
-            case StatusQuery.CONTRADICTION -> ClusterHealth.State.CONTRADICTION;
+            case StatusVerdict.HEALTHY -> ClusterHealth.State.HEALTHY;
+            case StatusVerdict.DEGRADED -> ClusterHealth.State.DEGRADED;
+            case StatusVerdict.NO_PRIMARY -> ClusterHealth.State.NO_PRIMARY;
+            case StatusVerdict.CONTRADICTION -> ClusterHealth.State.CONTRADICTION;
             default -> ClusterHealth.State.UNKNOWN;
           },
           members,

@@ -15,11 +15,11 @@ import io.ec2cluster.spi.OperationContext;
  *
  * <ul>
  *   <li>core: {@code hooks/} ({@code PendingHook}), {@code script/} ({@code ScriptNode}) and {@code
- *       *.format} ({@code FormatNote})
+ *       *.format} ({@code RoleStoreLocationFile})
  *   <li>command line: {@code agent-*} ({@code AgentVerdict})
  *   <li>Postgres: {@code *.resume} ({@code ResumeNote}), {@code postgres-idle-slots} ({@code
- *       IdleSlots}), {@code *.prepare-source.sql} ({@code SourceScript}) and {@code migrate.lock}
- *       ({@code CommandLock})
+ *       IdleSlotsFile}), {@code *.prepare-source.sql} ({@code SourceScript}) and {@code
+ *       migrate.lock} ({@code CommandLock})
  *   <li>Redis: {@code redis/} ({@code Server.stateFile})
  *   <li>etcd: {@code etcd-*} ({@code NodeFactory.nodeFile})
  *   <li>elb: {@code elb-alone/} ({@code RestartFactory})

@@ -7,7 +7,6 @@ import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.cloud.aws.network.GlobalTable;
 import io.ec2cluster.spi.Change;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -49,7 +48,7 @@ public final class CoordinationOperations {
                 .description(
                     "Make the %s in %s, with on-demand capacity"
                         .formatted(table.id(), aws.get().clients().region()))
-                .check(step -> table.isReady() ? Check.State.DONE : Check.State.NEEDED)
+                .doneIf(() -> table.isReady())
                 .action(step -> table.create(DEADLINE, step.time())))
         .build();
   }

@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.plan.context;
 
-import com.google.common.collect.Comparators;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
@@ -40,15 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class OperationRun implements NodeContext.PlanExecution {
   private static final Logger LOG = LoggerFactory.getLogger(OperationRun.class);
 
-  /** The pause between attempts to get the lock. An attempt only opens a file. */
-  private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
-
-  /**
-   * How long a change that waits at all waits for a task of the agent. Nobody can foresee when one
-   * begins, and on a busy machine, as at boot, it takes many seconds.
-   */
-  private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
-
   /** The id under which core itself runs: views, elections, and its part of {@code doctor}. */
   private static final String CORE = "core";
 
@@ -60,6 +50,7 @@ public final class OperationRun implements NodeContext.PlanExecution {
   private final List<String> notes = new ArrayList<>();
   private Consumer<String> noted = this::reportNote;
   private boolean isTask;
+  private Optional<String> lockHolder = Optional.empty();
 
   public OperationRun(
       EngineModule engine,
@@ -97,10 +88,18 @@ public final class OperationRun implements NodeContext.PlanExecution {
   }
 
   /** Runs a change as a periodic task of the agent. */
-  public <O extends Record> Report task(Change<O> change, O options) {
+  public <O extends Record> TaskResult task(Change<O> change, O options) {
     isTask = true;
-    return change(change, options, false);
+    Report report = change(change, options, false);
+    return new TaskResult(report, lockHolder);
   }
+
+  /**
+   * How a task has ended.
+   *
+   * @param lockHolder who had the node's lock, if that kept the task from running
+   */
+  public record TaskResult(Report report, Optional<String> lockHolder) {}
 
   private <O extends Record> RunResult result(Change<O> change, O options, boolean dryRun) {
     try {
@@ -110,6 +109,9 @@ public final class OperationRun implements NodeContext.PlanExecution {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return RunResult.failedToPlan(interrupted);
+    } catch (NodeLock.HeldException held) {
+      lockHolder = Optional.of(held.holder());
+      return RunResult.failedToPlan(held);
     } catch (RuntimeException failure) {
       return RunResult.failedToPlan(failure);
     }
@@ -167,34 +169,14 @@ public final class OperationRun implements NodeContext.PlanExecution {
     Path state = context.stateDirectory();
     String instance = context.cloud().metadata().instanceId();
     Time time = inputs.time();
-    long begun = time.nanos();
-    // It never shrinks, or a brief holder right after a slow task would end the wait.
-    Duration timeout = Duration.ZERO;
-    while (true) {
-      try {
-        return isTask
-            ? NodeLock.acquireForTask(state, lockName(), instance, operation, time)
-            : NodeLock.acquire(state, lockName(), instance, operation, time);
-      } catch (NodeLock.HeldException held) {
-        Duration forHolder =
-            held.byTask() && !patience.isZero()
-                ? Comparators.max(patience, TASK_TIMEOUT)
-                : patience;
-        if (forHolder.compareTo(timeout) > 0) {
-          timeout = forHolder;
-          inputs
-              .listener()
-              .progress(
-                  operation,
-                  "waits up to %d s: another operation runs on this node: %s"
-                      .formatted(timeout.toSeconds(), held.holder()));
-        }
-        if (time.nanos() - begun >= timeout.toNanos()) {
-          throw held;
-        }
-      }
-      time.sleep(LOCK_PAUSE);
-    }
+    return NodeLock.await(
+        () ->
+            isTask
+                ? NodeLock.acquireForTask(state, lockName(), instance, operation, time)
+                : NodeLock.acquire(state, lockName(), instance, operation, time),
+        patience,
+        time,
+        progress()::progress);
   }
 
   /**

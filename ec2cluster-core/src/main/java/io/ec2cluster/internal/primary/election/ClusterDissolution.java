@@ -5,7 +5,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.store.ClusterChange;
 import io.ec2cluster.internal.store.ClusterStore;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleState;
@@ -50,7 +50,7 @@ public final class ClusterDissolution {
     RoleRecord record = own(view, instanceId);
     List<RecordSet> pool = pool(instanceId, dead);
     if (record.state() == RoleState.FREE
-        && PrimaryName.of(view).pointers().isEmpty()
+        && PrimaryNameRecords.of(view).pointers().isEmpty()
         && pool.isEmpty()) {
       return record;
     }
@@ -113,7 +113,7 @@ public final class ClusterDissolution {
   private ClusterChange change(RoleView view, RoleRecord next, List<RecordSet> pool) {
     return writer
         .change(next.owner().instanceId() + " dissolves the cluster", view, next)
-        .withPrimary(PrimaryName.of(view).pointers(), List.of())
+        .withPrimary(PrimaryNameRecords.of(view).pointers(), List.of())
         .withPool(new ClusterChange.Swap(pool, List.of()));
   }
 }

@@ -4,7 +4,7 @@ import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.primary.election.PromotionVerdict.Allowed;
 import io.ec2cluster.internal.primary.election.PromotionVerdict.AlreadyPrimary;
 import io.ec2cluster.internal.primary.election.PromotionVerdict.Refuse;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.Owner;
 import io.ec2cluster.internal.store.record.Previous;
@@ -145,7 +145,7 @@ final class PromotionRules {
    * belongs to.
    */
   private PromotionVerdict withoutRecord(RoleView view, Instant now) {
-    PrimaryName name = PrimaryName.of(view);
+    PrimaryNameRecords name = PrimaryNameRecords.of(view);
     if (name.pointers().size() != 1) {
       return new Refuse(
           "there is no role record and no primary name that points at one host ("

@@ -7,7 +7,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.os.threads.Backoff;
 import io.ec2cluster.internal.store.ClusterChange;
 import io.ec2cluster.internal.store.ClusterStore;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.OwnerLiveness;
@@ -106,7 +106,7 @@ public final class RoleElection {
 
   private Optional<ElectionResult> claim(RoleVerdict.Claim claim, RoleView view)
       throws InterruptedException {
-    PrimaryName primary = PrimaryName.of(view);
+    PrimaryNameRecords primary = PrimaryNameRecords.of(view);
     boolean adopted = claim.grounds() == RoleVerdict.Grounds.ADOPT;
     // An adopted name is replaced by itself, so that the claim fails if it has changed.
     List<RecordSet> kept = adopted ? primary.pointers() : List.of();

@@ -4,7 +4,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.internal.store.ClusterStore;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleRecordBuilder;
@@ -131,7 +131,7 @@ public final class RoleLease {
         next,
         writer
             .change("lease refound by " + instanceId, view, next)
-            .withPrimary(PrimaryName.of(view).pointers(), List.of()));
+            .withPrimary(PrimaryNameRecords.of(view).pointers(), List.of()));
     return next;
   }
 

@@ -8,7 +8,7 @@ import io.ec2cluster.internal.primary.election.RoleVerdict.Follow;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Grounds;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Refuse;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Wait;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.record.Owner;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleRecordBuilder;
@@ -123,7 +123,7 @@ final class RoleRules {
       return unfitToFound(record);
     }
     if (candidate.data().kind() == NodeData.Kind.EMPTY
-        && !PrimaryName.of(view).pointers().isEmpty()) {
+        && !PrimaryNameRecords.of(view).pointers().isEmpty()) {
       return new Refuse(
           "this node began to create the cluster, but somebody has created the primary name"
               + " meanwhile: "
@@ -216,7 +216,7 @@ final class RoleRules {
   /** Without a relevant role record, the primary name decides. */
   private RoleVerdict withoutRecord(
       RoleView view, Grounds grounds, Optional<RoleRecord> before, Instant now) {
-    PrimaryName name = PrimaryName.of(view);
+    PrimaryNameRecords name = PrimaryNameRecords.of(view);
     if (name.pointers().size() == 1 && !candidate.isAt(target(name))) {
       return followName(target(name));
     }
@@ -234,7 +234,7 @@ final class RoleRules {
         : adoption(target(name), before, now);
   }
 
-  private static String target(PrimaryName name) {
+  private static String target(PrimaryNameRecords name) {
     return name.pointers().get(0).target().orElseThrow();
   }
 

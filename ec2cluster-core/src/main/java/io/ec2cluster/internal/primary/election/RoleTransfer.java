@@ -3,7 +3,7 @@ package io.ec2cluster.internal.primary.election;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.store.ClusterStore;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.Invitation;
@@ -55,7 +55,7 @@ public final class RoleTransfer {
    */
   public Tenure take(RoleView view, PromotionVerdict.Allowed verdict) throws InterruptedException {
     write(view, verdict.next(), "promotion of " + candidate.self().instanceId());
-    return new Tenure(names, candidate, writer, verdict.next(), PrimaryName.of(view));
+    return new Tenure(names, candidate, writer, verdict.next(), PrimaryNameRecords.of(view));
   }
 
   /**
@@ -72,12 +72,12 @@ public final class RoleTransfer {
       claim = claim.change().timeline(needed).token(claim.token()).forced(claim.forced()).build();
       writer.replaceOnce("timeline " + needed.getAsLong(), view, claim);
     }
-    return new Tenure(names, candidate, writer, claim, PrimaryName.of(view));
+    return new Tenure(names, candidate, writer, claim, PrimaryNameRecords.of(view));
   }
 
   /** The tenure of a record that names this node as the published primary. Writes nothing. */
   public Tenure held(RoleView view) {
-    return new Tenure(names, candidate, writer, own(view), PrimaryName.of(view));
+    return new Tenure(names, candidate, writer, own(view), PrimaryNameRecords.of(view));
   }
 
   /**

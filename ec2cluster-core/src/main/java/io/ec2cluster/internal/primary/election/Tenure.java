@@ -4,7 +4,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.store.ClusterChange;
 import io.ec2cluster.internal.store.ClusterChange.Swap;
-import io.ec2cluster.internal.store.PrimaryName;
+import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleState;
@@ -25,7 +25,7 @@ public final class Tenure {
   private final RoleWriter writer;
   private RoleRecord record;
   private RecordSet stored;
-  private PrimaryName primary;
+  private PrimaryNameRecords primary;
 
   /** The nonces of a call whose outcome is unknown. The next call uses them again. */
   private Optional<String> publishing = Optional.empty();
@@ -37,7 +37,7 @@ public final class Tenure {
       Candidate candidate,
       RoleWriter writer,
       RoleRecord record,
-      PrimaryName primary) {
+      PrimaryNameRecords primary) {
     this.names = names;
     this.candidate = candidate;
     this.writer = writer;
@@ -93,7 +93,7 @@ public final class Tenure {
       throw lost(superseded.get());
     }
     update(next);
-    primary = new PrimaryName(List.of(pointer()), primary.others());
+    primary = new PrimaryNameRecords(List.of(pointer()), primary.others());
     publishing = Optional.empty();
   }
 
@@ -103,7 +103,7 @@ public final class Tenure {
       return Optional.empty();
     }
     if (isCurrent(view)) {
-      PrimaryName now = PrimaryName.of(view);
+      PrimaryNameRecords now = PrimaryNameRecords.of(view);
       if (isTaken(now) || !now.pointsLike(primary)) {
         return Optional.empty();
       }
@@ -143,7 +143,7 @@ public final class Tenure {
    * Deletions use the record sets as they were read, so that a TTL changed by hand causes no
    * conflict.
    */
-  private void adopt(RoleView view, PrimaryName now) {
+  private void adopt(RoleView view, PrimaryNameRecords now) {
     stored = view.stored().orElse(stored);
     primary = now;
   }
@@ -157,7 +157,7 @@ public final class Tenure {
     return now.isOwnedBy(candidate.self().instanceId());
   }
 
-  private boolean isTaken(PrimaryName found) {
+  private boolean isTaken(PrimaryNameRecords found) {
     boolean founding = !record.everPublished() && record.previous().isEmpty();
     boolean foreign = founding && !found.pointers().isEmpty();
     return foreign || !found.inTheWayOf(pointer()).isEmpty();
@@ -165,7 +165,7 @@ public final class Tenure {
 
   private RefusedException lost(RoleView view) {
     if (isCurrent(view)) {
-      return nameTaken(PrimaryName.of(view));
+      return nameTaken(PrimaryNameRecords.of(view));
     }
     return new RefusedException(
         "the role record changed before this node was in DNS as the primary: it now names "
@@ -173,7 +173,7 @@ public final class Tenure {
             + "; this node must not run as primary. Run 'ec2cluster init' again to follow");
   }
 
-  private RefusedException nameTaken(PrimaryName found) {
+  private RefusedException nameTaken(PrimaryNameRecords found) {
     return new RefusedException(
         "the primary name "
             + names.primary()
@@ -218,7 +218,7 @@ public final class Tenure {
       return Optional.empty();
     }
     if (isCurrent(view)) {
-      adopt(view, PrimaryName.of(view));
+      adopt(view, PrimaryNameRecords.of(view));
     }
     return Optional.of(surrender(next));
   }

@@ -4,7 +4,7 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
-import io.ec2cluster.internal.plan.schedule.Schedule;
+import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -29,7 +29,7 @@ public record PublicationNote(OperationContext context, String engine) {
   public void addOwedSteps(Plan.Builder plan) {
     StateFile note = NodeFile.PUBLICATION.of(context);
     if (note.exists()) {
-      plan.steps(new Schedule(context, engine).steps(Role.PRIMARY))
+      plan.steps(new ScheduledJobSteps(context, engine).steps(Role.PRIMARY))
           .steps(RoleSteps.tagging(context, Role.PRIMARY))
           .step(
               Step.named("record that the tag and the jobs are set").action(step -> note.delete()));

@@ -11,7 +11,7 @@ import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.hook.HookPhase;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
-import io.ec2cluster.internal.plan.schedule.Schedule;
+import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.election.RoleLease;
@@ -65,7 +65,7 @@ public final class RoleSteps {
   private final Candidate candidate;
   private final EnginePresence presence;
   private final PhaseHooks hooks;
-  private final Schedule schedule;
+  private final ScheduledJobSteps schedule;
   private final Supplier<Optional<Assignment>> assignment;
 
   /**
@@ -85,7 +85,7 @@ public final class RoleSteps {
     this.candidate = candidate;
     this.presence = new EnginePresence(context, node);
     this.hooks = new PhaseHooks(context, engine, operation, assignment);
-    this.schedule = new Schedule(context, engine);
+    this.schedule = new ScheduledJobSteps(context, engine);
     this.assignment = assignment;
   }
 

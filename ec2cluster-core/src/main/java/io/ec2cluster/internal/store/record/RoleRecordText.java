@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,15 +104,14 @@ public final class RoleRecordText {
     record.invitation().ifPresent(asked -> putInvitation(fields, asked));
     record.token().ifPresent(token -> fields.put(TOKEN, token + "/" + record.nonce()));
     record.others().forEach(fields::putIfAbsent);
-    StringBuilder text = new StringBuilder();
-    fields.forEach(
-        (key, value) ->
-            text.append(text.isEmpty() ? "\"" : " \"")
-                .append(key)
-                .append('=')
-                .append(value)
-                .append('"'));
-    return RecordSet.of(name, RecordType.TXT, TTL, text.toString());
+    return RecordSet.of(name, RecordType.TXT, TTL, value(fields));
+  }
+
+  /** The TXT value with these fields. */
+  public static String value(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .map(field -> "\"" + field.getKey() + "=" + field.getValue() + "\"")
+        .collect(Collectors.joining(" "));
   }
 
   private static void putOwner(Map<String, String> fields, String prefix, Owner owner) {

@@ -45,8 +45,8 @@ import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
 import io.ec2cluster.internal.primary.failover.WriteLeases;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.transfer.Promotion;
+import io.ec2cluster.internal.store.DnsMirrorSchedule;
 import io.ec2cluster.internal.store.ItemReader;
-import io.ec2cluster.internal.store.MirrorSchedule;
 import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.internal.store.SharedBackEnd;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -208,7 +208,7 @@ final class NodeInMemory {
   private void moveToTable() {
     RoleStorage storage = RoleStorage.of(engine.context());
     // No thread is to copy the names behind a test's back.
-    MirrorSchedule unused = storage.schedule("i-1", () -> {});
+    DnsMirrorSchedule unused = storage.schedule("i-1", () -> {});
     Heartbeat first = Heartbeat.none().renewed(Set.of(), "first");
     storage
         .move()

@@ -473,7 +473,7 @@ class HttpListenerTest {
     return new Endpoints.Engine(
         samples,
         answers,
-        new ClientQueries(
+        new CachedStatusQueries(
             samples,
             answers,
             new TopologyFeed(

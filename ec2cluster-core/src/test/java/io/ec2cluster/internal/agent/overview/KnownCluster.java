@@ -5,8 +5,8 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.agent.overview.LagHistory.Lag;
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
 import io.ec2cluster.internal.health.status.FailoverReport;
-import io.ec2cluster.internal.health.status.StatusQuery;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.internal.primary.failover.TakeoverHistory;
 import io.ec2cluster.internal.store.record.Handover;
@@ -32,7 +32,7 @@ final class KnownCluster {
   static final Instant NOW = FakeTime.START;
 
   String name = "maindb";
-  int exitCode = StatusQuery.HEALTHY;
+  int exitCode = StatusVerdict.HEALTHY;
   Optional<RoleRecord> record = Optional.of(record("i-1", 7, RoleState.PUBLISHED));
   boolean answered = true;
   Optional<FailoverReport> failover = Optional.empty();
@@ -83,7 +83,7 @@ final class KnownCluster {
     String verdict = "no published primary: run 'ec2cluster promote' on a replica";
     List<HealthFinding> findings =
         new ArrayList<>(problems.stream().map(HealthCheck.SERVER_DOWN::saying).toList());
-    if (exitCode == StatusQuery.NO_PRIMARY) {
+    if (exitCode == StatusVerdict.NO_PRIMARY) {
       findings.add(HealthCheck.NO_PRIMARY.saying(verdict));
     }
     return new StatusSnapshot(

@@ -7,7 +7,7 @@ import com.google.common.io.BaseEncoding;
 import io.ec2cluster.internal.agent.overview.LagHistory.Lag;
 import io.ec2cluster.internal.agent.overview.RoleHistory.Change;
 import io.ec2cluster.internal.health.status.FailoverReport;
-import io.ec2cluster.internal.health.status.StatusQuery;
+import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.internal.store.record.RoleState;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the page says. */
 class OverviewPageTest {
-  private static final int DEGRADED = StatusQuery.DEGRADED;
+  private static final int DEGRADED = StatusVerdict.DEGRADED;
 
   private final OverviewPage overview = new OverviewPage(List.of(), new FakeTime());
 
@@ -168,7 +168,7 @@ class OverviewPageTest {
   @Test
   void nothingIsToBeDoneWhileTheRoleIsMoving() {
     KnownCluster cluster = new KnownCluster("no");
-    cluster.exitCode = StatusQuery.NO_PRIMARY;
+    cluster.exitCode = StatusVerdict.NO_PRIMARY;
     cluster.problems.add("the server on this node does not answer: run 'ec2cluster init'");
     cluster.record = Optional.of(KnownCluster.record("i-1", 7, RoleState.HANDOVER));
     assertThat(page(cluster)).contains("i-1 is handing over to i-2.").doesNotContain("<code>");
@@ -181,7 +181,7 @@ class OverviewPageTest {
         .contains("The primary is new", "i-1 has been the primary for 20 s")
         .doesNotContain("<code>");
 
-    cluster.exitCode = StatusQuery.NO_PRIMARY;
+    cluster.exitCode = StatusVerdict.NO_PRIMARY;
     cluster.record = Optional.of(KnownCluster.record("i-1", 7, RoleState.FREE));
     assertThat(page(cluster))
         .contains("<code>ec2cluster promote</code> on a replica", "<code>ec2cluster init</code>");

@@ -109,8 +109,8 @@ final class RuledNode {
             new NodeSnapshot.Lease(
                 record.filter(any -> leads), candidates, heartbeat, heard, paused),
             requests);
-    NodePolicy policy =
-        new NodePolicy("i-1", automatic, automatic || rejoins, AFTER, Duration.ofSeconds(15));
+    RuleSettings policy =
+        new RuleSettings("i-1", automatic, automatic || rejoins, AFTER, Duration.ofSeconds(15));
     NextAction decision = new NodeRules(policy).decide(snapshot, memory);
     memory = decision.memory();
     return decision;

@@ -3,7 +3,7 @@ package io.ec2cluster.internal.commands.role;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.cloud.fake.FakeCloud;
-import io.ec2cluster.internal.health.status.StorageStatus;
+import io.ec2cluster.internal.health.status.RoleStoreAndDnsStatus;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.internal.primary.election.RoleLease;
 import io.ec2cluster.internal.primary.election.RoleTransfer;
@@ -100,7 +100,7 @@ final class ClusterNode {
   /** The role record and the primary name. */
   LeaseReport record() {
     FakeOperationContext context = context();
-    return StorageStatus.report(
+    return RoleStoreAndDnsStatus.report(
         context.names(),
         new RoleLease(
                 new ZoneStore(cloud.zone(), context.names()),

@@ -49,12 +49,12 @@ class StoredFormatsTest {
             List.of(),
             Optional.empty());
     MemberFacts fresh = MemberFacts.parse("version=15.9&settings=jit%3Daa%26work_mem%3Dbb");
-    assertThat(MemberFacts.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
+    assertThat(ConfigDrift.notices(ImmutableMap.of("i-1", old, "i-2", fresh, "i-3", fresh)))
         .containsExactly(
             "i-1 waits for a restart: upgrade",
             "the versions differ: 15.8 on i-1 | 15.9 on i-2, i-3",
             "work_mem differs in the configurations: one value on i-1 | another on i-2, i-3");
-    assertThat(MemberFacts.notices(Map.of("i-2", fresh, "i-3", fresh))).isEmpty();
+    assertThat(ConfigDrift.notices(Map.of("i-2", fresh, "i-3", fresh))).isEmpty();
   }
 
   @Test
@@ -64,27 +64,27 @@ class StoredFormatsTest {
             "i-1", MemberFacts.parse("settings=users%3Daa"),
             "i-2", MemberFacts.parse("settings=users%3Dbb"));
 
-    assertThat(MemberFacts.problems(all)).isEmpty();
-    assertThat(MemberFacts.notices(all))
+    assertThat(ConfigDrift.problems(all)).isEmpty();
+    assertThat(ConfigDrift.notices(all))
         .containsExactly("users differs in the configurations: one value on i-1 | another on i-2");
   }
 
   @Test
-  void otherAccessRulesAreAProblemUnlessARolloutOrAnEarlierReleaseExplainsThem() {
+  void otherAccessRulesAreAProblemUnlessARolloutExplainsThem() {
     MemberFacts one = MemberFacts.parse("settings=hba%3Daa&config=1");
     MemberFacts other = MemberFacts.parse("settings=hba%3Dbb");
     MemberFacts next = MemberFacts.parse("settings=hba%3Dbb&config=2");
 
-    assertThat(MemberFacts.problems(ImmutableMap.of("i-1", one, "i-2", other)))
+    assertThat(ConfigDrift.problems(ImmutableMap.of("i-1", one, "i-2", other)))
         .singleElement()
         .asString()
         .startsWith("hba differs in the configurations: one value on i-1 | another on i-2.");
-    assertThat(MemberFacts.problems(Map.of("i-1", one, "i-2", MemberFacts.parse("")))).isEmpty();
-    assertThat(MemberFacts.problems(Map.of("i-1", one, "i-2", next))).isEmpty();
-    assertThat(MemberFacts.notices(ImmutableMap.of("i-1", one, "i-2", next)))
+
+    assertThat(ConfigDrift.problems(Map.of("i-1", one, "i-2", next))).isEmpty();
+    assertThat(ConfigDrift.notices(ImmutableMap.of("i-1", one, "i-2", next)))
         .contains("the cluster's configuration differs: version 1 on i-1 | 2 on i-2");
     MemberFacts failing = MemberFacts.parse("config=1&config-failure=no+library");
-    assertThat(MemberFacts.problems(Map.of("i-1", MemberFacts.parse(failing.text()))))
+    assertThat(ConfigDrift.problems(Map.of("i-1", MemberFacts.parse(failing.text()))))
         .containsExactly("i-1 cannot take the cluster's configuration: no library");
   }
 
@@ -124,7 +124,7 @@ class StoredFormatsTest {
             List.of(),
             Optional.empty());
 
-    assertThat(MemberFacts.notices(Map.of("i-1", MemberFacts.parse(facts.text()))))
+    assertThat(ConfigDrift.notices(Map.of("i-1", MemberFacts.parse(facts.text()))))
         .satisfiesExactly(
             line ->
                 assertThat(line)
@@ -152,11 +152,11 @@ class StoredFormatsTest {
     MemberFacts old = MemberFacts.parse(MemberFacts.parse("program=1.0").text());
 
     assertThat(
-            MemberFacts.notices(
+            ConfigDrift.notices(
                 ImmutableMap.of("i-1", MemberFacts.parse("program=1.1"), "i-2", old)))
         .singleElement()
         .asString()
         .contains("1.1 on i-1 | 1.0 on i-2", "ProgramUrl");
-    assertThat(MemberFacts.notices(Map.of("i-1", MemberFacts.parse(""), "i-2", old))).isEmpty();
+    assertThat(ConfigDrift.notices(Map.of("i-1", MemberFacts.parse(""), "i-2", old))).isEmpty();
   }
 }

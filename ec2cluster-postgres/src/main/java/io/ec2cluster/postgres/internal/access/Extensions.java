@@ -3,9 +3,9 @@ package io.ec2cluster.postgres.internal.access;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.postgres.internal.format.SlotName;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -130,7 +130,7 @@ public final class Extensions {
     if (awaitsLibraries()) {
       step.notDone(
           message + ". " + PRELOAD + " waits for a restart: run 'ec2cluster reload' after it");
-    } else if (server.inUse().source() == SettingsInUse.Source.RELOADED) {
+    } else if (server.inUse().source() == LastWorkingSettings.Source.RELOADED) {
       throw new EnvironmentException(message, failed);
     } else {
       step.notDone(message + ". Correct that, then run 'ec2cluster reload'");

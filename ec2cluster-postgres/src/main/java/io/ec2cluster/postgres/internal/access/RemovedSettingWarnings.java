@@ -2,7 +2,7 @@ package io.ec2cluster.postgres.internal.access;
 
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.spi.ChangeEffects;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +82,7 @@ public final class RemovedSettingWarnings {
 
   private void settings(Map<String, String> before) {
     List<String> unknown =
-        SettingsInUse.differing(before, after.settings()).stream()
+        LastWorkingSettings.differing(before, after.settings()).stream()
             .filter(PostgresSharedKeys::isUnknown)
             .toList();
     if (!unknown.isEmpty()) {

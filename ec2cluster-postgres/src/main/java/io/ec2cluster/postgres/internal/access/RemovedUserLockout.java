@@ -10,8 +10,8 @@ import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.format.UserMarks;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -120,7 +120,7 @@ public final class RemovedUserLockout {
   }
 
   private List<Alteration> changes() throws InterruptedException {
-    boolean reload = server.inUse().source() == SettingsInUse.Source.RELOADED;
+    boolean reload = server.inUse().source() == LastWorkingSettings.Source.RELOADED;
     List<Alteration> changes = new ArrayList<>();
     for (Account account : accounts(users.keySet())) {
       PostgresSettings.User user = users.get(account.entry());

@@ -4,8 +4,8 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class UsersAndDatabases {
 
   /** A node that comes back in an emergency may have outdated settings, and takes nothing away. */
   public List<Step> steps() {
-    boolean reload = server.inUse().source() == SettingsInUse.Source.RELOADED;
+    boolean reload = server.inUse().source() == LastWorkingSettings.Source.RELOADED;
     List<Step> steps = new ArrayList<>();
     if (reload && server.settings().manage()) {
       // These come first, so that nothing that fails later leaves a way in.

@@ -14,7 +14,7 @@ import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
-import io.ec2cluster.postgres.internal.server.MajorVersion;
+import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.table.TableRestore;
@@ -324,7 +324,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     Stanza stanza = flushed ? justListed(location) : read(location);
     stanza
         .version()
-        .ifPresent(version -> MajorVersion.require(server, "the backup in " + location, version));
+        .ifPresent(
+            version -> MajorVersionCheck.require(server, "the backup in " + location, version));
     BackupSurvey survey = BackupSurvey.of(server, stanza, stanza.archive(true), own);
     return time.isEmpty() && survey.isUnbroken() ? survey : survey.dated(own);
   }

@@ -8,7 +8,7 @@ import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.format.TimelineHistory.Stretch;
-import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.PrimaryConnectRetry;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -127,7 +127,7 @@ final class DivergedWalBackup {
     int timeline = server.data().control().knownTimeline();
     TimelineHistory own =
         TimelineHistory.parse(timeline, OwnedFiles.read(server.data().history(timeline)));
-    try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
+    try (ReplicationConnection connection = new PrimaryConnectRetry(server).open(primary, step)) {
       return own.notIn(connection.history(connection.identify().timeline()));
     }
   }

@@ -9,13 +9,12 @@ import io.ec2cluster.internal.os.threads.Parallel;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
-import io.ec2cluster.postgres.internal.replication.WriteCheck;
+import io.ec2cluster.postgres.internal.replication.WritablePrimaryCheck;
 import io.ec2cluster.postgres.internal.server.IndexCollations;
 import io.ec2cluster.postgres.internal.server.Platform;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.stream.Stream;
 
 /** The health checks that any node can make, with one session on each server. */
 public final class ClusterChecks {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private final Server server;
   private final int version;
 
@@ -33,12 +31,12 @@ public final class ClusterChecks {
   }
 
   public List<HealthFinding> of(Member primary, List<Member> replicas) throws InterruptedException {
-    WriteCheck.Result result =
-        new WriteCheck(server)
+    WritablePrimaryCheck.Result result =
+        new WritablePrimaryCheck(server)
             .of(
                 primary,
                 List.of(
-                    PrimaryLimits.question(version),
+                    ConnectionSlotAndTransactionChecks.question(version),
                     Platform.question(version),
                     IndexCollations.LIBRARIES));
     List<HealthFinding> found =
@@ -48,7 +46,8 @@ public final class ClusterChecks {
     if (result.values().isEmpty()) {
       return found;
     }
-    found.addAll(PrimaryLimits.findings(primary.instanceId(), result.values().get(0)));
+    found.addAll(
+        ConnectionSlotAndTransactionChecks.findings(primary.instanceId(), result.values().get(0)));
     Platform platform = Platform.parse(result.values().get(1));
     Platform libraries = Platform.parse(result.values().get(2));
     Parallel.flatMap(replicas, replica -> ofReplica(replica, platform, libraries))
@@ -59,8 +58,7 @@ public final class ClusterChecks {
 
   private List<HealthFinding> ofReplica(Member replica, Platform primary, Platform libraries) {
     String id = replica.instanceId();
-    try (ServerConnection connection =
-        ServerConnection.tryOpen(server.address(replica.host(), replica.port()), TIMEOUT)) {
+    try (ServerConnection connection = server.tryProbe(replica)) {
       Platform own = Platform.parse(connection.tryRow(IndexCollations.LIBRARIES).get(0));
       return Stream.concat(
               Platform.parse(connection.tryRow(Platform.question(version)).get(0))

@@ -6,8 +6,8 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
-import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TlsFileChecks;
 import io.ec2cluster.role.Role;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,10 +29,10 @@ public final class LocalChecks {
     }
     Path data = server.data().path();
     Instant started = Instant.ofEpochMilli(data.resolve("postmaster.pid").toFile().lastModified());
-    List<HealthFinding> found = new ArrayList<>(new Certificates(server).health(started));
+    List<HealthFinding> found = new ArrayList<>(new TlsFileChecks(server).health(started));
     ArchiveCommands archive = new ArchiveCommands(server);
     if (server.data().preparedRole() == Role.PRIMARY) {
-      ArchiveQueue.check(data, started, server.context().time().now())
+      ArchiveBacklogCheck.check(data, started, server.context().time().now())
           .filter(any -> archive.isOn() || archive.ownArchive().isPresent())
           .ifPresent(found::add);
       found.addAll(Interruptible.ask(new UserPasswords(server)::findings));

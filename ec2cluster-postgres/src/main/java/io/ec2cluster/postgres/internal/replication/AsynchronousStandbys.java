@@ -28,12 +28,12 @@ public record AsynchronousStandbys(Server server, Supplier<Set<String>> pool) {
               .neededIf(() -> hasOutdatedList(server))
               .action(step -> write(SynchronousStandbys.SETTING, "")));
     }
-    if (new SynchronizedSlots(server).areKept()) {
+    if (new SynchronizedStandbySlots(server).areKept()) {
       steps.add(
           Step.named("let readers of slots wait for the replicas")
-              .description("List the connected replicas in " + SynchronizedSlots.SETTING)
+              .description("List the connected replicas in " + SynchronizedStandbySlots.SETTING)
               .doneIf(() -> areSlotsWritten())
-              .action(step -> write(SynchronizedSlots.SETTING, slots())));
+              .action(step -> write(SynchronizedStandbySlots.SETTING, slots())));
     }
     return steps;
   }
@@ -49,7 +49,7 @@ public record AsynchronousStandbys(Server server, Supplier<Set<String>> pool) {
   }
 
   private boolean areSlotsWritten() throws InterruptedException {
-    return slots().equals(server.config().ownedValues().get(SynchronizedSlots.SETTING));
+    return slots().equals(server.config().ownedValues().get(SynchronizedStandbySlots.SETTING));
   }
 
   /** A replica that is gone would stall the readers. */
@@ -60,7 +60,7 @@ public record AsynchronousStandbys(Server server, Supplier<Set<String>> pool) {
                 .filter(Follower::connected)
                 .map(Follower::instanceId)
                 .collect(Collectors.toSet());
-    return SynchronizedSlots.value(Sets.intersection(pool.get(), connected));
+    return SynchronizedStandbySlots.value(Sets.intersection(pool.get(), connected));
   }
 
   private void write(String name, String value) throws InterruptedException {

@@ -72,7 +72,7 @@ record CandidateStatus(
           greatest(0, pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())) ELSE 0 END
       FROM (SELECT pg_is_in_recovery() AS recovers) AS now
       """
-          .formatted(WriteCheck.READ_ONLY);
+          .formatted(WritablePrimaryCheck.READ_ONLY);
 
   CandidateStatus {
     targets = List.copyOf(targets);

@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.DataSize;
-import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.LocalSql;
@@ -14,7 +13,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,9 +81,6 @@ public final class ConnectedReplicas {
       SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots
       WHERE slot_type = 'physical' AND NOT temporary AND NOT active
       """;
-
-  /** A frozen server accepts the connection and never answers. */
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
 
   private final Server server;
 
@@ -159,16 +154,15 @@ public final class ConnectedReplicas {
 
   /** The answer of another member; empty if there is none. */
   private Optional<String> ask(Member primary, String question) {
-    ReplicationConnection.Address address = server.address(primary.host(), primary.port());
+
     return PrimarySession.find(server.settings())
-        .flatMap(session -> session.row(address, question))
-        .or(() -> logInAndAsk(address, question))
+        .flatMap(session -> session.row(server.address(primary), question))
+        .or(() -> logInAndAsk(primary, question))
         .map(row -> row.get(0));
   }
 
-  private static Optional<List<String>> logInAndAsk(
-      ReplicationConnection.Address address, String question) {
-    try (ServerConnection connection = ServerConnection.tryOpen(address, PROBE_TIMEOUT)) {
+  private Optional<List<String>> logInAndAsk(Member primary, String question) {
+    try (ServerConnection connection = server.tryProbe(primary)) {
       return Optional.of(connection.tryRow(question));
     } catch (SQLException | EnvironmentException untold) {
       return Optional.empty();

@@ -37,10 +37,7 @@ public final class DamageCheck {
       return Optional.empty();
     }
     try {
-      ServerConnection.tryOpen(
-              server.address(server.serverSettings().ownHost(), server.layout().port()),
-              server.settings().connectTimeout())
-          .close();
+      ServerConnection.tryOpen(server.ownAddress(), server.settings().connectTimeout()).close();
       return Optional.empty();
     } catch (SQLException refused) {
       return Optional.ofNullable(

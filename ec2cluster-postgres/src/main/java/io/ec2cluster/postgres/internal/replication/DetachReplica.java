@@ -44,7 +44,7 @@ public final class DetachReplica {
 
   private void await(Duration timeout, StepContext step) throws InterruptedException {
     PrimaryLocation primary = assignment.get().primary();
-    try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
+    try (ReplicationConnection connection = new PrimaryConnectRetry(server).open(primary, step)) {
       try {
         step.await(
             "commits on " + primary.instanceId() + " to do without this replica",
@@ -75,7 +75,7 @@ public final class DetachReplica {
 
   private void drop(String instanceId, StepContext step) throws InterruptedException {
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       step.await(
           "the replication slot of " + instanceId + " to be unused",
           SLOT_TIMEOUT,

@@ -12,7 +12,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  * "Settings"). They are named and left alone, because each has its uses.
  */
 public final class DurabilitySettings {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final String COMMIT = "synchronous_commit";
   private static final List<String> CRASH_SAFETY = List.of("fsync", "full_page_writes");
   private static final List<String> ARCHIVING =
@@ -81,8 +79,9 @@ public final class DurabilitySettings {
           SynchronousStandbys.SETTING
               + " is ignored, because synchronous.replicas sets it: remove it");
     }
-    if (settings.containsKey(SynchronizedSlots.SETTING)) {
-      found.add(SynchronizedSlots.SETTING + " is ignored, because ec2cluster keeps it: remove it");
+    if (settings.containsKey(SynchronizedStandbySlots.SETTING)) {
+      found.add(
+          SynchronizedStandbySlots.SETTING + " is ignored, because ec2cluster keeps it: remove it");
     }
     return found.stream().map(text -> "postgres.settings: " + text).toList();
   }
@@ -130,10 +129,11 @@ public final class DurabilitySettings {
     List<Maintenance.Caveat> found = new ArrayList<>();
     boolean primary = true;
     try {
-      ReplicationConnection.Address address = server.address(member.host(), member.port());
+
       Map<String, String> values = new HashMap<>();
       int version;
-      try (ReplicationConnection connection = ReplicationConnection.tryOpen(address, TIMEOUT)) {
+      try (ReplicationConnection connection =
+          ReplicationConnection.tryOpen(server.address(member), Server.PROBE_TIMEOUT)) {
         version = Integer.parseInt(connection.majorVersion());
         primary = !connection.inRecovery().orElse(false);
         for (String name :
@@ -160,7 +160,7 @@ public final class DurabilitySettings {
                 false));
       }
       if (primary && cluster.synchronousReplicas() > 0) {
-        found.addAll(ofPrimary(address, standbys, version));
+        found.addAll(ofPrimary(member, standbys, version));
       }
     } catch (SQLException | EnvironmentException | UsageException unasked) {
       if (cluster.synchronousReplicas() > 0) {
@@ -180,10 +180,10 @@ public final class DurabilitySettings {
         && values.getOrDefault("archive_library", "").isEmpty();
   }
 
-  private List<Maintenance.Caveat> ofPrimary(
-      ReplicationConnection.Address address, String standbys, int version) throws SQLException {
+  private List<Maintenance.Caveat> ofPrimary(Member primary, String standbys, int version)
+      throws SQLException {
     List<Maintenance.Caveat> found = new ArrayList<>();
-    try (ServerConnection connection = ServerConnection.tryOpen(address, TIMEOUT)) {
+    try (ServerConnection connection = server.tryProbe(primary)) {
       for (String line : connection.tryRow(DEFAULTS).get(0).lines().toList()) {
         List<String> parts = Splitter.on('=').limit(2).splitToList(line);
         if (parts.size() == 2 && !waits(parts.get(0))) {

@@ -9,7 +9,6 @@ import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
  * (documentation, "Replication Slot Synchronization").
  */
 public final class ForeignSlots {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   /**
    * Any role may ask this. A slot without a position was never used, or is lost already. Columns
@@ -102,7 +100,7 @@ public final class ForeignSlots {
   }
 
   private Set<String> names(Member member, String question) {
-    if (!new SynchronizedSlots(server).areKept()) {
+    if (!new SynchronizedStandbySlots(server).areKept()) {
       return Set.of();
     }
     try {
@@ -122,8 +120,7 @@ public final class ForeignSlots {
   }
 
   private List<String> ask(Member member, String question) {
-    try (ServerConnection connection =
-        ServerConnection.tryOpen(server.address(member.host(), member.port()), TIMEOUT)) {
+    try (ServerConnection connection = server.tryProbe(member)) {
       return connection.tryRow(question);
     } catch (SQLException failure) {
       throw new EnvironmentException(

@@ -9,12 +9,10 @@ import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 
 /** Finds out whether the primary has removed log that this standby still needs. */
 public final class MissingWalCheck {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private final Server server;
 
@@ -62,7 +60,7 @@ public final class MissingWalCheck {
 
   private boolean isGone(Member primary, String identity, Position at) {
     try (ReplicationConnection connection =
-        ReplicationConnection.tryOpen(server.address(primary.host(), primary.port()), TIMEOUT)) {
+        ReplicationConnection.tryOpen(server.address(primary), Server.PROBE_TIMEOUT)) {
       return connection.identify().systemIdentifier().equals(identity)
           && !connection.hasLog((int) at.timeline(), new Lsn(at.offset()));
     } catch (SQLException | EnvironmentException notAsked) {

@@ -224,7 +224,7 @@ public final class PasswordRotation {
             "the member at %s %s: %s"
                 .formatted(
                     host,
-                    PrimaryLink.isRefusal(failure)
+                    PrimaryConnectRetry.isRefusal(failure)
                         ? "refuses a login, and may need postgres.password and a reload"
                         : "cannot be asked",
                     failure.getMessage()));
@@ -244,7 +244,7 @@ public final class PasswordRotation {
    */
   private void regainLogin(ServerState state, Secret password) {
     if (state.sender().isEmpty() && new StandbyConfig(server).ownsConnection()) {
-      primaryHost().ifPresent(host -> new PrimaryLink(server).regainLogin(host, password));
+      primaryHost().ifPresent(host -> new PrimaryConnectRetry(server).regainLogin(host, password));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
@@ -24,8 +25,6 @@ import java.util.Optional;
 
 /** The standings of servers: this node's own, running or stopped, and those of other members. */
 public final class ReplicationStatusReader {
-  /** A frozen server accepts the connection and never answers. */
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
 
   private static final String QUESTION =
       LocalSql.prepared("standing", CandidateStatus.QUESTION + ";");
@@ -97,7 +96,7 @@ public final class ReplicationStatusReader {
   }
 
   private Reply<Standing> ask(Member member) {
-    ReplicationConnection.Address address = server.address(member.host(), member.port());
+    ReplicationConnection.Address address = server.address(member);
     try (ReplicationConnection connection =
         ReplicationConnection.tryOpen(address, probeTimeout())) {
       Optional<Role> role =
@@ -178,16 +177,16 @@ public final class ReplicationStatusReader {
             .filter(known -> now.position().equals(Optional.of(new Lsn(known.offset()))))
             .or(
                 () ->
-                    StandbyTimeline.position(
+                    StandbyTimelineCache.position(
                         server, now, () -> identifySelf(now.systemIdentifier())));
     identified = position;
     return position;
   }
 
   private Optional<Position> identifySelf(String systemIdentifier) {
-    ReplicationConnection.Address self =
-        server.address(server.serverSettings().ownHost(), server.layout().port());
-    try (ReplicationConnection connection = ReplicationConnection.tryOpen(self, probeTimeout())) {
+
+    try (ReplicationConnection connection =
+        ReplicationConnection.tryOpen(server.ownAddress(), probeTimeout())) {
       ReplicationConnection.Identity identity = connection.identify();
       return Optional.of(identity)
           .filter(found -> found.systemIdentifier().equals(systemIdentifier))
@@ -249,8 +248,7 @@ public final class ReplicationStatusReader {
   }
 
   private Duration probeTimeout() {
-    Duration configured = server.settings().connectTimeout();
-    return configured.compareTo(PROBE_TIMEOUT) < 0 ? configured : PROBE_TIMEOUT;
+    return Comparators.min(server.settings().connectTimeout(), Server.PROBE_TIMEOUT);
   }
 
   private static Standing ofReply(

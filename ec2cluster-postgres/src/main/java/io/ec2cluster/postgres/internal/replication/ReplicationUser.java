@@ -58,7 +58,8 @@ public final class ReplicationUser {
   private void report(SQLException refusal, StepContext step) {
     String message =
         "the replication user '%s' cannot connect to %s: %s"
-            .formatted(server.settings().replicationUser(), address(), refusal.getMessage());
+            .formatted(
+                server.settings().replicationUser(), server.ownAddress(), refusal.getMessage());
     if (WRONG_PASSWORD.equals(refusal.getSQLState()) && server.passwords().outage().isEmpty()) {
       throw new EnvironmentException(
           message + ". Its password was just set: another server may answer at that address",
@@ -70,7 +71,7 @@ public final class ReplicationUser {
 
   /** Why a replica would be refused now; empty if it would not be. */
   private Optional<SQLException> refusal() throws InterruptedException {
-    try (ReplicationConnection connection = server.tryOpen(address())) {
+    try (ReplicationConnection connection = server.tryOpen(server.ownAddress())) {
       requireOwn(connection.identify());
       return Optional.empty();
     } catch (SQLException failure) {
@@ -84,12 +85,9 @@ public final class ReplicationUser {
       throw new EnvironmentException(
           ("another server answers at %s: its system identifier is %s, that of %s is %s. Stop "
                   + "it, or choose another postgres.port")
-              .formatted(address(), answering.systemIdentifier(), server.data().path(), own));
+              .formatted(
+                  server.ownAddress(), answering.systemIdentifier(), server.data().path(), own));
     }
-  }
-
-  private ReplicationConnection.Address address() {
-    return server.address(server.serverSettings().ownHost(), server.layout().port());
   }
 
   /** A kept copy of a password by reference is only given to a role that has none. */

@@ -5,13 +5,16 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.agent.Task;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.file.FileAccess;
+import io.ec2cluster.postgres.SlotsPruneOptions;
 import io.ec2cluster.postgres.internal.format.SlotName;
-import io.ec2cluster.postgres.internal.replication.IdleSlots.Slot;
+import io.ec2cluster.postgres.internal.replication.IdleSlotsFile.Slot;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.InstanceState;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -34,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * does not know even this node as running proves nothing about others.
  */
 public final class SlotPruning {
+  private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
+
+  /** The default of {@code slots prune}. */
+  private static final Duration SLOT_GRACE = Duration.ofHours(24);
+
   /** From this version on the server says since when a slot is unused (release notes). */
   private static final int FIRST_VERSION_WITH_INACTIVE_SINCE = 17;
 
@@ -47,12 +55,19 @@ public final class SlotPruning {
     this.grace = grace;
   }
 
+  /** The agent's task. */
+  public static Task task() {
+    return Task.of("slots prune", new SlotsPruneOptions(SLOT_GRACE), PRUNE_INTERVAL)
+        .whileIn(Role.PRIMARY);
+  }
+
   public Plan plan() throws InterruptedException {
     requirePrimary();
     List<Slot> idle = idle();
     Instant now = context.time().now();
-    IdleSlots seen =
-        new IdleSlots(new OwnedFiles(Optional.empty(), context.random()), context.stateDirectory());
+    IdleSlotsFile seen =
+        new IdleSlotsFile(
+            new OwnedFiles(Optional.empty(), context.random()), context.stateDirectory());
     Map<String, Instant> since = seen.since(idle, now);
     List<Slot> due =
         idle.stream()

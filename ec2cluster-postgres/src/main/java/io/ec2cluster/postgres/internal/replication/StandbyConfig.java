@@ -127,7 +127,8 @@ public final class StandbyConfig {
             .filter(
                 host ->
                     writtenHost().equals(Optional.of(host))
-                        || PrimaryName.isReady(host, assignment, server.context().settings().dns()))
+                        || PrimaryNameResolution.isReady(
+                            host, assignment, server.context().settings().dns()))
         : Optional.empty();
   }
 

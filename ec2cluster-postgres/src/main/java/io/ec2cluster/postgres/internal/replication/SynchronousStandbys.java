@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Step;
@@ -23,7 +22,7 @@ import java.util.stream.IntStream;
  * The replicas that commits on the running primary wait for, in our settings file. A member's
  * application_name is its instance id. Commits wait for the configured number of replicas, for all
  * if there are fewer, and for nobody if there are none, unless they are strict. The same step
- * writes the {@link SynchronizedSlots}.
+ * writes the {@link SynchronizedStandbySlots}.
  */
 public final class SynchronousStandbys {
   public static final String SETTING = "synchronous_standby_names";
@@ -101,9 +100,12 @@ public final class SynchronousStandbys {
 
   /** While strict commits wait for a replica that is gone, so do the readers of slots. */
   private Map<String, String> settingsFor(Set<String> members) {
-    return new SynchronizedSlots(server).areKept() && !(members.isEmpty() && strict)
+    return new SynchronizedStandbySlots(server).areKept() && !(members.isEmpty() && strict)
         ? ImmutableMap.of(
-            SETTING, valueFor(members), SynchronizedSlots.SETTING, SynchronizedSlots.value(members))
+            SETTING,
+            valueFor(members),
+            SynchronizedStandbySlots.SETTING,
+            SynchronizedStandbySlots.value(members))
         : Map.of(SETTING, valueFor(members));
   }
 
@@ -124,11 +126,8 @@ public final class SynchronousStandbys {
     }
     server.control().reload();
     try {
-      step.await(
-          "the server to apply " + SETTING,
-          server.settings().connectTimeout(),
-          "postgres.connect-timeout",
-          () -> Interruptible.ask(this::inForce).equals(Optional.of(names)));
+      server.awaitAnswer(
+          step, "the server to apply " + SETTING, () -> inForce().equals(Optional.of(names)));
     } catch (DeadlineException overridden) {
       throw new EnvironmentException(
           "the server goes on with "

@@ -10,7 +10,7 @@ import io.ec2cluster.postgres.internal.format.ConfFile;
 import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.format.ConfTree.Found;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
+import io.ec2cluster.postgres.internal.replication.SynchronizedStandbySlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.role.Role;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public final class ConfigFiles {
           "restore_command",
           "recovery_target_timeline",
           SynchronousStandbys.SETTING,
-          SynchronizedSlots.SETTING);
+          SynchronizedStandbySlots.SETTING);
 
   /**
    * Settings that would end the recovery of a standby and make it a primary that nobody chose. A

@@ -1,6 +1,12 @@
 package io.ec2cluster.postgres.internal.server;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.postgres.PostgresSettings;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What logical slots need to survive a promotion ("Replication Slot Synchronization"). */
 public final class FailoverSlots {
@@ -17,5 +23,26 @@ public final class FailoverSlots {
   /** Whether a major version has them. */
   public static boolean existIn(int version) {
     return version >= FIRST_VERSION;
+  }
+
+  /** Refuses {@code postgres.failover-slots} where it would have no effect. */
+  public static void require(Server server) {
+    PostgresSettings settings = server.settings();
+    if (!settings.failoverSlots()) {
+      return;
+    }
+    if (!existIn(server.layout().version())) {
+      throw new UsageException(
+          "postgres.failover-slots: found true with Postgres %d, expected version 17 or newer: remove it. Nothing was changed"
+              .formatted(server.layout().version()));
+    }
+    Set<String> doubled =
+        new TreeSet<>(Sets.intersection(SETTINGS.keySet(), settings.settings().keySet()));
+    doubled.removeIf(name -> Objects.equals(SETTINGS.get(name), settings.settings().get(name)));
+    if (!doubled.isEmpty()) {
+      throw new UsageException(
+          "postgres.settings: found %s, which postgres.failover-slots sets: remove that. Nothing was changed"
+              .formatted(String.join(", ", doubled)));
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.server;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Ints;
-import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
@@ -14,8 +13,6 @@ import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.format.RpmUnit;
-import io.ec2cluster.spi.Command;
-import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,21 +22,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the layout from the settings. What they do not say is looked for on the machine. */
 public final class LayoutFinder {
-  private static final int OLDEST = 11;
-  private static final int HIGHEST_VERSION_SEARCHED = 30;
   private static final int DEFAULT_PORT = 5432;
-  private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d+)");
-
-  /** The folders of packages show the version, which saves starting a program. */
-  private static final Pattern PACKAGED =
-      Pattern.compile(".*/usr/(?:lib/postgresql/|pgsql-)(\\d\\d)/bin");
 
   private final PostgresSettings settings;
   private final Machine machine;
@@ -70,15 +57,19 @@ public final class LayoutFinder {
     Optional<Path> ofUnit =
         unit.flatMap(RpmUnit::binDirectory)
             .filter(folder -> Files.isExecutable(folder.resolve("postgres")));
-    Path bin = settings.binDirectory().or(() -> ofUnit).orElseGet(() -> binDirectory(wanted, data));
-    int version = version(bin);
+    Path bin =
+        settings
+            .binDirectory()
+            .or(() -> ofUnit)
+            .orElseGet(() -> ProgramSearch.binDirectory(machine, wanted, data));
+    int version = ProgramSearch.majorVersion(commands, bin);
     if (ofUnit.isPresent()
         && settings.binDirectory().isEmpty()
         && wanted.orElse(version) != version) {
       // The unit would refuse this data.
       unit = Optional.empty();
-      bin = binDirectory(wanted, data);
-      version = version(bin);
+      bin = ProgramSearch.binDirectory(machine, wanted, data);
+      version = ProgramSearch.majorVersion(commands, bin);
     }
     String user = user(place, data);
     UserRights rights = UserRights.of(machine, user);
@@ -184,12 +175,12 @@ public final class LayoutFinder {
 
   private Stream<Path> packagedDirectories() {
     return Stream.concat(
-        versions().mapToObj(v -> machine.at("/var/lib/pgsql/" + v + "/data")),
+        ProgramSearch.versions().mapToObj(v -> machine.at("/var/lib/pgsql/" + v + "/data")),
         Stream.of(machine.at("/var/lib/pgsql/data")));
   }
 
   /** A data directory may be reached through a link, but it must be renamed where it really is. */
-  private static Path normal(Path path) {
+  static Path normal(Path path) {
     try {
       if (!Files.exists(path) && Files.isSymbolicLink(path)) {
         return normal(path.resolveSibling(Files.readSymbolicLink(path)));
@@ -211,66 +202,6 @@ public final class LayoutFinder {
       return OptionalInt.of(version);
     }
     return debian.map(cluster -> OptionalInt.of(cluster.version())).orElse(OptionalInt.empty());
-  }
-
-  private Path binDirectory(OptionalInt wanted, Path data) {
-    Stream<Path> packaged =
-        (wanted.isPresent() ? IntStream.of(wanted.getAsInt()) : versions())
-            .boxed()
-            .flatMap(
-                v ->
-                    Stream.of(
-                        machine.at("/usr/lib/postgresql/" + v + "/bin"),
-                        machine.at("/usr/pgsql-" + v + "/bin")));
-    Stream<Path> elsewhere =
-        Stream.concat(machine.searchPath().stream(), Stream.of(machine.at("/usr/local/pgsql/bin")));
-    return Stream.concat(packaged, elsewhere)
-        .map(folder -> folder.resolve("postgres"))
-        .filter(Files::isExecutable)
-        .findFirst()
-        // The PATH may hold a link to postgres only. The other programs are where that link leads.
-        .map(postgres -> normal(postgres).resolveSibling(""))
-        .orElseThrow(
-            () ->
-                new EnvironmentException(
-                    "the programs of PostgreSQL"
-                        + wanted.stream().mapToObj(v -> " " + v).findFirst().orElse("")
-                        + " for the data directory "
-                        + data
-                        + " were not found (searched /usr/lib/postgresql, /usr/pgsql-*,"
-                        + " /usr/local/pgsql/bin and the PATH): install the server package, on"
-                        + " Debian 'apt-get install postgresql"
-                        + wanted.stream().mapToObj(v -> "-" + v).findFirst().orElse("")
-                        + "', or set postgres.bin-directory"));
-  }
-
-  private int printedVersion(Path postgres) throws InterruptedException {
-    CommandResult result = commands.run(Command.of(List.of(postgres.toString(), "-V")));
-    Matcher matcher = VERSION.matcher(result.output());
-    if (!result.succeeded() || !matcher.lookingAt()) {
-      throw new EnvironmentException(
-          postgres + " -V did not print its version: " + result.lastWords(3));
-    }
-    return Integer.parseInt(matcher.group(1));
-  }
-
-  private int version(Path bin) throws InterruptedException {
-    Path postgres = bin.resolve("postgres");
-    if (!Files.isExecutable(postgres)) {
-      throw new EnvironmentException(
-          "there is no program "
-              + postgres
-              + ": set postgres.bin-directory to the folder that holds postgres, initdb and"
-              + " pg_ctl");
-    }
-    Matcher packaged = PACKAGED.matcher(bin.toString());
-    int version =
-        packaged.matches() ? Integer.parseInt(packaged.group(1)) : printedVersion(postgres);
-    if (version < OLDEST) {
-      throw new EnvironmentException(
-          postgres + " is version " + version + ": PostgreSQL " + OLDEST + " or newer is needed");
-    }
-    return version;
   }
 
   private String user(Place place, Path data) {
@@ -308,10 +239,5 @@ public final class LayoutFinder {
                 debian
                     .map(cluster -> cluster.logFile(machine, rights))
                     .orElseGet(() -> data.resolveSibling(data.getFileName() + ".log")));
-  }
-
-  private static IntStream versions() {
-    return IntStream.rangeClosed(OLDEST, HIGHEST_VERSION_SEARCHED)
-        .map(v -> HIGHEST_VERSION_SEARCHED + OLDEST - v);
   }
 }

@@ -51,7 +51,7 @@ public final class MemberLogin {
   }
 
   private boolean isKept(PassFile file) {
-    return file.byReference() && server.inUse().source() == SettingsInUse.Source.WORKING;
+    return file.byReference() && server.inUse().source() == LastWorkingSettings.Source.WORKING;
   }
 
   /** The login after a reload. */

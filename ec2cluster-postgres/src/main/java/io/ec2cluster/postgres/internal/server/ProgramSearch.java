@@ -1,21 +1,21 @@
 package io.ec2cluster.postgres.internal.server;
 
-import com.google.common.primitives.Ints;
+import com.google.common.collect.Streams;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.Machine;
-import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.os.packages.PackageCache;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds programs that can run here. The configuration may name them. Otherwise the newest in the
@@ -24,6 +24,12 @@ import java.util.regex.Pattern;
  */
 public final class ProgramSearch {
   private static final int OLDEST = 11;
+  private static final int HIGHEST_VERSION_SEARCHED = 30;
+
+  /** The folders of packages show the version, which saves starting a program. */
+  private static final Pattern PACKAGED =
+      Pattern.compile(".*/usr/(?:lib/postgresql/|pgsql-)(\\d\\d)/bin");
+
   private static final List<String> PROGRAMS =
       List.of("postgres", "initdb", "pg_ctl", "pg_basebackup");
   private static final Pattern RELEASE = Pattern.compile("postgres \\(PostgreSQL\\) ((\\d+)\\S*)");
@@ -69,7 +75,10 @@ public final class ProgramSearch {
     return configured.isPresent() && !fetch
         ? of(configured.get())
         : cache.find(
-            installed(), fetch, this::usable, fetched -> unusable(fetched, "the fetched package"));
+            folders(machine, versions()).toList(),
+            fetch,
+            this::usable,
+            fetched -> unusable(fetched, "the fetched package"));
   }
 
   /**
@@ -103,32 +112,75 @@ public final class ProgramSearch {
             .in(Path.of("/")));
   }
 
-  private List<Path> installed() {
-    List<Path> folders = new ArrayList<>();
-    for (Path version : versions(machine.at("/usr/lib/postgresql"), "")) {
-      folders.add(version.resolve("bin"));
-    }
-    for (Path version : versions(machine.at("/usr"), "pgsql-")) {
-      folders.add(version.resolve("bin"));
-    }
-    folders.addAll(machine.searchPath());
-    folders.add(machine.at("/usr/local/pgsql/bin"));
-    return folders;
+  /** The folder with the programs for some data; the newest if its version is not known. */
+  static Path binDirectory(Machine machine, OptionalInt wanted, Path data) {
+    return folders(machine, wanted.isPresent() ? IntStream.of(wanted.getAsInt()) : versions())
+        .map(folder -> folder.resolve("postgres"))
+        .filter(Files::isExecutable)
+        .findFirst()
+        // The PATH may hold a link to postgres only. The other programs are where that link leads.
+        .map(postgres -> LayoutFinder.normal(postgres).resolveSibling(""))
+        .orElseThrow(
+            () ->
+                new EnvironmentException(
+                    "the programs of PostgreSQL"
+                        + wanted.stream().mapToObj(v -> " " + v).findFirst().orElse("")
+                        + " for the data directory "
+                        + data
+                        + " were not found (searched /usr/lib/postgresql, /usr/pgsql-*,"
+                        + " /usr/local/pgsql/bin and the PATH): install the server package, on"
+                        + " Debian 'apt-get install postgresql"
+                        + wanted.stream().mapToObj(v -> "-" + v).findFirst().orElse("")
+                        + "', or set postgres.bin-directory"));
   }
 
-  /** The folders that are named after a version, the newest first. */
-  private static List<Path> versions(Path parent, String prefix) {
-    return FileAccess.listIfPresent(parent, "*").stream()
-        .filter(entry -> number(entry, prefix).isPresent())
-        .sorted(Comparator.comparing((Path entry) -> number(entry, prefix).orElse(0)).reversed())
-        .toList();
+  static int majorVersion(Commands commands, Path bin) throws InterruptedException {
+    Path postgres = bin.resolve("postgres");
+    if (!Files.isExecutable(postgres)) {
+      throw new EnvironmentException(
+          "there is no program "
+              + postgres
+              + ": set postgres.bin-directory to the folder that holds postgres, initdb and"
+              + " pg_ctl");
+    }
+    Matcher packaged = PACKAGED.matcher(bin.toString());
+    int version =
+        packaged.matches()
+            ? Integer.parseInt(packaged.group(1))
+            : printedVersion(commands, postgres);
+    if (version < OLDEST) {
+      throw new EnvironmentException(
+          postgres + " is version " + version + ": PostgreSQL " + OLDEST + " or newer is needed");
+    }
+    return version;
   }
 
-  private static Optional<Integer> number(Path entry, String prefix) {
-    String name = String.valueOf(entry.getFileName());
-    return name.startsWith(prefix)
-        ? Optional.ofNullable(Ints.tryParse(name.substring(prefix.length())))
-        : Optional.empty();
+  private static int printedVersion(Commands commands, Path postgres) throws InterruptedException {
+    CommandResult result = commands.run(Command.of(List.of(postgres.toString(), "-V")));
+    Matcher matcher = RELEASE.matcher(result.output());
+    if (!result.succeeded() || !matcher.lookingAt()) {
+      throw new EnvironmentException(
+          postgres + " -V did not print its version: " + result.lastWords(3));
+    }
+    return Integer.parseInt(matcher.group(2));
+  }
+
+  /** The newest first. */
+  static IntStream versions() {
+    return IntStream.rangeClosed(OLDEST, HIGHEST_VERSION_SEARCHED)
+        .map(v -> HIGHEST_VERSION_SEARCHED + OLDEST - v);
+  }
+
+  /** Where programs may be, in the order of preference. */
+  private static Stream<Path> folders(Machine machine, IntStream versions) {
+    return Streams.concat(
+        versions
+            .boxed()
+            .flatMap(
+                v -> Stream.of("/usr/lib/postgresql/" + v + "/bin", "/usr/pgsql-" + v + "/bin"))
+            .map(machine::at),
+        machine.searchPath().stream(),
+        Stream.of(machine.at("/usr/local/pgsql/bin")));
   }
 
   private EnvironmentException unusable(Path folder, String origin) {

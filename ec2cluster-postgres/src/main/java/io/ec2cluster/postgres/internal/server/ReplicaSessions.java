@@ -46,7 +46,7 @@ public final class ReplicaSessions implements ClientSessions {
         ask("SHOW log_line_prefix;").stream()
             .flatMap(List::stream)
             .collect(Collectors.joining("\t"));
-    List<Integer> processes = new RefusedWrites(prefix).processesIn(log.get().newText());
+    List<Integer> processes = new RefusedWritesLogParser(prefix).processesIn(log.get().newText());
     return ask("SELECT pg_terminate_backend(pid) %s AND (pid = ANY (ARRAY%s::int[]) OR %s);"
             .formatted(CLIENTS, processes, LAST_WROTE))
         .size();

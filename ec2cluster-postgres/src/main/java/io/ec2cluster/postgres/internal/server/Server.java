@@ -8,6 +8,7 @@ import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.host.NodeMemory;
 import io.ec2cluster.internal.os.password.Passwords;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ReplicationAuth;
@@ -16,9 +17,12 @@ import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.MemorySettings;
 import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
 import java.nio.file.attribute.UserPrincipal;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,6 +40,9 @@ public final class Server {
   /** The engine's id. */
   public static final String ENGINE = "postgres";
 
+  /** For a short question to a member. A frozen server accepts the connection and never answers. */
+  public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
+
   private final OperationContext context;
   private final PostgresSettings settings;
   private final Machine machine;
@@ -45,7 +52,7 @@ public final class Server {
   private final OwnedFiles files;
   private final ServerProcesses processes;
   private final DataDirectory data;
-  private final SettingsInUse inUse;
+  private final LastWorkingSettings inUse;
   private final Passwords passwords;
   private final MemberLogin login;
   private final Supplier<List<String>> otherPoolHosts = Suppliers.memoize(this::findOtherPoolHosts);
@@ -72,7 +79,7 @@ public final class Server {
     this.files = new OwnedFiles(owner, context.random());
     this.processes = new ServerProcesses(layout.dataDirectory());
     this.data = new DataDirectory(layout, programs);
-    this.inUse = new SettingsInUse(this);
+    this.inUse = new LastWorkingSettings(this);
     this.passwords = new Passwords(context);
     this.login = new MemberLogin(this);
   }
@@ -131,11 +138,12 @@ public final class Server {
     return new ServerControl(this);
   }
 
-  public ServerSettings serverSettings() {
-    return new ServerSettings(settings, layout, machine, context.cloud().metadata().localIpv4());
+  public DefaultServerSettings serverSettings() {
+    return new DefaultServerSettings(
+        settings, layout, machine, context.cloud().metadata().localIpv4());
   }
 
-  public SettingsInUse inUse() {
+  public LastWorkingSettings inUse() {
     return inUse;
   }
 
@@ -203,6 +211,20 @@ public final class Server {
         new ClusterCertificate(this).rootCertificate());
   }
 
+  public ReplicationConnection.Address address(Member member) {
+    return address(member.host(), member.port());
+  }
+
+  /** Where this node reaches its own server over the network. */
+  public ReplicationConnection.Address ownAddress() {
+    return address(serverSettings().ownHost(), layout.port());
+  }
+
+  /** Connects once to the database {@code postgres} of a member, for short questions. */
+  public ServerConnection tryProbe(Member member) throws SQLException {
+    return ServerConnection.tryOpen(address(member), PROBE_TIMEOUT);
+  }
+
   /** Connects once. */
   public ReplicationConnection tryOpen(ReplicationConnection.Address address) throws SQLException {
     return ReplicationConnection.tryOpen(address, settings.connectTimeout());
@@ -216,6 +238,23 @@ public final class Server {
 
   public Duration startTimeout() {
     return settings.startTimeout();
+  }
+
+  /** Waits for as long as a start may take. */
+  public void awaitStart(StepContext step, String what, Step.Condition condition)
+      throws InterruptedException {
+    step.await(
+        what, startTimeout(), "postgres.start-timeout", () -> Interruptible.ask(condition::holds));
+  }
+
+  /** Waits for as long as a connection may take. */
+  public void awaitAnswer(StepContext step, String what, Step.Condition condition)
+      throws InterruptedException {
+    step.await(
+        what,
+        settings.connectTimeout(),
+        "postgres.connect-timeout",
+        () -> Interruptible.ask(condition::holds));
   }
 
   /** Polls the condition, and returns whether it came true in time. */

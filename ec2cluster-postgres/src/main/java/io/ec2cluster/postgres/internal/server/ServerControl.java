@@ -5,13 +5,11 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.commands.lease.GuardedStart;
+import io.ec2cluster.internal.commands.lease.BootGuardPrecheck;
 import io.ec2cluster.internal.os.process.ExitText;
-import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.Interruptible;
-import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
@@ -42,20 +40,10 @@ public final class ServerControl {
   private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** How long a handover waits for the walsenders of a stopping primary. */
-  private static final Duration WALSENDERS = Duration.ofMillis(200);
-
-  private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
-
-  /** How long a stopping server may show no progress. */
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(4);
-
   /**
    * The end of "Would relabel PATH from CONTEXT to CONTEXT" (libselinux, {@code restorecon_sb}).
    */
   private static final Pattern RELABEL = Pattern.compile(" to \\S*:postgresql_db_t\\b");
-
-  private static final Pattern STREAMING = Pattern.compile(" streaming \\p{XDigit}+/");
 
   private final Server server;
   private final PostgresLayout layout;
@@ -86,7 +74,7 @@ public final class ServerControl {
    */
   public void start(StepContext step) throws InterruptedException {
     Command command = startCommand();
-    new SkippedTimelines(new DataDirectory(layout, programs), files).removeUnused();
+    new SkippedTimelines(server).removeUnused();
     StaleLockFiles.remove(server);
     log.begin();
     if (layout.rpmUnit().isPresent() && usesUnit()) {
@@ -117,7 +105,7 @@ public final class ServerControl {
     if (!settings.start().isEmpty() || !usesUnit()) {
       return Optional.of(programs.run(start));
     }
-    StartPermit.Given permit = GuardedStart.permit(server.context(), server.engine());
+    StartPermit.Given permit = BootGuardPrecheck.permit(server.context(), server.engine());
     try (permit) {
       return isStandby() ? runUntilUp(start, time) : Optional.of(programs.run(start));
     }
@@ -145,7 +133,7 @@ public final class ServerControl {
   }
 
   private boolean isStandby() {
-    return new DataDirectory(layout, programs).preparedRole() == Role.REPLICA;
+    return server.data().preparedRole() == Role.REPLICA;
   }
 
   /**
@@ -219,20 +207,7 @@ public final class ServerControl {
     if (postmaster.isPresent() && !postmaster.get().isStopping()) {
       return Optional.empty();
     }
-    return Optional.of(new DataDirectory(layout, programs).control())
-        .filter(ControlFile::cleanlyStopped);
-  }
-
-  /**
-   * A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). That
-   * is cheaper to see than the shutdown checkpoint, but clients must not wait for a slow replica.
-   */
-  private boolean hasStopped(boolean writesOnly, Map<Long, String> acts, Duration waited)
-      throws InterruptedException {
-    if ((!writesOnly || waited.compareTo(WALSENDERS) < 0) && stillSends(acts)) {
-      return false;
-    }
-    return !processes.any() || (writesOnly && shutDown().isPresent());
+    return Optional.of(server.data().control()).filter(ControlFile::cleanlyStopped);
   }
 
   private boolean stop(boolean writesOnly, StepContext step) throws InterruptedException {
@@ -245,93 +220,12 @@ public final class ServerControl {
       if (!result.succeeded()) {
         step.progress(ExitText.of(command, result, 10, ""));
       }
-      if (awaitStop(
-          writesOnly, result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT, step)) {
+      Duration timeout = result.succeeded() ? settings.startTimeout() : EXIT_TIMEOUT;
+      if (new ShutdownStallWatch(server).awaitStop(writesOnly, timeout, step)) {
         return true;
       }
     }
     return false;
-  }
-
-  /**
-   * Returns whether the server has stopped in time. The stop command may have waited for
-   * postmaster.pid only, or not at all. Even when its data is complete, a server still waits for
-   * its archiver and for replicas that do not answer (source, {@code PM_SHUTDOWN_2}). If that makes
-   * no progress, the server is ended, and nothing is lost.
-   */
-  private boolean awaitStop(boolean writesOnly, Duration timeout, StepContext step)
-      throws InterruptedException {
-    Time time = step.time();
-    TimeLimit limit = TimeLimit.of(time, timeout, "");
-    long lastMove = time.nanos();
-    long nextCheck = lastMove;
-    Map<Long, String> acts = Map.of();
-    while (!hasStopped(writesOnly, acts, limit.waited())) {
-      if (limit.isOver()) {
-        return false;
-      }
-      if (time.nanos() - nextCheck >= 0) {
-        Map<Long, String> now = processes.activities();
-        if (!now.equals(acts)) {
-          acts = now;
-          lastMove = time.nanos();
-        } else if (time.nanos() - lastMove >= STALL_TIMEOUT.toNanos()) {
-          endStall(step, acts);
-          lastMove = time.nanos();
-        }
-        nextCheck = time.nanos() + PROGRESS_CHECK_INTERVAL.toNanos();
-      }
-      time.sleep(POLL_INTERVAL);
-    }
-    return true;
-  }
-
-  /** Much cheaper than a search of all processes, which would slow the shutdown down. */
-  private static boolean stillSends(Map<Long, String> acts) {
-    return acts.entrySet().stream()
-        .filter(act -> act.getValue().contains("walsender"))
-        .anyMatch(act -> Proc.read(act.getKey(), "cmdline").contains("walsender"));
-  }
-
-  private void endStall(StepContext step, Map<Long, String> acts) throws InterruptedException {
-    ControlFile control = new DataDirectory(layout, programs).control();
-    if (control.stoppedInOrder()) {
-      step.note(
-          "the data is complete, and the server was ended while it still waited: "
-              + String.join("; ", acts.values())
-              + ". What its archiver has not archived is marked .ready in "
-              + layout.dataDirectory().resolve("pg_wal/archive_status"));
-      programs.run(pgCtl(List.of("stop", "-D", data(), "-m", "immediate", "-W")));
-    } else if (control.state().equals("in production")
-        && processes.postmaster().map(PostmasterPidFile::isStopping).orElse(false)) {
-      endLogicalSenders(step, acts);
-    }
-  }
-
-  /**
-   * The shutdown checkpoint waits until the readers of logical slots have confirmed everything,
-   * which some never do (source, {@code WalSndWaitStopping} and {@code WalSndDone}).
-   */
-  private static void endLogicalSenders(StepContext step, Map<Long, String> acts) {
-    acts.forEach(
-        (pid, title) -> {
-          if (isLogicalSender(title)) {
-            step.note("a reader of the WAL held the stop up, and was disconnected: " + title);
-            ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
-          }
-        });
-  }
-
-  /**
-   * A physical sender shows "streaming" once it has sent anything, and a logical one never does
-   * (source, {@code XLogSendPhysical}). With {@code update_process_title} off, the titles of both
-   * end with the client ({@code set_ps_display}), and a replica must not miss the last checkpoint.
-   */
-  static boolean isLogicalSender(String title) {
-    return title.contains("walsender")
-        && !STREAMING.matcher(title).find()
-        && !title.endsWith(")")
-        && !title.endsWith("[local]");
   }
 
   /** Makes the server read its settings again. */
@@ -348,7 +242,7 @@ public final class ServerControl {
       return withTimeout(Command.of(List.of("systemctl", "restart", unit())));
     }
     if (usesPgCtlCluster()) {
-      return pgCtlCluster(List.of("start"));
+      return startByPgCtlCluster();
     }
     // The folder may not belong to the server's user, who must be able to append to the log.
     if (!Files.exists(layout.logFile())) {
@@ -375,9 +269,13 @@ public final class ServerControl {
       // awaitStop waits for the end: the unit's own time to stop is an hour or more.
       ways.add(withTimeout(Command.of(List.of("systemctl", "--no-block", "stop", unit()))));
     }
-    // With -w, pg_ctl would poll only every 100 ms.
-    ways.add(pgCtl(List.of("stop", "-D", data(), "-m", "fast", "-W")));
+    ways.add(pgCtlStop("fast"));
     return ways;
+  }
+
+  /** With -w, pg_ctl would poll only every 100 ms. */
+  Command pgCtlStop(String mode) {
+    return pgCtl(List.of("stop", "-D", data(), "-m", mode, "-W"));
   }
 
   private boolean usesUnit() {
@@ -403,13 +301,18 @@ public final class ServerControl {
   }
 
   /** pg_ctlcluster switches to the cluster's owner by itself (pg_ctlcluster(1)). */
-  private Command pgCtlCluster(List<String> action) {
+  private Command startByPgCtlCluster() {
     DebianCluster cluster = layout.debian().orElseThrow();
-    List<String> vector = new ArrayList<>();
-    vector.add(machine.find("pg_ctlcluster").map(Path::toString).orElseThrow());
-    vector.addAll(List.of(String.valueOf(cluster.version()), cluster.name()));
-    vector.addAll(action);
-    vector.addAll(List.of("--", "-t", seconds()));
+    String program = machine.find("pg_ctlcluster").map(Path::toString).orElseThrow();
+    List<String> vector =
+        List.of(
+            program,
+            String.valueOf(cluster.version()),
+            cluster.name(),
+            "start",
+            "--",
+            "-t",
+            seconds());
     Map<String, String> root =
         machine.root().equals(Path.of("/"))
             ? Map.of()

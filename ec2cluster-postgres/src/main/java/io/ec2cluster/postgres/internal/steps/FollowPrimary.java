@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.primitives.Ints;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
@@ -10,7 +9,7 @@ import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
-import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.PrimaryConnectRetry;
 import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.RecoveryConflicts;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
@@ -148,11 +147,10 @@ public final class FollowPrimary {
     Optional<String> host = plan.ownsConnection() ? plan.writtenHost() : Optional.empty();
     RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
     TimeLimit usual = TimeLimit.of(step.time(), USUAL_TURN, "");
-    step.await(
+    server.awaitStart(
+        step,
         "the replica to stream on timeline " + upstream.timeline(),
-        server.startTimeout(),
-        "postgres.start-timeout",
-        () -> Interruptible.ask(() -> hasTurned(upstream, host, conflicts, usual.isOver())));
+        () -> hasTurned(upstream, host, conflicts, usual.isOver()));
   }
 
   /**
@@ -180,7 +178,7 @@ public final class FollowPrimary {
   private Upstream askPrimary(StepContext step) throws InterruptedException {
     Standing own = new ReplicationStatusReader(server).own();
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       ReplicationConnection.Identity primary = connection.identify();
       if (own.dataIdentity().isPresent()) {
         DivergenceCheck.requireSame(

@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres.internal.steps;
 
-import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.access.RemovedUserLockout;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
@@ -11,17 +10,14 @@ import io.ec2cluster.spi.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The plan of {@code passwords refresh}. */
 public final class PasswordRefresh {
   private PasswordRefresh() {}
 
   /** It has no steps while the server is down, or not ours yet. */
-  public static Plan plan(PostgresSettings settings, Supplier<Server> node)
-      throws InterruptedException {
-    Server server = node.get();
-    if (settings.manage() && server.config().ownedValues().isEmpty()) {
+  public static Plan plan(Server server) throws InterruptedException {
+    if (server.settings().manage() && server.config().ownedValues().isEmpty()) {
       // Init has not set this server up. A new role in the package's empty cluster would make
       // init and restore take it for somebody's data.
       return Plan.empty();

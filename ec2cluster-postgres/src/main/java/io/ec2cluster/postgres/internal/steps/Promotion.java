@@ -3,7 +3,6 @@ package io.ec2cluster.postgres.internal.steps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.backup.ArchivedTimelines;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.format.ControlFile;
@@ -133,13 +132,12 @@ public final class Promotion {
 
   private void awaitPromoted(StepContext step) throws InterruptedException {
     RecoveryConflicts conflicts = new RecoveryConflicts(server, step);
-    PromotionProbe probe = new PromotionProbe(server, step);
+    PromotionLoginRefusals probe = new PromotionLoginRefusals(server, step);
     try {
-      step.await(
+      server.awaitStart(
+          step,
           "the server to leave recovery",
-          server.startTimeout(),
-          "postgres.start-timeout",
-          () -> hasEnded() || Interruptible.ask(() -> isPromotedDespite(conflicts, probe)));
+          () -> hasEnded() || isPromotedDespite(conflicts, probe));
     } catch (DeadlineException late) {
       throw new DeadlineException(
           what()
@@ -158,7 +156,7 @@ public final class Promotion {
     }
   }
 
-  private boolean isPromotedDespite(RecoveryConflicts conflicts, PromotionProbe probe)
+  private boolean isPromotedDespite(RecoveryConflicts conflicts, PromotionLoginRefusals probe)
       throws InterruptedException {
     conflicts.resolve();
     return server.data().preparedRole() == Role.PRIMARY && probe.hasLeftRecovery();
@@ -225,12 +223,8 @@ public final class Promotion {
   private boolean isInRecovery(StepContext step) throws InterruptedException {
     Optional<ServerState> state = state();
     if (state.isEmpty()) {
-      PromotionProbe probe = new PromotionProbe(server, step);
-      step.await(
-          "the server to answer",
-          server.startTimeout(),
-          "postgres.start-timeout",
-          () -> Interruptible.ask(probe::state).isPresent());
+      PromotionLoginRefusals probe = new PromotionLoginRefusals(server, step);
+      server.awaitStart(step, "the server to answer", () -> probe.state().isPresent());
       state = state();
     }
     return state.map(ServerState::inRecovery).orElse(true);

@@ -9,7 +9,7 @@ import io.ec2cluster.postgres.internal.data.Rewind;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
-import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.PrimaryConnectRetry;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -84,7 +84,7 @@ public final class Rejoin {
   private void requireSameCluster(StepContext step) throws InterruptedException {
     requireStopped();
     PrimaryLocation primary = assignment.get().primary();
-    try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
+    try (ReplicationConnection connection = new PrimaryConnectRetry(server).open(primary, step)) {
       ReplicationConnection.Identity identity =
           ReplicaPreparation.identify(server, primary, connection);
       timeline = identity.timeline();
@@ -177,7 +177,7 @@ public final class Rejoin {
   private Optional<String> missingLog(StepContext step) throws InterruptedException {
     ControlFile local = server.data().control();
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       if (!local.cleanlyStopped()
           || server.settings().restoreCommand().isPresent()
           || connection.hasLog(local.timeline(), local.checkpoint())) {
@@ -196,7 +196,7 @@ public final class Rejoin {
     // Read before the primary is asked. Otherwise the data here could seem to be ahead of it.
     ControlFile local = server.data().control();
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       ReplicationConnection.Identity identity = connection.identify();
       return DivergenceCheck.divergence(
           local,

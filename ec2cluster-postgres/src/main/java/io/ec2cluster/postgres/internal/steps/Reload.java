@@ -6,7 +6,6 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.password.PasswordRotations;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.postgres.internal.access.Extensions;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
@@ -23,18 +22,18 @@ import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
-import io.ec2cluster.postgres.internal.replication.ReplicationNeeds;
+import io.ec2cluster.postgres.internal.replication.ReplicationSettingsMinimums;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
 import io.ec2cluster.postgres.internal.replication.UnloggedTables;
-import io.ec2cluster.postgres.internal.server.Certificates;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
+import io.ec2cluster.postgres.internal.server.FailoverSlots;
+import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
 import io.ec2cluster.postgres.internal.server.ServerState;
-import io.ec2cluster.postgres.internal.server.SettingsInUse;
-import io.ec2cluster.postgres.internal.server.SettingsValidator;
-import io.ec2cluster.postgres.internal.server.SharedSettings;
+import io.ec2cluster.postgres.internal.server.SettingsForDriftCheck;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
+import io.ec2cluster.postgres.internal.server.TlsFileChecks;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -108,7 +107,7 @@ public final class Reload implements Maintenance {
     }
     // A primary's control file has the limits that it runs with, and no standby may have less.
     return new State(
-        version, SharedSettings.of(server.settings()), pending, !wanted.equals(raised));
+        version, SettingsForDriftCheck.of(server.settings()), pending, !wanted.equals(raised));
   }
 
   @Override
@@ -132,15 +131,15 @@ public final class Reload implements Maintenance {
     if (assignment.role() == Role.REPLICA && new StandbyConfig(server).ownsConnection()) {
       tryLogin(assignment.primary());
     }
-    new ReplicationNeeds(server).require(assignment);
+    new ReplicationSettingsMinimums(server).require(assignment);
   }
 
   @Override
   public void checkValues() throws InterruptedException {
     BuiltInPooler.require(server);
-    new SynchronizedSlots(server).require();
-    new Certificates(server).requireUsable();
-    SettingsValidator.require(server);
+    FailoverSlots.require(server);
+    new TlsFileChecks(server).requireUsable();
+    ServerSettingsDryRun.require(server);
     new Extensions(server).requireInstalled();
     new UsersAndDatabases(server).requireOwners();
     RolesWithShellAccess.requireHarmlessCopy(server);
@@ -172,11 +171,11 @@ public final class Reload implements Maintenance {
 
   @Override
   public void reload(Assignment assignment, StepContext step) throws InterruptedException {
-    server.inUse().use(SettingsInUse.Source.RELOADED);
+    server.inUse().use(LastWorkingSettings.Source.RELOADED);
     Optional<NodeCertificate> certificate = new ClusterCertificate(server).find();
     if (certificate.isPresent()) {
       certificate.get().renewIfPossible(step);
-      new Certificates(server).requireUsable();
+      new TlsFileChecks(server).requireUsable();
     }
     Map<Path, String> before = new LinkedHashMap<>();
     Stream.of(server.config().owned(), server.layout().passFile())
@@ -198,7 +197,7 @@ public final class Reload implements Maintenance {
       server.control().reload();
       throw refused;
     }
-    new SettingsTrial(server, assignment.role()).accept(step);
+    new SettingsRollback(server, assignment.role()).accept(step);
     server
         .config()
         .overridden(server.sizedSettings())
@@ -234,24 +233,20 @@ public final class Reload implements Maintenance {
   private void signal(StepContext step) throws InterruptedException {
     long before = loadedMillis(ServerState.replyInNewSession(server));
     server.control().reload();
-    step.await(
-        "the server to read its settings",
-        server.settings().connectTimeout(),
-        "postgres.connect-timeout",
-        () -> hasLoadedSince(before));
+    server.awaitAnswer(step, "the server to read its settings", () -> hasLoadedSince(before));
   }
 
   private void requireSessionLibraries(Role role) throws InterruptedException {
     try {
-      new SettingsTrial(server, role).trySessionLibraries();
+      new SettingsRollback(server, role).trySessionLibraries();
     } catch (EnvironmentException refused) {
       throw new UsageException(LOCKED_OUT.formatted(refused.getMessage()), refused);
     }
   }
 
   /** Fails if the settings lock out every new session. */
-  private boolean hasLoadedSince(long before) {
-    Reply<ServerState> reply = Interruptible.ask(() -> ServerState.replyInNewSession(server));
+  private boolean hasLoadedSince(long before) throws InterruptedException {
+    Reply<ServerState> reply = ServerState.replyInNewSession(server);
     if (reply instanceof Reply.Refusal<ServerState> refusal) {
       throw new UsageException(LOCKED_OUT.formatted(refusal.why()));
     }
@@ -264,11 +259,10 @@ public final class Reload implements Maintenance {
 
   /** A server that cannot use its certificate only logs that, and declines TLS (08004). */
   private void requireTls() {
-    if (!new Certificates(server).areUsed()) {
+    if (!new TlsFileChecks(server).areUsed()) {
       return;
     }
-    ReplicationConnection.Address own =
-        server.address(server.serverSettings().ownHost(), server.layout().port());
+    ReplicationConnection.Address own = server.ownAddress();
     try {
       server
           .tryOpen(
@@ -299,7 +293,7 @@ public final class Reload implements Maintenance {
   public Set<String> unapplied() throws InterruptedException {
     Set<String> names = new TreeSet<>();
     if (server.settings().manage()) {
-      names.addAll(new SettingsTrial(server, server.data().preparedRole()).unwritten());
+      names.addAll(new SettingsRollback(server, server.data().preparedRole()).unwritten());
       if (!new HbaBlock(server).isWritten()) {
         names.add("hba");
       }

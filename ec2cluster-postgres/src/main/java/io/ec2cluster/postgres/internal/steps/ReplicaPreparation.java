@@ -13,12 +13,12 @@ import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
-import io.ec2cluster.postgres.internal.replication.PrimaryLink;
+import io.ec2cluster.postgres.internal.replication.PrimaryConnectRetry;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
-import io.ec2cluster.postgres.internal.replication.SynchronousStandbyName;
+import io.ec2cluster.postgres.internal.replication.StandbyRenameGuard;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
-import io.ec2cluster.postgres.internal.server.MajorVersion;
+import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
@@ -124,7 +124,7 @@ public final class ReplicaPreparation {
             .description(
                 "Stop the server here if it runs as a primary that the cluster has left behind;"
                     + " compare again")
-            .neededIf(() -> runsAsPrimary())
+            .neededIf(() -> ServerState.isPrimary(server))
             .action(this::stopPrimary));
     steps.addAll(slot());
     steps.add(copyStep());
@@ -181,7 +181,7 @@ public final class ReplicaPreparation {
     }
     // Read before the primary is asked. Otherwise the data here could seem to be ahead of it.
     Optional<ControlFile> local = empty ? Optional.empty() : Optional.of(server.data().control());
-    try (ReplicationConnection connection = new PrimaryLink(server).open(primary, step)) {
+    try (ReplicationConnection connection = new PrimaryConnectRetry(server).open(primary, step)) {
       ReplicationConnection.Identity identity = identify(server, primary, connection);
       if (local.isPresent()) {
         requireSame(local.get(), identity.systemIdentifier());
@@ -195,7 +195,7 @@ public final class ReplicaPreparation {
             server.data().isRestoredBackup(),
             identity,
             connection.history(identity.timeline()));
-        new SynchronousStandbyName(server).requireNone(connection);
+        new StandbyRenameGuard(server).requireNone(connection);
       }
     }
   }
@@ -207,7 +207,7 @@ public final class ReplicaPreparation {
    */
   private boolean isOutdated(ControlFile local, ReplicationConnection.Identity primary)
       throws InterruptedException {
-    return local.timeline() < primary.timeline() && runsAsPrimary();
+    return local.timeline() < primary.timeline() && ServerState.isPrimary(server);
   }
 
   private boolean hasBootstrap() {
@@ -227,7 +227,8 @@ public final class ReplicaPreparation {
       Server node, PrimaryLocation primary, ReplicationConnection connection) {
     ReplicationConnection.Identity identity = connection.identify();
     requireRecorded(primary, identity);
-    MajorVersion.require(node, "the primary " + primary.instanceId(), connection.majorVersion());
+    MajorVersionCheck.require(
+        node, "the primary " + primary.instanceId(), connection.majorVersion());
     return identity;
   }
 
@@ -248,10 +249,6 @@ public final class ReplicaPreparation {
     }
   }
 
-  private boolean runsAsPrimary() throws InterruptedException {
-    return ServerState.ask(server).map(state -> !state.inRecovery()).orElse(false);
-  }
-
   private void stopPrimary(StepContext step) throws InterruptedException {
     new StopSteps(server).stopAndProve(step);
     compare(step);
@@ -263,7 +260,7 @@ public final class ReplicaPreparation {
       return;
     }
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       newSlot = connection.createSlot(slot.get());
       boolean found = !newSlot;
       if (found && isUseless(slot.get())) {
@@ -320,7 +317,7 @@ public final class ReplicaPreparation {
       return;
     }
     try (ReplicationConnection connection =
-        new PrimaryLink(server).open(assignment.get().primary(), step)) {
+        new PrimaryConnectRetry(server).open(assignment.get().primary(), step)) {
       plan.slot(assignment.get()).ifPresent(connection::dropSlot);
     }
   }

@@ -10,7 +10,7 @@ import io.ec2cluster.postgres.internal.format.RecoverySettings;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
-import io.ec2cluster.postgres.internal.replication.SynchronizedSlots;
+import io.ec2cluster.postgres.internal.replication.SynchronizedStandbySlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
@@ -156,8 +156,8 @@ final class SettingsSteps {
     if (role == Role.PRIMARY) {
       Optional<String> standbys = writtenStandbys();
       standbys.ifPresent(names -> values.put(SynchronousStandbys.SETTING, names));
-      if (new SynchronizedSlots(server).areKeptWith(values)) {
-        values.put(SynchronizedSlots.SETTING, awaitedSlots(standbys));
+      if (new SynchronizedStandbySlots(server).areKeptWith(values)) {
+        values.put(SynchronizedStandbySlots.SETTING, awaitedSlots(standbys));
       }
     }
     if (isStrict() && values.getOrDefault(SynchronousStandbys.SETTING, "").isEmpty()) {
@@ -198,8 +198,8 @@ final class SettingsSteps {
   private String awaitedSlots(Optional<String> standbys) {
     return standbys
         .filter(names -> !names.equals(SynchronousStandbys.NO_REPLICA_YET))
-        .map(names -> SynchronizedSlots.value(SynchronousStandbys.namedBy(names)))
-        .orElse(server.config().ownedValues().getOrDefault(SynchronizedSlots.SETTING, ""));
+        .map(names -> SynchronizedStandbySlots.value(SynchronousStandbys.namedBy(names)))
+        .orElse(server.config().ownedValues().getOrDefault(SynchronizedStandbySlots.SETTING, ""));
   }
 
   private boolean isStrict() {

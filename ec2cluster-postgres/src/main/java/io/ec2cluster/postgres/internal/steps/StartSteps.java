@@ -9,9 +9,9 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
+import io.ec2cluster.postgres.internal.server.DefaultServerSettings;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerControl;
-import io.ec2cluster.postgres.internal.server.ServerSettings;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Step;
@@ -26,13 +26,13 @@ public final class StartSteps {
   private final Server server;
   private final Role role;
   private final ServerControl control;
-  private final SettingsTrial trial;
+  private final SettingsRollback trial;
 
   public StartSteps(Server server, Role role) {
     this.server = server;
     this.role = role;
     this.control = server.control();
-    this.trial = new SettingsTrial(server, role);
+    this.trial = new SettingsRollback(server, role);
   }
 
   public List<Step> steps() {
@@ -165,11 +165,7 @@ public final class StartSteps {
   /** Waits until the server answers. Fails at once if the server ends. */
   private ServerState awaitAnswer(StepContext step) throws InterruptedException {
     try {
-      step.await(
-          "the server to answer",
-          server.startTimeout(),
-          "postgres.start-timeout",
-          this::answersOrEnded);
+      server.awaitStart(step, "the server to answer", this::answersOrEnded);
     } catch (DeadlineException silent) {
       throw new DeadlineException(
           "the server of %s is left running: %s (postgres.start-timeout)%s"
@@ -184,28 +180,24 @@ public final class StartSteps {
                         .formatted(server.data().path(), control.logOfStart())));
   }
 
-  private boolean answersOrEnded() {
+  private boolean answersOrEnded() throws InterruptedException {
     return askOrFailTrial().isPresent() || server.processes().postmaster().isEmpty();
   }
 
   private void awaitLoaded(StepContext step) throws InterruptedException {
-    step.await(
+    server.awaitAnswer(
+        step,
         "the server to apply its changed settings (if it does not, its log says why)",
-        server.settings().connectTimeout(),
-        "postgres.connect-timeout",
         () -> askOrFailTrial().map(this::hasLoaded).orElse(false));
   }
 
   /** New settings that lock sessions out are not waited for. */
-  private Optional<ServerState> askOrFailTrial() {
-    return Interruptible.ask(
-        () -> {
-          Optional<ServerState> state = ServerState.ask(server);
-          if (state.isEmpty() && trial.isUnderWay()) {
-            server.sql().requireAccess();
-          }
-          return state;
-        });
+  private Optional<ServerState> askOrFailTrial() throws InterruptedException {
+    Optional<ServerState> state = ServerState.ask(server);
+    if (state.isEmpty() && trial.isUnderWay()) {
+      server.sql().requireAccess();
+    }
+    return state;
   }
 
   private Optional<ServerState> ask() {
@@ -267,6 +259,6 @@ public final class StartSteps {
   }
 
   private static boolean includes(String address, String wanted) {
-    return address.equals(wanted) || ServerSettings.isAny(address);
+    return address.equals(wanted) || DefaultServerSettings.isAny(address);
   }
 }

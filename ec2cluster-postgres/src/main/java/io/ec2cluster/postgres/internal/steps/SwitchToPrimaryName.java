@@ -2,7 +2,6 @@ package io.ec2cluster.postgres.internal.steps;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerControl;
@@ -55,21 +54,19 @@ final class SwitchToPrimaryName {
     }
     new SettingsSteps(server, Role.REPLICA, assignment).write(step);
     applySettings(step);
-    step.await(
-        "the replica to stream from " + name.get(),
-        server.startTimeout(),
-        "postgres.start-timeout",
-        () -> streamsFrom(name.get()));
+    server.awaitStart(
+        step, "the replica to stream from " + name.get(), () -> streamsFrom(name.get()));
   }
 
   /**
    * The receiver reports the host as primary_conninfo names it (documentation,
    * pg_stat_wal_receiver).
    */
-  private boolean streamsFrom(String host) {
-    Optional<ServerState.Sender> sender =
-        Interruptible.ask(() -> ServerState.ask(server)).flatMap(ServerState::sender);
-    return sender.isPresent() && sender.get().host().equals(host);
+  private boolean streamsFrom(String host) throws InterruptedException {
+    return ServerState.ask(server)
+        .flatMap(ServerState::sender)
+        .filter(sender -> sender.host().equals(host))
+        .isPresent();
   }
 
   private void applySettings(StepContext step) throws InterruptedException {

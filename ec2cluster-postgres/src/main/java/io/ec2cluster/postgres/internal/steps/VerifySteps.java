@@ -6,12 +6,12 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
-import io.ec2cluster.postgres.internal.replication.LeftoverSlots;
+import io.ec2cluster.postgres.internal.replication.FormerPrimarySlots;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
 import io.ec2cluster.postgres.internal.replication.ReplicationUser;
 import io.ec2cluster.postgres.internal.replication.RewindPrivileges;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
-import io.ec2cluster.postgres.internal.replication.WriteCheck;
+import io.ec2cluster.postgres.internal.replication.WritablePrimaryCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.role.Role;
@@ -36,7 +36,7 @@ public final class VerifySteps {
       COMMIT;
       SELECT %s;
       """
-          .formatted(WriteCheck.READ_ONLY);
+          .formatted(WritablePrimaryCheck.READ_ONLY);
 
   /** After that, it is worth asking whether the primary still has the WAL. */
   private static final Duration USUAL_WAIT = Duration.ofSeconds(5);
@@ -79,7 +79,7 @@ public final class VerifySteps {
   private List<Step> replica() {
     return List.of(
         replicates().action(this::awaitFollowing),
-        new LeftoverSlots(server, assignment).step(),
+        new FormerPrimarySlots(server, assignment).step(),
         followName());
   }
 
@@ -114,12 +114,8 @@ public final class VerifySteps {
     try {
       return server.sql().rows(WRITE);
     } catch (EnvironmentException notYet) {
-      PromotionProbe probe = new PromotionProbe(server, step);
-      step.await(
-          "the server to leave recovery",
-          server.startTimeout(),
-          "postgres.start-timeout",
-          () -> Interruptible.ask(probe::hasLeftRecovery));
+      PromotionLoginRefusals probe = new PromotionLoginRefusals(server, step);
+      server.awaitStart(step, "the server to leave recovery", probe::hasLeftRecovery);
       return server.sql().rows(WRITE);
     }
   }

@@ -220,9 +220,10 @@ class HealthChecksIT {
 
   private List<HealthFinding> findingsAfter(String time) {
     String question =
-        PrimaryLimits.question(Platform.DATABASE_VERSIONS)
+        ConnectionSlotAndTransactionChecks.question(Platform.DATABASE_VERSIONS)
             .replace("now()", "now() + interval '" + time + "'");
-    return PrimaryLimits.findings(primary.id(), cluster.sql(primary, question + ";"));
+    return ConnectionSlotAndTransactionChecks.findings(
+        primary.id(), cluster.sql(primary, question + ";"));
   }
 
   private void reloadReplica() {

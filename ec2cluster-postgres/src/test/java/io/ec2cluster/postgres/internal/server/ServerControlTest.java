@@ -17,6 +17,7 @@ class ServerControlTest {
     "false, checkpointer"
   })
   void onlyASenderWhoseTitleShowsThatItIsLogicalIsEnded(boolean logical, String title) {
-    assertThat(ServerControl.isLogicalSender("postgres: 15/main: " + title)).isEqualTo(logical);
+    assertThat(ShutdownStallWatch.isLogicalSender("postgres: 15/main: " + title))
+        .isEqualTo(logical);
   }
 }

@@ -2,7 +2,7 @@ package io.ec2cluster.redis.internal.server;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.commands.lease.GuardedStart;
+import io.ec2cluster.internal.commands.lease.BootGuardPrecheck;
 import io.ec2cluster.internal.os.host.LogTail;
 import io.ec2cluster.internal.os.process.ExitText;
 import io.ec2cluster.internal.os.state.StartPermit;
@@ -89,7 +89,7 @@ public final class ServerControl {
     StartPermit.Given judged = StartPermit.JUDGED_DATA.give(server.context());
     try (judged) {
       StartPermit.Given checked =
-          GuardedStart.permit(server.context(), server.engine().filter(any -> byUnit));
+          BootGuardPrecheck.permit(server.context(), server.engine().filter(any -> byUnit));
       try (checked) {
         return server.context().commands().run(start);
       }
