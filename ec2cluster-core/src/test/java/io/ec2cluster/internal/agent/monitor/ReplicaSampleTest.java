@@ -32,6 +32,17 @@ class ReplicaSampleTest {
   }
 
   @Test
+  void onlyWhatAReplicaHasNotReceivedKeepsItFromTakingOver() {
+    OptionalLong applied = OptionalLong.of(900);
+    Follower hasAll =
+        new Follower("i-2", true, "streaming", false, applied, Optional.empty(), OptionalLong.of(0));
+
+    ReplicaSample replicas = of(hasAll, follower("i-3", false, 900));
+
+    assertThat(replicas.caughtUp()).containsExactly("i-2");
+  }
+
+  @Test
   void replicasThatCannotBeListedStayAndTheFloorFollowsThePrimary() {
     ReplicaSample known = of(follower("i-2", false, 10));
 

@@ -60,6 +60,50 @@ class HandoverTest {
   }
 
   @Test
+  void thePrimaryServesUntilItsCandidateHasAppliedWhatItHas() {
+    lag(2);
+    List<Long> backlogAtStop = new ArrayList<>();
+    cluster.engine(1).beforeStop = () -> backlogAtStop.add(cluster.engine(2).backlog);
+    cluster.time.after(Duration.ofSeconds(30), () -> cluster.engine(2).backlog = 0);
+    cluster.time.after(Duration.ofSeconds(31), () -> promoteAfter(2, Duration.ofSeconds(3)));
+
+    Report report = handover(Optional.of("i-2"));
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
+    assertThat(backlogAtStop).containsExactly(0L);
+  }
+
+  @Test
+  void aCandidateThatStaysBehindStopsNothing() {
+    lag(2);
+
+    Report report = handover(Optional.of("i-2"));
+
+    assertThat(report.outcome()).isEqualTo(Outcome.NOT_REACHED);
+    assertThat(report.message()).contains("i-2", "has not caught up within 1 min");
+    assertThat(cluster.engine(1).acts).doesNotContain("stop");
+  }
+
+  @Test
+  void ofReplicasWithTheSameDataTheOneThatHasAppliedItIsChosen() {
+    lag(2);
+    promoteAfter(3, Duration.ofSeconds(3));
+
+    Report report = handover(Optional.empty());
+
+    assertThat(report.outcome()).as(report.message()).isEqualTo(Outcome.DONE);
+    assertThat(cluster.targets(PRIMARY)).containsExactly("10.0.0.3");
+  }
+
+  /** All have received 200 MB, of which this replica has yet to apply 150. */
+  private void lag(int replica) {
+    for (int node = 1; node <= 3; node++) {
+      cluster.engine(node).offset = 200_000_000;
+    }
+    cluster.engine(replica).backlog = 150_000_000;
+  }
+
+  @Test
   void theCandidatePromotesAndTheOldPrimaryComesBackAsItsReplica() {
     promoteAfter(2, Duration.ofSeconds(3));
 

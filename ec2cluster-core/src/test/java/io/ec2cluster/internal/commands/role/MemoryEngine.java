@@ -75,6 +75,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   long timeline = 1;
   long offset;
 
+  /** What it has received and not applied. Readers are kept away meanwhile. */
+  long backlog;
+
   /** What the next probes report as the lag; the last one stays. */
   final List<OptionalLong> lags = new ArrayList<>();
 
@@ -148,7 +151,7 @@ public class MemoryEngine implements RoleEngine, EngineNode {
 
   @Override
   public Optional<String> unfitForReaders() {
-    return unfit;
+    return backlog > 0 ? Optional.of("it lags") : unfit;
   }
 
   @Override
@@ -227,7 +230,8 @@ public class MemoryEngine implements RoleEngine, EngineNode {
         Optional.empty(),
         unfit,
         "in memory",
-        problem);
+        problem,
+        backlog);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.commands.role;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -378,6 +379,34 @@ class PoolOperationsTest {
 
     assertThat(check(second).notes().toString()).contains("goes on serving readers");
     assertThat(serving()).containsExactly("i-2");
+  }
+
+  @Test
+  void aReplicaThatOnlyAppliesLateLosesItsReadersAndStaysACandidate() throws InterruptedException {
+    first.engine.connected = Optional.of(Set.of("i-2", "i-3"));
+    for (ClusterNode replica : List.of(second, third)) {
+      replica.engine.others = Map.of("i-1", first.engine);
+      replica.engine.answers.put("i-1", Standings.primaryAt(100));
+      replica.engine.following = Optional.of("i-1");
+      replica.engine.backlog = 20_000_000;
+      replica.settings =
+          Optional.of(
+              Configuration.parse(
+                      "config.yaml",
+                      "failover: automatic\nagent: {listen: '0.0.0.0:8008', open-to-network: true}",
+                      ConfigurationScope.of(Map.of(), Map.of()))
+                  .cluster());
+    }
+
+    check(second);
+    assertThat(serving()).containsExactly("i-3");
+    check(third);
+    assertThat(serving()).containsExactly("i-1");
+    assertThat(second.pool()).containsExactly("i-1", "i-2", "i-3");
+
+    second.engine.backlog = 0;
+    check(second);
+    assertThat(serving()).contains("i-2");
   }
 
   /** The members to which DNS sends readers. */

@@ -85,6 +85,31 @@ class TakeoverPriorityTest {
   }
 
   @Test
+  void muchToApplyLosesATieButNotAgainstLessData() {
+    Standing slow = withBacklog(150_000_000);
+
+    assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-1", slow))).isEqualTo(TakeoverPriority.FIRST);
+    assertThat(of(ASYNCHRONOUS, slow, Map.of("i-3", OWN))).isEqualTo(TakeoverPriority.LATER);
+    assertThat(of(ASYNCHRONOUS, withBacklog(8000), Map.of("i-3", OWN)))
+        .isEqualTo(TakeoverPriority.FIRST);
+    assertThat(of(ASYNCHRONOUS, slow, Map.of("i-1", Standings.replicaAt(99))))
+        .isEqualTo(TakeoverPriority.FIRST);
+  }
+
+  private static Standing withBacklog(long bytes) {
+    return new Standing(
+        OWN.answer(),
+        OWN.role(),
+        OWN.dataIdentity(),
+        OWN.position(),
+        OWN.delay(),
+        OWN.unfit(),
+        OWN.description(),
+        OWN.problem(),
+        bytes);
+  }
+
+  @Test
   void moreDataGoesFirstAndThenTheSmallerId() {
     assertThat(of(ASYNCHRONOUS, OWN, Map.of("i-3", Standings.replicaAt(101))))
         .isEqualTo(TakeoverPriority.LATER);
