@@ -61,11 +61,12 @@ class HandoverTest {
 
   @Test
   void thePrimaryServesUntilItsCandidateHasAppliedWhatItHas() {
-    lag(2);
+    isThere(2);
+    cluster.time.after(Duration.ofSeconds(1), () -> lag(2));
     List<Long> backlogAtStop = new ArrayList<>();
     cluster.engine(1).beforeStop = () -> backlogAtStop.add(cluster.engine(2).backlog);
     cluster.time.after(Duration.ofSeconds(30), () -> cluster.engine(2).backlog = 0);
-    cluster.time.after(Duration.ofSeconds(31), () -> promoteAfter(2, Duration.ofSeconds(3)));
+    promoteLater(2, Duration.ofSeconds(35));
 
     Report report = handover(Optional.of("i-2"));
 
