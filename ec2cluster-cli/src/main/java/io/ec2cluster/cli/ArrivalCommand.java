@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 record ArrivalCommand(Core core) implements CommandCall.Action {
   private static final String NAME = "await-arrival";
   private static final String SUMMARY =
-      "For a stack's scripts: wait until a new node's unit shows whether it works; exit 0 if it does or may, 5 if it has failed, 11 if the cluster has neither a primary nor a backup";
+      "For a stack's scripts: wait until a new node's unit shows whether it works; exit 0 if it does or may, 10 if it has failed, 11 if the cluster has neither a primary nor a backup";
 
   private static final String PATIENCE = "--patience";
 

@@ -21,7 +21,7 @@ class ArrivalIT {
   private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
   @ParameterizedTest
-  @CsvSource({"exited, 0, up", "failed, 5, failed"})
+  @CsvSource({"exited, 0, up", "failed, 10, failed"})
   void itPrintsOneWordAndShowsTheLogOfAFailure(
       String state, int exitCode, String word, @TempDir Path folder) throws Exception {
     StandInPrograms machine =

@@ -33,7 +33,7 @@ public final class NodeArrival {
   private static final Duration QUESTION_TIMEOUT = Duration.ofMinutes(5);
 
   private static final String DEAD = "dead";
-  private static final int FAILED = 5;
+  private static final int FAILED = 10;
 
   private final String unit;
   private final Duration patience;
@@ -45,7 +45,7 @@ public final class NodeArrival {
    *
    * @param state {@code up}; {@code working} if it is too early to tell; {@code waiting} for a
    *     primary; {@code failed}; or {@code empty} if the failed node's volume is also worthless
-   * @param exitCode 5 for a failure, and 11 if the cluster has neither a primary nor a backup
+   * @param exitCode 10 for a failure, and 11 if the cluster has neither a primary nor a backup
    */
   public record Verdict(String state, int exitCode, String reason) {}
 

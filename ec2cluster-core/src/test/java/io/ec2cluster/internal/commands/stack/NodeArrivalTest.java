@@ -32,9 +32,9 @@ class NodeArrivalTest {
           init, start,               0,    0,  is still at work
           init, start,               11,   11, has no primary
           init, start,               5,    0,  is still at work
-          init, auto-restart,        0,    5,  fails again and again
-          init, auto-restart,        5,    5,  fails again and again
-          init, start failed,        11,   5,  has failed
+          init, auto-restart,        0,    10, fails again and again
+          init, auto-restart,        5,    10, fails again and again
+          init, start failed,        11,   10, has failed
           init, auto-restart,        11,   11, has no primary
           init, auto-restart,        10,   0,  waits for the data
           init, auto-restart,        11 0, 0,  only just found
@@ -67,7 +67,7 @@ class NodeArrivalTest {
 
     assertThat(await("init", "failed", found))
         .extracting(Verdict::state, Verdict::exitCode)
-        .containsExactly(state, 5);
+        .containsExactly(state, 10);
   }
 
   @Test
